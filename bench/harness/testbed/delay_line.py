@@ -37,7 +37,7 @@ class DelayLine:
             files = [_open_tap(name) for name in taps.values()]
         bridge = {rack: "bridge0" if rack is None else f"rack{rack}" for rack in taps}
         lines = [line for rack, tap in taps.items() for line in (
-            f"link set {tap} txqueuelen 100000 master {bridge[rack]}",
+            f"link set {tap} txqueuelen 30000 master {bridge[rack]}",
             f"link set {tap} type bridge_slave learning off flood off mcast_flood off bcast_flood off", f"link set {tap} up")]
         _batch(tool("ip"), switch, lines)
         _batch(tool("tc"), switch, [line for host in self._network.hosts for line in (
