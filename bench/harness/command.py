@@ -20,6 +20,8 @@ def run(name, main, arguments=None):
     """The exit code of `main(arguments)`: what it returns (None is 0), 1 failed, 2 usage, 130 interrupted. `name`: the bench's file."""
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _interrupt)
+    # No bench needs a certificate authority. With this set every program reads all of them as it starts, a hundred on two cores.
+    os.environ.pop("SSL_CERT_FILE", None)
     try:
         return main(sys.argv[1:] if arguments is None else arguments) or 0
     except UsageError as error:
