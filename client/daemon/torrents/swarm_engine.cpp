@@ -31,6 +31,7 @@ namespace fs = std::filesystem;
 using client::TorrentActivity;
 
 constexpr std::int64_t kGoalsEvery = 5;     // seconds
+constexpr std::size_t kIdleAtOnce = 2000;   // of 20,000 torrents each has its turn within a minute
 constexpr std::int64_t kSessionEvery = 60;  // seconds between saves of the totals
 // The system writes content out within half a minute or so; and as old may alive_at be.
 constexpr std::int64_t kWrittenOut = 120 + kSessionEvery;
@@ -396,17 +397,7 @@ void SwarmEngine::tick() {
         Torrent* const torrent = torrents_.find(number);
         if (torrent != nullptr) guarded(*torrent, [&] { ask_for_peers(*torrent); });
     }
-    if (ticks_ % kGoalsEvery == 0) {
-        for (auto& [number, torrent] : torrents_) {
-            guarded(*torrent, [&one = *torrent, this] {
-                check_goal(one);
-                ask_for_peers(one);
-                const bool settled = one.complete() && one.owns_place() && one.trouble != TroubleKind::kLocal;
-                // Chosen, and there was nothing to download: no event tells of that.
-                if (settled && one.staging && one.is<Settled>() && one.awaits_files()) flush(one);
-            });
-        }
-    }
+    if (ticks_ % kGoalsEvery == 0) look_after_some();
     if (ticks_ % options_.save_every == 0) saver_.save_all();
     // What did not fit into the last round.
     saver_.save_some();
@@ -422,6 +413,24 @@ void SwarmEngine::tick() {
     web_seeds_.tick();
     rounds_.tick();
     removals_.tick(clock_());
+}
+
+void SwarmEngine::look_after_some() {
+    std::vector<TorrentNumber> numbers = traffic_.busy();
+    for (std::size_t left = std::min(torrents_.size(), kIdleAtOnce); left > 0; --left) {
+        looked_after_ = torrents_.next_after(looked_after_).number();
+        numbers.push_back(looked_after_);
+    }
+    for (const TorrentNumber number : numbers) {
+        Torrent& one = torrents_.at(number);
+        guarded(one, [&] {
+            check_goal(one);
+            ask_for_peers(one);
+            const bool settled = one.complete() && one.owns_place() && one.trouble != TroubleKind::kLocal;
+            // Chosen, and there was nothing to download: no event tells of that.
+            if (settled && one.staging && one.is<Settled>() && one.awaits_files()) flush(one);
+        });
+    }
 }
 
 void SwarmEngine::ask_for_peers(Torrent& torrent) {

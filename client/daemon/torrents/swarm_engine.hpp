@@ -168,6 +168,9 @@ class SwarmEngine : public Engine {
     void check_goal(Torrent& torrent);
     /// Where a torrent that wants something has got nothing for a while.
     void ask_for_peers(Torrent& torrent);
+    /// What no event tells of, such as a seeding goal: of all torrents that move bytes, and of the others in
+    /// turn.
+    void look_after_some();
 
     // swarm_engine_events.cpp
     void on(const client::ActivityChanged& changed);
@@ -274,6 +277,7 @@ class SwarmEngine : public Engine {
     PeerLookup lookup_;
     client::FileJobs copies_;  ///< of older versions, and moves that were killed; by the torrent's number
     std::int64_t ticks_ = 0;
+    TorrentNumber looked_after_ = 0;  ///< the last one that had its turn
     std::int64_t next_activity_ = 0;  ///< the tick from which on the swarm is asked for news again
     /// Hidden folders of what was delivered, until the state has been flushed.
     std::vector<std::unique_ptr<client::StagingFolder>> delivered_;

@@ -48,6 +48,7 @@ void WebSeedRounds::begin(Torrent& torrent) {
             [name = torrent.record.name](const std::string& url, const webseed::Finding& finding) {
                 log::warning("web seed fails", {{"torrent", name}, {"url", url}, {"why", finding.why}});
             }});
+    begun_.insert(torrent.number());
     torrent.web_seeds->begin(facts->web_seeds, torrent.single_file, *bytes, moment(clock_()));
 }
 
@@ -57,13 +58,14 @@ void WebSeedRounds::tick() {
         if (torrent != nullptr && torrent->web_seeds)
             guard_(*torrent, [&] { torrent->web_seeds->take(report); });
     }
-    for (auto& [number, one] : torrents_) {
-        Torrent& torrent = *one;
-        if (!torrent.web_seeds) continue;
-        if (torrent.complete() || torrent.activity.paused) {
-            torrent.web_seeds.reset();
-            continue;
-        }
+    std::erase_if(begun_, [this](TorrentNumber number) {
+        Torrent* const torrent = torrents_.find(number);
+        if (torrent == nullptr) return true;
+        if (torrent->complete() || torrent->activity.paused) torrent->web_seeds.reset();
+        return !torrent->web_seeds;
+    });
+    for (const TorrentNumber number : begun_) {
+        Torrent& torrent = torrents_.at(number);
         guard_(torrent, [&] { torrent.web_seeds->tick(moment(clock_()), torrent.activity.rate_down == 0); });
     }
 }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 
 #include "client/daemon/state_store.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
@@ -36,6 +37,7 @@ class WebSeedRounds {
     webseed::WebSeedWatch watch_;
     TorrentGuard guard_;
     Clock clock_;
+    std::set<TorrentNumber> begun_;  ///< so that thousands of others cost a tick nothing
 };
 
 }  // namespace shoal::daemon
