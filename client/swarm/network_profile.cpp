@@ -70,7 +70,7 @@ constexpr NetworkProfile kFleet{
     .daemon_connections = 60,
 
     // All of the first peers at once instead of 30 and then 30 a second.
-    .torrent_connect_boost = 80,
+    .torrent_connect_boost = 100,
     .connection_speed = 100,
     .smooth_connects = false,
     // Hosts of one fleet answer in milliseconds or not at all; a failed one is tried again soon, because it
@@ -87,7 +87,10 @@ constexpr NetworkProfile kFleet{
     // Peers are never thrown out at random to try others: in a fleet one is as good as the next.
     .peer_turnover = 0,
 
-    .num_want = 100,
+    // No more than are dialled, so that the tracker's lot decides. libtorrent dials in the order of BEP 40,
+    // and on a private network takes 127.0.0.1 for its own address: all hosts have the same order. Twenty of
+    // a hundred were dialled by all, and others were left with three neighbours.
+    .num_want = 20,
     // The tracker's interval is meant as it says: libtorrent would not go below 5 minutes.
     .min_announce_interval = 5,
     // The tracker is ours, and who starved gets going seconds after it knows somebody.
@@ -120,6 +123,7 @@ constexpr NetworkProfile wan() {
     p.request_timeout = 40;
     p.piece_timeout = 25;
 
+    p.num_want = 100;
     p.short_trips = false;
     // A flow over 50 ms and one lost packet in a thousand carries about 1 MB/s, whatever the link (Mathis):
     // only more of them at once fill it.

@@ -18,6 +18,8 @@ inline constexpr std::uint16_t kDefaultPort = 6881;
 
 /// Bytes of a rack's name: it is in every handshake.
 inline constexpr std::size_t kLongestRack = 64;
+/// Peers that a host with a rack asks its tracker for and dials, to find the others of its rack.
+inline constexpr int kRackSearch = 100;
 
 /// Of the connections between peers (message stream encryption). It hides what is sent from who looks in
 /// between, and does not tell who the peer is.

@@ -130,7 +130,6 @@ void set_connecting(pack& s, const NetworkProfile& network, bool origin) {
     s.set_int(pack::peer_turnover, network.peer_turnover);
     // To libtorrent none means one. See policy::TurnoverPause for the first time.
     if (network.peer_turnover == 0) s.set_int(pack::peer_turnover_interval, std::numeric_limits<int>::max());
-    s.set_int(pack::num_want, network.num_want);
 }
 
 void set_announcing(pack& s, const NetworkProfile& network) {
@@ -147,6 +146,8 @@ void set_announcing(pack& s, const NetworkProfile& network) {
 }
 
 void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile& network) {
+    s.set_int(pack::num_want,
+              profile.rack.empty() ? network.num_want : std::max(network.num_want, kRackSearch));
     s.set_bool(pack::enable_dht, profile.dht);
     s.set_bool(pack::enable_lsd, profile.lsd);
     s.set_int(pack::dht_announce_interval, network.dht_announce_interval);

@@ -5,10 +5,12 @@ shoal_unit_test(policy_tests
     policy_leecher_test.cpp
     policy_parts_test.cpp
     policy_places_test.cpp
+    policy_rack_imports_test.cpp
     policy_rack_test.cpp
     policy_rarest_first_test.cpp
     policy_ration_peers_test.cpp
     policy_ration_test.cpp
+    policy_request_depth_test.cpp
     policy_simulation_test.cpp
     policy_slots_test.cpp
     policy_standard_share_test.cpp

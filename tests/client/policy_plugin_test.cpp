@@ -114,7 +114,7 @@ TEST_F(FanOutSwarm, OneOriginRationsAndEveryLeecherFinishes) {
 
 TEST_F(FanOutSwarm, FewConnectionsLeaveARackAndEveryRackFinishes) {
     FanOutOptions options;
-    options.neighbours = {.connections = 4, .fewest = 1, .incoming = 1, .settled = 1h};
+    options.neighbours = {.connections = 4, .outside = 1, .settled = 1h};
     for (int host = 0; host < 8; ++host) {
         options.rack = host % 2 == 0 ? "even" : "odd";
         add(false, options);
@@ -140,6 +140,65 @@ TEST_F(FanOutSwarm, FewConnectionsLeaveARackAndEveryRackFinishes) {
         if (host.get() != &origin) origin.dial(*host);
     }
     EXPECT_TRUE(all_done());
+}
+
+TEST_F(FanOutSwarm, ARackThatDoesNotReachTheOriginImportsEverything) {
+    FanOutOptions options;
+    options.short_trips = true;
+    for (int host = 0; host < 8; ++host) {
+        options.rack = host < 4 ? "near" : "far";
+        add(false, options);
+    }
+    dial_all();
+    ASSERT_TRUE(eventually([&] { return hosts_.back()->peers().size() == 7; }));
+    for (const auto& host : hosts_) host->torrent.set_flags(lt::torrent_flags::disable_pex);
+    options.rack.clear();
+    Host& origin = add(true, options);
+    for (const auto& host : hosts_) {
+        if (host->rack == "near") origin.dial(*host);
+    }
+    EXPECT_TRUE(all_done());
+}
+
+TEST_F(FanOutSwarm, AHostOfAnotherRackIsAllowedThePieceThatItImports) {
+    FanOutOptions options;
+    options.short_trips = true;
+    options.rack = "here";
+    const Host& host = add(false, options);
+    ASSERT_TRUE(eventually([&] { return host.torrent.status().state == lt::torrent_status::downloading; }));
+    WirePeer outsider(host.endpoint(), content_.info().info_hashes().v1, "outsider");
+    outsider.read_handshake();
+    outsider.extended_handshake("d1:md12:shoal_importi8e11:shoal_slotsi9ee5:shoald4:hosti1e4:rack5:thereee");
+    outsider.import_request(7);
+    EXPECT_TRUE(eventually([&] {
+        while (outsider.has_more()) outsider.heard.insert(outsider.read_message());
+        return outsider.heard.contains(std::string{17, 0, 0, 0, 7});
+    }));
+}
+
+TEST_F(FanOutSwarm, IdleNeighboursHearOfEveryPiece) {
+    FanOutOptions options;
+    options.short_trips = true;
+    Host& host = add(false, options);
+    std::vector<std::unique_ptr<WirePeer>> idle;
+    for (std::size_t n = 0; n < 3 * HaveBatches::kToldAtOnce; ++n) {
+        idle.push_back(std::make_unique<WirePeer>(host.endpoint(), content_.info().info_hashes().v1,
+                                                  "idle" + std::to_string(n)));
+        idle.back()->read_handshake();
+        idle.back()->extended_handshake("d1:md11:shoal_slotsi9eee");
+        idle.back()->have(0);
+    }
+    ASSERT_TRUE(eventually([&] { return host.peers(1).size() == idle.size(); }));
+    host.dial(add(true, false));
+    for (const auto& peer : idle) {
+        ASSERT_TRUE(eventually([&] {
+            while (peer->has_more()) {
+                if (const std::string message = peer->read_message(); message.starts_with('\4'))
+                    peer->heard.insert(message);
+            }
+            return std::ssize(peer->heard) == kPieces;
+        }));
+    }
 }
 
 TEST_F(FanOutSwarm, AStandardLeecherFinishesBesideOurs) {
@@ -327,7 +386,7 @@ class FanOutSwarmOfFewPieces : public FanOutSwarm {
     FanOutSwarmOfFewPieces() : FanOutSwarm(policy::kSilentPieces / 2) {}
 };
 
-TEST_F(FanOutSwarmOfFewPieces, FourNeighboursHaveASlotUntilTheyNeedNone) {
+TEST_F(FanOutSwarmOfFewPieces, ThreeNeighboursHaveASlotUntilTheyNeedNone) {
     FanOutOptions options;
     options.short_trips = true;
     Host& host = add(false, options);
@@ -347,15 +406,15 @@ TEST_F(FanOutSwarmOfFewPieces, FourNeighboursHaveASlotUntilTheyNeedNone) {
             return neighbour->heard.count(offer) != 0;
         });
     };
-    ASSERT_TRUE(eventually([&] { return offered() == 4; }));
+    ASSERT_TRUE(eventually([&] { return offered() == 3; }));
     ASSERT_TRUE(eventually([&] { return host.done(); }));
-    EXPECT_EQ(offered(), 4);
+    EXPECT_EQ(offered(), 3);
     for (const auto& neighbour : neighbours) {
         if (neighbour->heard.count(offer) == 0) continue;
         neighbour->slots(2);
         break;
     }
-    EXPECT_TRUE(eventually([&] { return offered() == 5; }));
+    EXPECT_TRUE(eventually([&] { return offered() == 4; }));
 }
 
 /// One connection's plugin by itself: what it says to libtorrent does not need a connection.

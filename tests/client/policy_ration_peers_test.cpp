@@ -202,6 +202,10 @@ TEST(Ration, PrefersPeersThatAreNotSlow) {
             }
             shown_at.try_emplace(peer, origin.now);
             const Duration needs = peer == 4 ? 900ms : 100ms;
+            // Slow, not stalled: it has asked, and bytes keep going out.
+            const PieceIndex piece = *origin.shown[peer].begin();
+            ASSERT_EQ(origin.ration.request(peer, piece, origin.now), Ration::Answer::kYes);
+            origin.ration.sent(peer, piece, 1024, origin.now);
             if (origin.now - shown_at[peer] < needs) continue;
             origin.finish_one(peer);
             ++finished[peer];

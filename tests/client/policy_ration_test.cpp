@@ -83,11 +83,20 @@ TEST(Ration, TakesBackWhatOthersOvertake) {
     for (int n = 0; n < 12; ++n) {
         origin.now += 100ms;
         origin.finish_one(static_cast<PeerId>(1 + n % 3));
+        EXPECT_EQ(origin.withdrawn, n < 11 ? 0 : 1) << "after four usual times, and without a tick";
     }
-    EXPECT_EQ(origin.withdrawn, 0);
-    origin.after(100ms);
-    EXPECT_EQ(origin.withdrawn, 1);
     EXPECT_EQ(origin.offers[stuck], 2) << "another peer has it now";
+}
+
+TEST(Ration, GivesThePlaceOfAPieceThatDoesNotMoveToAnother) {
+    Origin origin(256, 0);
+    for (PeerId peer = 1; peer <= 20; ++peer) origin.join(peer);
+    origin.now += 10ms;
+    origin.finish_one(1);
+    const std::size_t window = origin.shown_in_all();
+    origin.after(5ms);
+    EXPECT_EQ(origin.shown_in_all(), window + 3) << "three of the first four are late";
+    EXPECT_EQ(origin.withdrawn, 0);
 }
 
 TEST(Ration, GoesOnWhileHavesAreOnTheirWayButNotForPeersThatNeverSendAny) {

@@ -95,7 +95,9 @@ TEST(Simulation, NobodyLagsWhereTheNeediestAreServedFirst) {
     Scenario scenario = small_swarm();
     scenario.hosts = 200;
     scenario.connections = 20;
+    // Hosts lag where they take from more neighbours than they serve.
     scenario.slots = 4;
+    scenario.incoming = 6;
     const Outcome any = run(scenario);
     scenario.neediest_first = true;
     const Outcome neediest = run(scenario);

@@ -48,7 +48,7 @@ TEST(ServedPeers, AreAFewWhoKeepTheirSlots) {
 
 TEST(ServedPeers, AreThoseWithTheFewestPieces) {
     ServedPeers peers = served(10, [](PeerId peer) { return static_cast<std::uint32_t>(100 - peer); });
-    EXPECT_EQ(after(peers.take_changes()), (std::set<PeerId>{7, 8, 9, 10}));
+    EXPECT_EQ(after(peers.take_changes()), (std::set<PeerId>{8, 9, 10}));
 }
 
 TEST(ServedPeers, LackSomethingThatIsHere) {
@@ -84,16 +84,17 @@ TEST(ServedPeers, GetASlotAgainWhenTheyWantOne) {
     EXPECT_EQ(after(peers.take_changes()), std::set<PeerId>{1});
 }
 
-TEST(ServedPeers, MakeRoomForOneThatHardlyAnybodyServes) {
-    ServedPeers peers = served(5);
+TEST(ServedPeers, MakeRoomForOneThatIsFarBehindTheRichestOfThem) {
+    std::map<PeerId, std::uint32_t> pieces{{4, 10}};
+    ServedPeers peers = served(4, [&](PeerId peer) { return pieces[peer]; });
     const std::set<PeerId> first = after(peers.take_changes());
-    PeerId waits = 1;
-    while (first.count(waits) != 0) ++waits;
-    peers.starves(waits);
-    const std::set<PeerId> second = after(peers.take_changes(), first);
-    EXPECT_EQ(second.size(), kEqualSlots);
-    EXPECT_EQ(second.count(waits), 1U);
-    peers.starves(waits);
+    pieces[2] = 10 + ServedPeers::kLead - 1;
+    peers.starves(4);
+    EXPECT_TRUE(peers.take_changes().empty());
+    ++pieces[2];
+    peers.starves(4);
+    EXPECT_EQ(after(peers.take_changes(), first), (std::set<PeerId>{1, 3, 4}));
+    peers.starves(4);
     EXPECT_TRUE(peers.take_changes().empty()) << "it has one already";
 }
 
@@ -239,7 +240,7 @@ TEST_F(SuppliersTest, PartWhenTheyHaveNothingMore) {
     suppliers_.asked(2, 1);
     suppliers_.received(2, 1, WantedPieces::kBlock);
     EXPECT_FALSE(suppliers_.serves(1));
-    EXPECT_EQ(answers(), (std::map<PeerId, Need>{{1, Need::kNone}}));
+    EXPECT_EQ(answers().at(1), Need::kNone);
 }
 
 TEST_F(SuppliersTest, MakeRoomForOthersWhenTheyAreMuchSlower) {
@@ -309,7 +310,44 @@ TEST_F(SuppliersTest, AreBeggedForOneAfterAnotherWhereHardlyAnybodyIsLeft) {
         EXPECT_EQ(begged.size(), static_cast<std::size_t>(round) + 1);
         for (int have = 0; have < 20; ++have) suppliers_.announced(5, 7);
     }
-    EXPECT_EQ(begged.count(3) + begged.count(4), 0U) << "they serve";
+    EXPECT_EQ(begged.count(3), 0U) << "it serves";
+}
+
+TEST_F(SuppliersTest, AreOneMoreUntilTheHostHasCaughtUp) {
+    fill();
+    suppliers_.compare_with(Suppliers::kBehind - 1);
+    EXPECT_FALSE(suppliers_.offered(5));
+    suppliers_.compare_with(Suppliers::kBehind);
+    EXPECT_TRUE(suppliers_.offered(5));
+    EXPECT_FALSE(suppliers_.offered(6));
+    suppliers_.verified(7);
+    suppliers_.compare_with(1);
+    EXPECT_EQ(suppliers_.count(), kEqualSlots + 1);
+    suppliers_.compare_with(0);
+    EXPECT_EQ(suppliers_.count(), kEqualSlots);
+}
+
+TEST_F(SuppliersTest, AreNotThoseThatAreBarred) {
+    fill();
+    suppliers_.bar(1, true);
+    EXPECT_FALSE(suppliers_.offered(1));
+    suppliers_.announced(1, 7);
+    EXPECT_EQ(answers(), (std::map<PeerId, Need>{{1, Need::kNone}}));
+    suppliers_.bar(1, false);
+    EXPECT_EQ(answers(), (std::map<PeerId, Need>{{1, Need::kOne}}));
+}
+
+TEST_F(SuppliersTest, AreOfUseAgainAfterABitfieldAndForADamagedPiece) {
+    has_[1] = {};
+    has_[2] = {3};
+    suppliers_.verified(3);
+    EXPECT_FALSE(suppliers_.offered(1));
+    EXPECT_FALSE(suppliers_.offered(2));
+    has_[1] = {4, 5};
+    suppliers_.announced_many(1);
+    EXPECT_TRUE(suppliers_.offered(1));
+    suppliers_.failed(3);
+    EXPECT_TRUE(suppliers_.offered(2));
 }
 
 TEST_F(SuppliersTest, AreOnlyWatchedWhereTheyDoNotKnowSlots) {

@@ -1,10 +1,14 @@
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "client/swarm/plugin/wire.hpp"
+#include "client/swarm/policy/rack_imports.hpp"
 #include "client/swarm/policy/ration.hpp"
+#include "client/swarm/policy/suppliers.hpp"
 #include "tests/fuzz/reader.hpp"
 
 namespace shoal::fuzz {
@@ -123,23 +127,116 @@ class Origin {
     bool shown_all_ = false;
 };
 
-bool talk_to_origin(std::string_view bytes) {
+template <typename Host>
+void play_events(std::string_view bytes, Host& host) {
     constexpr std::size_t kEvent = 3;
     constexpr int kEvents = 10;
     constexpr PeerId kPeers = 16;
-    if (bytes.empty()) return false;
     const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(bytes[at]); };
-    Origin origin(1 + byte(0) % 64);
-    for (std::size_t at = 1; at + kEvent <= bytes.size(); at += kEvent)
-        origin.take(byte(at) % kEvents, byte(at + 1) % kPeers, byte(at + 2));
+    for (std::size_t at = 0; at + kEvent <= bytes.size(); at += kEvent)
+        host.take(byte(at) % kEvents, byte(at + 1) % kPeers, byte(at + 2));
+}
+
+bool talk_to_origin(std::string_view bytes) {
+    if (bytes.empty()) return false;
+    Origin origin(1 + static_cast<unsigned char>(bytes[0]) % 64);
+    play_events(bytes.substr(1), origin);
     origin.serve_one();
     return true;
+}
+
+/// A host in a rack, and neighbours that say whatever the bytes make them say, as above. Those with even
+/// numbers are its mates.
+class RackHost {
+  public:
+    RackHost() { suppliers_.begin({kPieces, kBlock, kBlock}); }
+
+    void take(int event, PeerId peer, PieceIndex piece) {
+        if (pieces_.try_emplace(peer).second) join(peer);
+        switch (event) {
+            case 0:
+                suppliers_.left(peer);
+                imports_.left(peer);
+                pieces_.erase(peer);
+                break;
+            case 1:
+                pieces_[peer].insert(piece);
+                suppliers_.announced(peer, piece);
+                imports_.announced(peer, piece);
+                break;
+            case 2:
+                if (suppliers_.offered(peer)) suppliers_.asked(peer, piece);
+                break;
+            case 3:
+                suppliers_.revoked(peer);
+                break;
+            case 4:
+                suppliers_.refused(peer, piece);
+                break;
+            case 5:
+                suppliers_.received(peer, piece, 0);
+                imports_.received(peer);
+                break;
+            case 6:
+                suppliers_.verified(piece);
+                suppliers_.compare_with(4 * peer);
+                imports_.verified(piece);
+                break;
+            case 7:
+                suppliers_.failed(piece);
+                break;
+            case 8:
+                suppliers_.bar(peer, imports_.divides());
+                break;
+            default:
+                suppliers_.tick();
+                imports_.tick();
+        }
+        require(suppliers_.count() <= policy::kEqualSlots + 1, "too many suppliers");
+        for (const auto& answer : suppliers_.take_answers())
+            require(pieces_.contains(answer.peer), "a message to a peer that left");
+        for (const auto& [from, one] : imports_.take_imports())
+            require(from % 2 == 1 && has_(from, one) && suppliers_.wanted().wants(one),
+                    "an import of no use");
+    }
+
+  private:
+    static constexpr std::uint32_t kPieces = 48;
+
+    void join(PeerId peer) {
+        suppliers_.joined(peer, true);
+        if (peer % 2 == 0)
+            imports_.mate_joined(peer, peer);
+        else
+            imports_.outsider_joined(peer);
+    }
+
+    std::map<PeerId, std::set<PieceIndex>> pieces_;
+    std::function<bool(PeerId, PieceIndex)> has_ = [this](PeerId peer, PieceIndex piece) {
+        return pieces_.at(peer).contains(piece);
+    };
+    policy::Suppliers suppliers_{has_};
+    policy::RackImports imports_{
+        1, suppliers_.wanted(), {has_, [this](PeerId peer) {
+                                     return static_cast<std::uint32_t>(pieces_.at(peer).size());
+                                 }}};
+};
+
+bool talk_to_rack_host(std::string_view bytes) {
+    if (const auto piece = client::wire::parse_import_request(bytes))
+        require(client::wire::import_request(client::wire::kImportId, *piece).ends_with(bytes),
+                "another piece than was sent");
+    RackHost host;
+    play_events(bytes, host);
+    return !bytes.empty();
 }
 
 }  // namespace
 
 std::vector<Reader> peer_readers() {
     return {{"origins", read_origins, [] { return std::vector<std::string>{std::string(32, 'o')}; }},
+            {"slots", talk_to_rack_host,
+             [] { return std::vector<std::string>{"\1\2\3\1\4\4\1\1\5\2\2\3\5\2\3\6\2\3\x09\1\1"}; }},
             {"ration", talk_to_origin, [] {
                  using namespace std::string_literals;
                  return std::vector<std::string>{

@@ -127,7 +127,7 @@ void set_up_links(CLI::App& app, Options& options) {
     shoal::add_rate(app, "--rate", options.rate, "Of every link, each way");
     shoal::add_rate(app, "--origin-rate", options.origin_rate, "Of an origin's link; 0: as the others");
     shoal::add_size(app, "--queue", s.queue,
-                    "That waits ahead of a message; 0: 64 packets, or 1 ms of the link");
+                    "That waits ahead of a message; 0: 32 packets, or 1 ms of the link");
     add_time(app, "--latency", s.latency, "One way");
     app.add_option("--mtu", s.mtu, "Of the network; 9000 with jumbo frames")
         ->capture_default_str()

@@ -17,14 +17,14 @@ struct Scenario {
     double rate = 2.5e6;      ///< of every leecher's link, each way
     double origin_rate = 0;   ///< of an origin's; 0: as the others
     double latency = 0.0001;  ///< one way
-    std::uint64_t queue = 0;  ///< what waits ahead of a message; 0: 64 packets, or 1 ms of the link
+    std::uint64_t queue = 0;  ///< what waits ahead of a message; 0: 32 packets, or 1 ms of the link
     std::uint32_t mtu = 1500;
     double hash_rate = 1e9;  ///< of one piece at one host, from its last byte until its HAVE
     double disk = 0.001;     ///< and the disk's part of that
 
     std::uint32_t connections = 28;  ///< a leecher's, half of them dialled by itself
     std::uint32_t origin_connections = 60;
-    /// Of a leecher and of a released origin; 0: the policy adapts the leechers', as where racks are named.
+    /// Of a leecher and of a released origin; 0: the policy adapts the leechers', as in the profile wan.
     std::uint32_t slots = policy::kEqualSlots;
     bool neediest_first = false;                   ///< slots go to the peers with the fewest pieces
     double unchoke_interval = 3;                   ///< a slot goes to another peer after so long

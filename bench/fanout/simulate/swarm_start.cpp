@@ -16,12 +16,12 @@ constexpr double kAckWaits = 0.04;
 constexpr double kRequest = 17 + kHeader;
 constexpr double kBlock = 16 << 10;
 constexpr double kHave = 9;
-// For each HAVE, and for every second one "interested" and "not interested" around the piece's transfer:
-// where everybody waits for the next piece, one that a neighbour gets is news to half of its neighbours.
-constexpr double kMessagesAHave = 2;
+// Packets with HAVEs and words about slots that a host sends for each piece, where it has so many neighbours:
+// idle ones are told of several pieces at once. Counted in a race of 40 hosts.
+constexpr double kPacketsAPiece = 12;
 // Packets of a host's few transfers that wait at it and in the switch ahead of a message; and how long at
 // least, on fast links (Linux lets a connection queue a millisecond's worth).
-constexpr double kPacketsAhead = 64;
+constexpr double kPacketsAhead = 32;
 constexpr double kQueued = 0.001;
 // Buckets of the event queue in which one piece leaves each of its links.
 constexpr double kBucketsAPiece = 200;
@@ -52,9 +52,9 @@ double leecher_overhead(const Scenario& scenario, std::uint32_t connections) {
     const double share = std::min(1.0, slots_of(scenario) / connections);
     const double spacing = segment / (scenario.rate / (share * connections));
     const double acks = kHeader / segment / (2 * spacing > kAckWaits ? 1 : 2);
-    // Behind data on its way to the same peer a message costs its own bytes; elsewhere a packet and an ACK.
-    const double message = kHave + (1 - share) * 2 * kHeader;
-    const double messages = connections * kMessagesAHave * message / scenario.piece_size;
+    // Each of those packets is acknowledged.
+    const double packets = std::min<double>(connections, kPacketsAPiece);
+    const double messages = (connections * kHave + packets * 2 * kHeader) / scenario.piece_size;
     return kHeader / segment + acks + kRequest / kBlock + messages;
 }
 

@@ -4,7 +4,9 @@ add_library(shoal_swarm_plugin STATIC
   connection.cpp
   damage_watch.cpp
   equal_slots.cpp
+  eviction_shield.cpp
   fan_out.cpp
+  have_batches.cpp
   item_talk.cpp
   leecher_peer.cpp
   no_delay.cpp
@@ -17,6 +19,7 @@ add_library(shoal_swarm_plugin STATIC
   rack_dialling.cpp
   rack_key.cpp
   request_limits.cpp
+  send_hold.cpp
   slot_peer.cpp
   standard_peer.cpp
   torrent_dialler.cpp

@@ -14,18 +14,20 @@
 ///
 /// On the wire it is plain BitTorrent. A shoal peer says so in its extended handshake (BEP 10), under
 /// "shoal", a dictionary that others ignore: "ration" holds the id of an origin that rations, "rack" the name
-/// of a leecher's rack. Pieces are shown with HAVE, taken back with lt_donthave (BEP 54), requests refused
-/// with REJECT (BEP 6), and the release is HAVE_ALL (BEP 6). One message of our own, "shoal_origins" in the
-/// handshake's "m", goes from a leecher to a rationing origin only: 8 bytes, big-endian, for the id of each
-/// other rationing origin that the leecher is connected with. Another one, "shoal_slots", goes between any
-/// two of them, and says who has an unchoke slot or wants one (see EqualSlots).
+/// of a leecher's rack, "host" its number there. Pieces are shown with HAVE, taken back with lt_donthave (BEP
+/// 54), requests refused with REJECT (BEP 6), and the release is HAVE_ALL (BEP 6). One message of our own,
+/// "shoal_origins" in the handshake's "m", goes from a leecher to a rationing origin only: 8 bytes,
+/// big-endian, for the id of each other rationing origin that the leecher is connected with. Another one,
+/// "shoal_slots", goes between any two of them, and says who has an unchoke slot or wants one (see
+/// EqualSlots). With "shoal_import", 4 bytes for the index of a piece, a host asks one of another rack for an
+/// ALLOWED_FAST (BEP 6).
 namespace shoal::client {
 
 struct FanOutOptions {
     /// Torrents that start complete ration their pieces until the swarm has them all.
     bool ration = true;
     policy::RationOptions rationing;
-    /// A round trip takes less than a piece. Hosts that name no rack then agree upon who serves whom (see
+    /// A round trip takes less than a piece. Hosts then agree upon who serves whom (see
     /// EqualSlots) and reserve one piece at a time at each other, and who has few neighbours when its first
     /// piece is here looks for more.
     bool short_trips = false;

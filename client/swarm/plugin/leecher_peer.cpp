@@ -22,7 +22,7 @@ void LeecherPeer::add_handshake(lt::entry& handshake) {
     if (!offered_) return;
     lt::entry& ours = handshake[std::string(wire::kHandshakeKey)];
     ours = lt::entry(lt::entry::dictionary_type{});
-    rack_key::add(ours, torrent->racks().rack());
+    rack_key::add(ours, torrent->racks().rack(), torrent->self());
 }
 
 bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
@@ -38,7 +38,8 @@ bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     if (!ration) {
         const std::string_view rack = rack_key::of(theirs);
         if (!rack.empty() && !torrent->racks().rack().empty())
-            neighbour_ = torrent->racks().joined(connection_, rack, TorrentPolicy::now());
+            neighbour_ =
+                torrent->racks().joined(connection_, rack, rack_key::host_of(theirs), TorrentPolicy::now());
         return true;
     }
     link_.emplace(true, TorrentPolicy::now());

@@ -8,8 +8,14 @@
 
 namespace shoal::client::rack_key {
 
-void add(libtorrent::entry& shoal, const std::string& rack) {
-    if (!rack.empty()) shoal[std::string(wire::kRackKey)] = rack;
+void add(libtorrent::entry& shoal, const std::string& rack, std::uint64_t host) {
+    if (rack.empty()) return;
+    shoal[std::string(wire::kRackKey)] = rack;
+    shoal[std::string(wire::kHostKey)] = static_cast<std::int64_t>(host);
+}
+
+std::uint64_t host_of(const libtorrent::bdecode_node& shoal) {
+    return static_cast<std::uint64_t>(shoal.dict_find_int_value(std::string(wire::kHostKey)));
 }
 
 std::string_view of(const libtorrent::bdecode_node& shoal) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/swarm/plugin/client_id.hpp"
+#include "client/swarm/plugin/request_queue.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -22,12 +23,6 @@ constexpr int kTakesHundreds = 250;
 constexpr std::uint16_t kFirstRequests = 128;
 /// Transmission's own 512: what is missing from them at first is half a second's content less.
 constexpr std::uint16_t kFirstToTransmission = 512;
-
-/// libtorrent has no setting for either, and its library does not export the functions.
-struct RequestQueue : lt::peer_connection {
-    static constexpr auto kDesired = &RequestQueue::m_desired_queue_size;  ///< grows as blocks come
-    static constexpr auto kMost = &RequestQueue::m_max_out_request_queue;
-};
 
 class Limited : public lt::peer_plugin {
   public:

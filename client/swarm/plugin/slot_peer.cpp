@@ -6,12 +6,25 @@
 #include <string>
 #include <utility>
 
+#include "client/swarm/plugin/connection.hpp"
 #include "client/swarm/plugin/piece_index.hpp"
+#include "client/swarm/plugin/rack_key.hpp"
 #include "client/swarm/plugin/torrent_policy.hpp"
 #include "client/swarm/plugin/wire.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
+
+namespace {
+
+/// What the peer calls one of our messages; 0: it does not know it.
+std::uint8_t message_id(const lt::bdecode_node& handshake, std::string_view name) {
+    const auto messages = handshake.dict_find_dict("m");
+    const auto id = messages ? messages.dict_find_int_value(std::string(name), 0) : std::int64_t{0};
+    return static_cast<std::uint8_t>(id > 0 && id <= UINT8_MAX ? id : 0);
+}
+
+}  // namespace
 
 SlotPeer* SlotPeer::of(const lt::peer_connection_handle& connection) {
     if (connection.native_handle() == nullptr) return nullptr;
@@ -47,6 +60,7 @@ void SlotPeer::add_handshake(lt::entry& handshake) {
     const auto torrent = torrent_.lock();
     if (torrent == nullptr || !torrent->wants_everything()) return;
     handshake["m"][std::string(wire::kSlotsMessage)] = std::int64_t{wire::kSlotsId};
+    handshake["m"][std::string(wire::kImportMessage)] = std::int64_t{wire::kImportId};
     rations_ = torrent->ration() != nullptr && !torrent->ration()->released();
 }
 
@@ -54,15 +68,21 @@ bool SlotPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     const auto torrent = torrent_.lock();
     EqualSlots* slots = this->slots();
     if (slots == nullptr || equal_ || !torrent->wants_everything()) return true;
-    const auto messages = handshake.dict_find_dict("m");
-    const auto message =
-        messages ? messages.dict_find_int_value(std::string(wire::kSlotsMessage), 0) : std::int64_t{0};
-    if (message <= 0 || message > UINT8_MAX) return true;
+    const std::uint8_t message = message_id(handshake, wire::kSlotsMessage);
+    if (message == 0) return true;
     equal_ = true;
-    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
-    rationed_ = theirs && theirs.dict_find_int(std::string(wire::kRationKey));
     if (id_) slots->remove(*id_);
-    id_ = slots->add(connection_, static_cast<std::uint8_t>(message));
+    id_ = slots->add(connection_, message);
+    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
+    if (theirs && theirs.dict_find_int(std::string(wire::kRationKey))) slots->is_rationing(*id_);
+    const std::string_view rack = rack_key::of(theirs);
+    const std::uint8_t import_id = message_id(handshake, wire::kImportMessage);
+    if (import_id != 0 && !rack.empty() && !torrent->racks().rack().empty()) {
+        if (rack == torrent->racks().rack())
+            slots->imports().mate_joined(*id_, rack_key::host_of(theirs));
+        else
+            slots->is_outsider(*id_, import_id);
+    }
     torrent->chooses();
     if (!rations_) slots->serve(*id_);
     return true;
@@ -77,7 +97,9 @@ void SlotPeer::on_disconnect(const lt::error_code&) {
 
 bool SlotPeer::on_unchoke() {
     EqualSlots* slots = this->slots();
-    return slots != nullptr && equal_ && !rationed_ && !slots->suppliers().serves(*id_);
+    if (slots == nullptr || !equal_) return false;
+    slots->set_depth(*id_);
+    return !slots->rations(*id_) && !slots->suppliers().serves(*id_);
 }
 
 bool SlotPeer::interested(bool now) {
@@ -91,27 +113,40 @@ bool SlotPeer::interested(bool now) {
 bool SlotPeer::on_have(lt::piece_index_t piece) {
     EqualSlots* slots = this->slots();
     if (slots == nullptr || !equal_) return false;
-    slots->suppliers().announced(*id_, from_libtorrent(piece));
-    slots->answer();
+    slots->announced(*id_, from_libtorrent(piece));
     return false;
 }
 
-bool SlotPeer::on_allowed_fast(lt::piece_index_t) {
-    return equal_;
+bool SlotPeer::announced_many() {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->suppliers().announced_many(*id_);
+    slots->imports().announced_many();
+    return false;
+}
+
+bool SlotPeer::on_allowed_fast(lt::piece_index_t piece) {
+    EqualSlots* slots = this->slots();
+    return equal_ && (slots == nullptr || !slots->imports().awaits({*id_, from_libtorrent(piece)}));
 }
 
 bool SlotPeer::on_request(const lt::peer_request&) {
     EqualSlots* slots = this->slots();
-    if (slots != nullptr && equal_) slots->served().asked(*id_);
+    if (slots == nullptr || !equal_) return false;
+    slots->served().asked(*id_);
+    slots->batches().release(*id_);
     return false;
+}
+
+void SlotPeer::sent_piece(const lt::peer_request&) {
+    EqualSlots* slots = this->slots();
+    if (slots != nullptr && equal_) slots->batches().release(*id_);
 }
 
 bool SlotPeer::on_piece(const lt::peer_request& block, lt::span<const char>) {
     EqualSlots* slots = this->slots();
     if (slots == nullptr) return false;
-    slots->suppliers().received(id(*slots), from_libtorrent(block.piece),
-                                static_cast<std::uint32_t>(block.start));
-    slots->answer();
+    slots->received(id(*slots), from_libtorrent(block.piece), static_cast<std::uint32_t>(block.start));
     return false;
 }
 
@@ -122,16 +157,28 @@ bool SlotPeer::on_reject(const lt::peer_request& block) {
 }
 
 void SlotPeer::sent_request(const lt::peer_request& block) {
-    if (EqualSlots* slots = this->slots()) slots->suppliers().asked(id(*slots), from_libtorrent(block.piece));
+    if (EqualSlots* slots = this->slots())
+        slots->asked(id(*slots), from_libtorrent(block.piece), static_cast<std::uint32_t>(block.start));
+}
+
+void SlotPeer::allow(policy::PieceIndex piece) {
+    // A peer that asks and never reads must not fill this host's memory with answers.
+    constexpr int kLongestBacklog = 1 << 20;
+    if (connection_.native_handle()->send_buffer_size() < kLongestBacklog)
+        send(connection_, wire::allowed_fast(piece));
 }
 
 bool SlotPeer::on_extended(int length, int message, lt::span<const char> body) {
+    if (message == wire::kImportId) {
+        const auto piece = wire::parse_import_request({body.data(), static_cast<std::size_t>(body.size())});
+        if (equal_ && piece && body.size() == length) allow(*piece);
+        return true;
+    }
     if (message != wire::kSlotsId) return false;
     EqualSlots* slots = this->slots();
     if (slots == nullptr || !equal_ || length != 1 || body.size() != 1) return true;
     const auto kind = static_cast<std::uint8_t>(body[0]);
     if (kind > static_cast<std::uint8_t>(EqualSlots::Message::kStarve)) return true;
-    rationed_ = false;
     slots->heard(*id_, static_cast<EqualSlots::Message>(kind));
     return true;
 }

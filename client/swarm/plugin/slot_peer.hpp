@@ -32,10 +32,13 @@ class SlotPeer : public libtorrent::peer_plugin {
     bool on_interested() override { return interested(true); }
     bool on_not_interested() override { return interested(false); }
     bool on_have(libtorrent::piece_index_t piece) override;
+    bool on_bitfield(const libtorrent::bitfield&) override { return announced_many(); }
+    bool on_have_all() override { return announced_many(); }
     bool on_allowed_fast(libtorrent::piece_index_t piece) override;
     bool on_request(const libtorrent::peer_request& block) override;
     bool on_piece(const libtorrent::peer_request& block, libtorrent::span<const char> bytes) override;
     bool on_reject(const libtorrent::peer_request& block) override;
+    void sent_piece(const libtorrent::peer_request& block) override;
     void sent_request(const libtorrent::peer_request& block) override;
     bool on_extended(int length, int message, libtorrent::span<const char> body) override;
 
@@ -47,13 +50,15 @@ class SlotPeer : public libtorrent::peer_plugin {
     policy::PeerId id(EqualSlots& slots);
     /// @return false: libtorrent is to see it too
     bool interested(bool now);
+    bool announced_many();
+    /// Lets the peer fetch one piece without a slot.
+    void allow(policy::PieceIndex piece);
 
     libtorrent::peer_connection_handle connection_;
     std::weak_ptr<TorrentPolicy> torrent_;
     std::optional<policy::PeerId> id_;
-    bool equal_ = false;     ///< both ends know the message
-    bool rations_ = false;   ///< this host is an origin that rations, and serves whom it likes
-    bool rationed_ = false;  ///< the peer is
+    bool equal_ = false;    ///< both ends know the message
+    bool rations_ = false;  ///< this host is an origin that rations, and serves whom it likes
 };
 
 }  // namespace shoal::client

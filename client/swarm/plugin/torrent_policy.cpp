@@ -40,7 +40,7 @@ TorrentPolicy::TorrentPolicy(lt::torrent_handle torrent, std::shared_ptr<const F
       self_(self),
       seed_(seed),
       neighbours_(options_->neighbour_silence),
-      racks_(torrent_, options_->rack, options_->neighbours, now()),
+      racks_(torrent_, options_->rack, self, options_->neighbours, now()),
       view_(std::move(view)),
       uplink_(std::move(uplink)),
       idle_since_(now()) {}
@@ -58,6 +58,7 @@ void TorrentPolicy::on_files_checked() {
                                      : torrent_.status(lt::status_flags_t{}).is_seeding;
     if (!options_->ration || info == nullptr) return;
     rations_ = complete_from_start_ && info->num_pieces() > 1;
+    if (!complete_from_start_ && options_->short_trips && info->num_pieces() >= kManyPieces) racks_.search();
     if (info->num_pieces() == 1) {
         one_piece_ = std::make_shared<OnePieceSwarm>();
         one_piece_->queue = uplink_->queue;
@@ -87,10 +88,9 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
 void TorrentPolicy::use_equal_slots(const Connection& connection) {
     const bool seeds = complete_from_start_ && !rations_;
     const bool distrusted = distrusted_.count(connection.remote().address()) != 0;
-    if (!options_->short_trips || !options_->rack.empty() || one_piece_ != nullptr || seeds || distrusted)
-        return;
+    if (!options_->short_trips || one_piece_ != nullptr || seeds || distrusted) return;
     if (slots_ == nullptr) {
-        slots_ = std::make_unique<EqualSlots>(seed_);
+        slots_ = std::make_unique<EqualSlots>(self_, seed_);
         begin_slots();
     }
     Connection(connection).add_extension(std::make_shared<SlotPeer>(connection, weak_from_this()));
@@ -99,7 +99,7 @@ void TorrentPolicy::use_equal_slots(const Connection& connection) {
 void TorrentPolicy::begin_slots() {
     const auto info = torrent_.torrent_file();
     if (slots_ == nullptr || info == nullptr) return;
-    slots_->suppliers().begin(layout_of(*info));
+    slots_->begin(layout_of(*info));
     for (const lt::piece_index_t piece : info->piece_range()) {
         if (torrent_.have_piece(piece)) slots_->suppliers().verified(from_libtorrent(piece));
     }
@@ -125,7 +125,7 @@ std::uint32_t TorrentPolicy::group_of(std::string_view rack) {
 }
 
 void TorrentPolicy::remove_peer(policy::PeerId peer) {
-    peers_.erase(peer);
+    if (const auto gone = peers_.extract(peer)) shield_.forget(gone.mapped().connection);
     ration_->peer_left(peer, now());
     act();
     publish();  // without peers there are no more ticks
@@ -140,6 +140,7 @@ void TorrentPolicy::act() {
         if (peer.connection.native_handle() == nullptr || peer.connection.is_disconnecting()) continue;
         switch (action.what) {
             case What::kOffer:
+                shield_.protect(peer.connection);
                 send(peer.connection, wire::have(action.piece));
                 unchoke(peer.connection);
                 break;
@@ -148,6 +149,7 @@ void TorrentPolicy::act() {
                     send(peer.connection, wire::dont_have(peer.dont_have_id, action.piece));
                 break;
             case What::kRelease:
+                shield_.forget(peer.connection);
                 SlotPeer::release(peer.connection);
                 if (peer.told) send(peer.connection, wire::have_all());
                 break;
@@ -163,11 +165,7 @@ void TorrentPolicy::act() {
 
 void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
     idle_since_ = now();
-    if (slots_ != nullptr) {
-        slots_->suppliers().verified(from_libtorrent(piece));
-        slots_->served().got_piece();
-        slots_->act();
-    }
+    if (slots_ != nullptr) slots_->verified(from_libtorrent(piece));
     const auto info = torrent_.torrent_file();
     if (!first_block_ || !on_first_piece_ || info == nullptr) return;
     // A clock may be coarser than a piece.
@@ -215,9 +213,7 @@ void TorrentPolicy::tick() {
         act();
     }
     if (slots_ != nullptr && slots_->in_use()) {
-        slots_->served().tick();
-        slots_->suppliers().tick();
-        slots_->act();
+        slots_->tick();
         uplink_->choose();
     }
     const lt::torrent_status status = torrent_.status(lt::status_flags_t{});

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "client/swarm/plugin/equal_slots.hpp"
+#include "client/swarm/plugin/eviction_shield.hpp"
 #include "client/swarm/plugin/fan_out.hpp"
 #include "client/swarm/plugin/neighbours.hpp"
 #include "client/swarm/plugin/one_piece_peer.hpp"
@@ -153,6 +154,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     /// From the first connection on: most torrents of a daemon idle.
     std::unique_ptr<policy::Ration> ration_;
     std::unordered_map<policy::PeerId, Peer> peers_;
+    EvictionShield shield_;
     policy::PeerId next_peer_ = 1;
     std::map<std::string, std::uint32_t, std::less<>> groups_;  ///< racks, in the order they were heard of
     std::vector<Origin> origins_;

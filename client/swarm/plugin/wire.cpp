@@ -9,6 +9,7 @@ enum Message : std::uint8_t {
     kHave = 4,
     kHaveAll = 14,
     kReject = 16,
+    kAllowedFast = 17,
     kExtended = 20
 };
 
@@ -19,10 +20,23 @@ void put(std::string& out, Integer value) {
     }
 }
 
+template <typename Integer>
+Integer get(std::string_view bytes) {
+    Integer value = 0;
+    for (const char byte : bytes.substr(0, sizeof(Integer)))
+        value = value << 8 | static_cast<std::uint8_t>(byte);
+    return value;
+}
+
 std::string framed(const std::string& body) {
     std::string out;
     put(out, static_cast<std::uint32_t>(body.size()));
     return out + body;
+}
+
+std::string about_piece(std::string head, policy::PieceIndex piece) {
+    put(head, piece);
+    return framed(head);
 }
 
 }  // namespace
@@ -32,9 +46,11 @@ std::string keep_alive() {
 }
 
 std::string have(policy::PieceIndex piece) {
-    std::string body(1, kHave);
-    put(body, piece);
-    return framed(body);
+    return about_piece({kHave}, piece);
+}
+
+std::string allowed_fast(policy::PieceIndex piece) {
+    return about_piece({kAllowedFast}, piece);
 }
 
 std::string choke() {
@@ -58,10 +74,16 @@ std::string reject(policy::PieceIndex piece, std::uint32_t start, std::uint32_t 
 }
 
 std::string dont_have(std::uint8_t id, policy::PieceIndex piece) {
-    std::string body(1, kExtended);
-    put(body, id);
-    put(body, piece);
-    return framed(body);
+    return about_piece({kExtended, static_cast<char>(id)}, piece);
+}
+
+std::string import_request(std::uint8_t id, policy::PieceIndex piece) {
+    return about_piece({kExtended, static_cast<char>(id)}, piece);
+}
+
+std::optional<policy::PieceIndex> parse_import_request(std::string_view body) {
+    if (body.size() != sizeof(policy::PieceIndex)) return std::nullopt;
+    return get<policy::PieceIndex>(body);
 }
 
 std::string slots(std::uint8_t id, std::uint8_t kind) {
@@ -85,11 +107,8 @@ std::optional<std::vector<policy::OriginId>> parse_origins(std::string_view body
     constexpr std::size_t kSize = sizeof(policy::OriginId);
     if (body.size() % kSize != 0) return std::nullopt;
     std::vector<policy::OriginId> ids;
-    for (std::size_t at = 0; at < body.size(); at += kSize) {
-        policy::OriginId id = 0;
-        for (std::size_t n = 0; n < kSize; ++n) id = id << 8 | static_cast<std::uint8_t>(body[at + n]);
-        ids.push_back(id);
-    }
+    for (std::size_t at = 0; at < body.size(); at += kSize)
+        ids.push_back(get<policy::OriginId>(body.substr(at)));
     return ids;
 }
 

@@ -5,8 +5,10 @@ add_library(shoal_swarm_policy STATIC
   piece_book.cpp
   places.cpp
   rack.cpp
+  rack_imports.cpp
   ration.cpp
   ration_state.cpp
+  request_depth.cpp
   roster.cpp
   served_peers.cpp
   standard_share.cpp

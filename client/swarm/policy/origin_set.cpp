@@ -3,23 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "client/swarm/policy/rendezvous.hpp"
+
 namespace shoal::policy {
-namespace {
-
-// The finaliser of splitmix64: every bit of the input moves every bit of the result.
-std::uint64_t mix(std::uint64_t x) {
-    x ^= x >> 30;
-    x *= 0xbf58476d1ce4e5b9U;
-    x ^= x >> 27;
-    x *= 0x94d049bb133111ebU;
-    return x ^ (x >> 31);
-}
-
-std::uint64_t weight(OriginId origin, PieceIndex piece) {
-    return mix(mix(origin) + 0x9e3779b97f4a7c15U * (piece + 1ULL));
-}
-
-}  // namespace
 
 bool OriginSet::report(PeerId reporter, std::vector<OriginId> others) {
     if (others.size() > kMostFromOne) others.resize(kMostFromOne);
@@ -43,9 +29,9 @@ bool OriginSet::refresh() {
 }
 
 bool OriginSet::owns(PieceIndex piece) const {
-    const std::uint64_t own = weight(self_, piece);
+    const std::uint64_t own = rendezvous_weight(self_, piece);
     return std::none_of(others_.begin(), others_.end(), [&](OriginId other) {
-        const std::uint64_t theirs = weight(other, piece);
+        const std::uint64_t theirs = rendezvous_weight(other, piece);
         return theirs > own || (theirs == own && other > self_);
     });
 }

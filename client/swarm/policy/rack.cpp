@@ -2,45 +2,39 @@
 
 #include <algorithm>
 
+#include "client/swarm/policy/rendezvous.hpp"
+
 namespace shoal::policy {
 
-void RackNeighbours::joined(PeerId peer, bool mate, Dialled by, bool known, TimePoint now) {
+void RackNeighbours::mate_joined(PeerId peer, bool known, TimePoint now) {
     left(peer);
-    if (!mate) {
-        others_.push_back({peer, by});
-        return;
-    }
     mates_.push_back(peer);
     if (!known) last_mate_ = now;
 }
 
+void RackNeighbours::outsider_joined(PeerId peer, std::uint64_t host) {
+    left(peer);
+    others_.emplace(mix_bits(self_ ^ host), peer);
+}
+
 void RackNeighbours::left(PeerId peer) {
-    mates_.erase(std::remove(mates_.begin(), mates_.end(), peer), mates_.end());
-    others_.erase(
-        std::remove_if(others_.begin(), others_.end(), [&](const Other& o) { return o.peer == peer; }),
-        others_.end());
+    std::erase(mates_, peer);
+    std::erase_if(others_, [peer](const auto& other) { return other.second == peer; });
 }
 
 std::uint32_t RackNeighbours::others_wanted() const {
-    const auto mates = static_cast<std::uint32_t>(mates_.size());
-    // Each neighbour in the rack replaces two elsewhere: half a dozen of them pass on what comes in.
-    const std::uint32_t spare = options_.connections - std::min(options_.connections, 2 * mates);
-    return std::max(options_.fewest, spare);
+    // A host without racks has as many neighbours that dial it as it dials. Each neighbour in the rack
+    // replaces four of those: half a dozen of them pass on what comes in.
+    const std::uint32_t all = 2 * options_.connections;
+    const auto replaced = static_cast<std::uint32_t>(4 * mates_.size());
+    return std::max(options_.outside, all - std::min(all, replaced));
 }
 
 std::vector<PeerId> RackNeighbours::too_many() const {
-    const std::uint32_t wanted = others_wanted();
     std::vector<PeerId> surplus;
-    std::uint32_t kept = 0;
-    std::uint32_t dialled = 0;
-    for (const Other& other : others_) {
-        const bool ours = other.by == Dialled::kByUs;
-        if (kept == options_.incoming * wanted || (ours && dialled == wanted)) {
-            surplus.push_back(other.peer);
-            continue;
-        }
-        ++kept;
-        if (ours) ++dialled;
+    std::uint32_t place = 0;
+    for (const auto& [rank, peer] : others_) {
+        if (++place > others_wanted()) surplus.push_back(peer);
     }
     return surplus;
 }
@@ -51,7 +45,9 @@ bool RackNeighbours::settled(TimePoint now) const {
 
 std::uint32_t RackNeighbours::missing() const {
     const auto others = static_cast<std::uint32_t>(others_.size());
-    return options_.fewest - std::min(options_.fewest, others);
+    // Of its best ones some have better ones: a host is content with half.
+    const std::uint32_t fewest = (options_.outside + 1) / 2;
+    return fewest - std::min(fewest, others);
 }
 
 }  // namespace shoal::policy

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "client/swarm/policy/types.hpp"
@@ -11,28 +12,32 @@ namespace shoal::policy {
 /// everybody is everybody's neighbour, most of what they exchange goes through it, and each piece comes in
 /// many times. So a host that has neighbours in its own rack keeps few elsewhere: enough to bring each piece
 /// in, and to keep the racks connected.
+///
+/// Both ends of a connection give it the same rank, by lot, and each keeps its best ones (as in BEP 40). If
+/// hosts kept their oldest ones, the rack that starts first would serve all others through its one uplink.
 class RackNeighbours {
   public:
     struct Options {
         std::uint32_t connections = 14;  ///< that a host dials until it has
-        std::uint32_t fewest = 1;        ///< to other racks, dialled
-        /// It takes so many times as many of other racks as it dials: who comes late finds room.
-        std::uint32_t incoming = 3;
+        std::uint32_t outside = 8;       ///< neighbours in other racks, where it has many in its own
         /// No new neighbour in the rack for so long: there are no more.
         Duration settled = std::chrono::seconds(20);
     };
 
-    RackNeighbours(Options options, TimePoint now) : options_(options), last_mate_(now) {}
+    /// @param self  the number by which other hosts know this one
+    RackNeighbours(std::uint64_t self, Options options, TimePoint now)
+        : self_(self), options_(options), last_mate_(now) {}
 
-    enum class Dialled { kByUs, kByThem };
-    /// @param mate  it is in our rack
-    /// @param known  it was connected before: it tells nothing about whether there are more
-    void joined(PeerId peer, bool mate, Dialled by, bool known, TimePoint now);
+    /// A host of this rack. @param known  it was connected before: it tells nothing about whether there are
+    /// more
+    void mate_joined(PeerId peer, bool known, TimePoint now);
+    /// @param host  its `self`
+    void outsider_joined(PeerId peer, std::uint64_t host);
     void left(PeerId peer);
 
-    /// The newest of other racks that are too many; they still count until they left.
+    /// Those of other racks that are too many; they still count until they left.
     [[nodiscard]] std::vector<PeerId> too_many() const;
-    /// How many of other racks to dial.
+    /// How many of other racks to keep.
     [[nodiscard]] std::uint32_t others_wanted() const;
     /// Everybody in our rack is found: dialling finds nobody to keep, but where too few leave the rack.
     [[nodiscard]] bool settled(TimePoint now) const;
@@ -40,14 +45,10 @@ class RackNeighbours {
     [[nodiscard]] std::uint32_t missing() const;
 
   private:
-    struct Other {
-        PeerId peer;
-        Dialled by;
-    };
-
+    std::uint64_t self_;
     Options options_;
     std::vector<PeerId> mates_;
-    std::vector<Other> others_;  ///< oldest first
+    std::multimap<std::uint64_t, PeerId> others_;  ///< by rank, the best first
     TimePoint last_mate_;
 };
 

@@ -95,7 +95,7 @@ class Ration {
     void sent(PeerId peer, PieceIndex piece, std::uint32_t bytes, TimePoint now);
     /// What a shoal peer says about other rationing origins.
     void origins_reported(PeerId peer, std::vector<OriginId> others, TimePoint now);
-    /// Stalls and rests; call it about once a second, more often in a fast swarm.
+    /// Stalls and rests; call it about once a second. In a fast swarm the other events see to them too.
     void tick(TimePoint now);
 
     /// What is to be done since the last call, in order.

@@ -185,8 +185,9 @@ bool Ration::State::stalled(const Peer& peer, const HandOut& out, TimePoint now)
            now - out.at >= std::max(2 * options_.stall_at_most, 8 * usual);
 }
 
-void Ration::State::tick(TimePoint now) {
-    if (released) return;
+void Ration::State::sweep(TimePoint now) {
+    swept_ = now;
+    late_ = 0;
     for (auto& [id, peer] : roster_.all()) {
         if (peer.rests_until && *peer.rests_until <= now) {
             peer.rests_until.reset();
@@ -198,7 +199,18 @@ void Ration::State::tick(TimePoint now) {
             if (stalled(peer, out, now)) stuck.push_back(out.piece);
         }
         for (const PieceIndex piece : stuck) take_back(peer, piece, now);
+        for (const HandOut& out : peer.hand_outs) late_ += is_late(peer, out, now) ? 1U : 0U;
     }
+}
+
+bool Ration::State::is_late(const Peer& peer, const HandOut& out, TimePoint now) const {
+    if (peer.standard || usual_seconds_ == 0 || out.bytes_sent >= layout_.size_of(out.piece)) return false;
+    return seconds_between(std::max(peer.progress, out.at), now) > usual_seconds_;
+}
+
+void Ration::State::tick(TimePoint now) {
+    if (released) return;
+    sweep(now);
     hand_out_more(now);
     repeat_overdue(now);
     if (handed_out_ == 0) share_.unlimit();
@@ -210,6 +222,8 @@ void Ration::State::tick(TimePoint now) {
 
 void Ration::State::go_on(TimePoint now) {
     if (released) return;
+    // A tick may be as long as the whole transfer.
+    if (usual_seconds_ > 0 && seconds_between(swept_, now) >= usual_seconds_ / 2) sweep(now);
     hand_out_more(now);
     repeat_overdue(now);
     tell_standard();

@@ -61,6 +61,11 @@ class Ration::State {
     void unclaim_all(const Peer& peer);
     void hand_out(Peer& peer, PieceIndex piece, TimePoint now);
     void go_on(TimePoint now);
+    /// Looks at all peers: who has rested, fallen silent or stalled.
+    void sweep(TimePoint now);
+    /// Nothing of it has moved for as long as a whole piece takes. Its peer keeps it, but another piece may
+    /// use the link meanwhile.
+    [[nodiscard]] bool is_late(const Peer& peer, const HandOut& out, TimePoint now) const;
     void hand_out_more(TimePoint now);
     void repeat_overdue(TimePoint now);
     void release_when_done();
@@ -74,7 +79,8 @@ class Ration::State {
     /// A piece that is sent whole leaves its place: on slow links its HAVE comes seconds later, behind much
     /// else, and the link would idle until then. But peers that never claim anything get no more.
     [[nodiscard]] bool full() const {
-        return waiting_ >= window() || handed_out_ >= kMostUnclaimed * window();
+        const std::uint32_t spare = options_.window == 0 ? late_ : 0;  // a window that was chosen stays
+        return waiting_ >= window() + spare || handed_out_ >= kMostUnclaimed * window();
     }
     static constexpr std::uint32_t kMostUnclaimed = 3;
     /// What the share decided, as actions.
@@ -89,6 +95,7 @@ class Ration::State {
     StandardShare share_;
     std::uint32_t handed_out_ = 0;  ///< to shoal peers
     std::uint32_t waiting_ = 0;     ///< of those, not yet sent whole
+    std::uint32_t late_ = 0;        ///< of those, at the last sweep
     std::uint32_t taken_ = 0;       ///< by standard peers, and not yet claimed
     std::uint64_t finished_ = 0;
     std::uint32_t taken_back_ = 0;
@@ -99,6 +106,7 @@ class Ration::State {
     double usual_seconds_ = 0;  ///< their median
     std::size_t shoal_ = 0;     ///< peers
     std::uint64_t finished_at_last_tick_ = 0;
+    TimePoint swept_{};
     std::optional<TimePoint> stuck_since_;
 };
 

@@ -47,12 +47,12 @@ void ServedPeers::starves(PeerId peer) {
     if (found == peers_.end()) return;
     found->second.declined = false;
     if (found->second.served || served_ < kEqualSlots) return;
-    std::vector<PeerId> served;
+    std::pair<std::uint32_t, PeerId> richest{};
     for (const auto& [id, one] : peers_) {
-        if (one.served) served.push_back(id);
+        if (one.served) richest = std::max(richest, {pieces_(id), id});
     }
-    const PeerId chosen = served[random_() % served.size()];
-    stop(chosen, peers_.at(chosen));
+    if (richest.first < pieces_(peer) + kLead) return;
+    stop(richest.second, peers_.at(richest.second));
     give(peer, found->second);
 }
 

@@ -15,18 +15,21 @@ namespace shoal::policy {
 /// So many neighbours a host serves at a time, and so many serve it (see Suppliers). That the two are equal
 /// is what counts: then every link is used both ways. With one more on either side some hosts are asked by
 /// many and others by nobody, and a quarter of all links idles. With few, a piece moves from host to host in
-/// fast hops. Measured: docs/measurements/2026-12-20-equal-slots.md.
-inline constexpr std::uint32_t kEqualSlots = 4;
-/// Pieces that a rationing origin hands out at once to such hosts, at first. A host takes from four others
-/// beside the origin, so that five hosts take all that the origin's link carries. Each piece more makes all
+/// fast hops. Measured: docs/measurements/2026-12-20-equal-slots.md and 2026-12-25-real-speed.md.
+inline constexpr std::uint32_t kEqualSlots = 3;
+/// Pieces that a rationing origin hands out at once to such hosts, at first. A host takes from three others
+/// beside the origin, so that four hosts take all that the origin's link carries. Each piece more makes all
 /// of them late.
-inline constexpr std::uint32_t kOpenWindow = kEqualSlots + 2;
+inline constexpr std::uint32_t kOpenWindow = kEqualSlots + 1;
 
 /// Whom a host serves. A neighbour keeps its slot for as long as it finds something to ask for. Then the one
 /// gets it that has the fewest pieces, of equals one by lot. By lot alone a host with few neighbours would be
 /// served by half as many as others, and be done last.
 class ServedPeers {
   public:
+    /// Pieces that a peer must be ahead of another one to lose its slot to it. Each change idles a link.
+    static constexpr std::uint32_t kLead = 8;
+
     struct Change {
         PeerId peer;
         bool serve;  ///< or its slot is gone
@@ -43,7 +46,7 @@ class ServedPeers {
     /// The peer has as many suppliers as it takes, or finds nothing here. It says so when that changes.
     void declined(PeerId peer);
     void wants(PeerId peer);
-    /// It wants one, and hardly anybody serves it: another peer makes room, who has others.
+    /// It has long wanted one: the served peer with the most pieces makes room, if it has a lead.
     void starves(PeerId peer);
     /// It asked for a block.
     void asked(PeerId peer);

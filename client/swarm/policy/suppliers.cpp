@@ -16,6 +16,11 @@ constexpr std::uint32_t kBegAgain = 20;
 
 }  // namespace
 
+void Suppliers::begin(const Layout& layout) {
+    wanted_.begin(layout);
+    forget_useful();
+}
+
 void Suppliers::joined(PeerId peer, bool equal) {
     peers_[peer].equal = equal;
 }
@@ -29,15 +34,36 @@ void Suppliers::left(PeerId peer) {
     look_for_more();
 }
 
+void Suppliers::bar(PeerId id, bool barred) {
+    Peer& peer = peers_.at(id);
+    if (std::exchange(peer.barred, barred) == barred) return;
+    if (barred && peer.may_offer) decline(id, peer, 0);
+    look_for_more();
+}
+
+bool Suppliers::awaits_blocks() const {
+    return std::any_of(peers_.begin(), peers_.end(),
+                       [](const auto& one) { return !one.second.asked.empty(); });
+}
+
 bool Suppliers::room() const {
-    return serving_.size() < kEqualSlots;
+    return serving_.size() < kEqualSlots + (behind_ ? 1 : 0);
 }
 
 bool Suppliers::wants(PeerId id, Peer& peer) {
-    if (wanted_.complete()) return false;
-    for (std::uint32_t looked = 0; looked < wanted_.count(); ++looked) {
-        if (wanted_.wants(peer.next) && has_(id, peer.next)) return true;
-        peer.next = (peer.next + 1) % wanted_.count();
+    if (peer.barred || wanted_.complete()) return false;
+    if (!peer.useful) {
+        peer.useful.emplace();
+        for (PieceIndex piece = 0; piece < wanted_.count(); ++piece) {
+            if (wanted_.lacks(piece) && has_(id, piece)) peer.useful->push_back(piece);
+        }
+    }
+    std::vector<PieceIndex>& useful = *peer.useful;
+    for (std::size_t n = useful.size(); n-- > 0;) {
+        if (wanted_.wants(useful[n]) && has_(id, useful[n])) return true;
+        if (wanted_.lacks(useful[n])) continue;
+        useful[n] = useful.back();
+        useful.pop_back();
     }
     return false;
 }
@@ -60,7 +86,6 @@ bool Suppliers::offered(PeerId id) {
     peer.idles = false;
     peer.blocks = peer.slow = peer.quiet = 0;
     serving_.push_back(id);
-    had_enough_ = had_enough_ || !room();
     return true;
 }
 
@@ -86,9 +111,33 @@ void Suppliers::announced(PeerId id, PieceIndex piece) {
     const auto found = peers_.find(id);
     if (found == peers_.end()) return;
     Peer& peer = found->second;
+    // A peer may repeat a HAVE for ever.
+    if (peer.useful && peer.useful->size() >= wanted_.count()) peer.useful.reset();
+    if (peer.useful && wanted_.lacks(piece)) peer.useful->push_back(piece);
+    if (peer.barred) return;
     if (peer.equal && !peer.may_offer && !peer.serves && peer.rests == 0 && wanted_.wants(piece) && room())
         answer(id, peer, Need::kOne);
     if (++heard_ >= kBegAgain) beg();
+}
+
+void Suppliers::announced_many(PeerId id) {
+    if (const auto found = peers_.find(id); found != peers_.end()) found->second.useful.reset();
+}
+
+void Suppliers::failed(PieceIndex piece) {
+    wanted_.failed(piece);
+    forget_useful();
+}
+
+void Suppliers::forget_useful() {
+    for (auto& [id, peer] : peers_) peer.useful.reset();
+}
+
+void Suppliers::compare_with(std::uint32_t median) {
+    const bool behind = median >= wanted_.here() + (behind_ ? 0 : kBehind);
+    if (std::exchange(behind_, behind) == behind) return;
+    if (behind) return look_for_more();
+    if (serving_.size() > kEqualSlots) decline(serving_.front(), peers_.at(serving_.front()), 0);
 }
 
 void Suppliers::asked(PeerId id, PieceIndex piece) {
@@ -154,12 +203,12 @@ void Suppliers::look_for_more() {
         if (peer.equal && !peer.may_offer && !peer.serves && peer.rests == 0 && wants(id, peer))
             answer(id, peer, Need::kOne);
     }
-    beg();
+    if (serving_.size() <= kEqualSlots / 2) beg();
 }
 
 void Suppliers::beg() {
     heard_ = 0;
-    if (!had_enough_ || serving_.size() > kEqualSlots / 2) return;
+    if (!room()) return;
     std::pair<const PeerId, Peer>* next = nullptr;
     for (auto& one : peers_) {
         Peer& peer = one.second;
@@ -190,6 +239,7 @@ void Suppliers::part_from_slow() {
 }
 
 void Suppliers::tick() {
+    forget_useful();
     part_from_slow();
     for (auto& [id, peer] : peers_) {
         peer.rests = std::max(peer.rests - 1, 0);

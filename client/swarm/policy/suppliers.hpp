@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -17,10 +18,12 @@ namespace shoal::policy {
 /// It declines the slots of others, and asks for one again when it has room.
 class Suppliers {
   public:
+    static constexpr std::uint32_t kBehind = 5;  ///< pieces, see compare_with()
+
     enum class Need {
         kNone,  ///< of a slot, now
         kOne,
-        kUrgent  ///< it had enough suppliers, and has half of them at most
+        kUrgent  ///< no neighbour has offered it a free one
     };
     struct Answer {
         PeerId peer;
@@ -30,10 +33,12 @@ class Suppliers {
     /// @param has  whether a peer has a piece
     explicit Suppliers(std::function<bool(PeerId, PieceIndex)> has) : has_(std::move(has)) {}
 
-    void begin(const Layout& layout) { wanted_.begin(layout); }
+    void begin(const Layout& layout);
     /// @param equal  it gives its slots away as ServedPeers has it; others only bring pieces
     void joined(PeerId peer, bool equal);
     void left(PeerId peer);
+    /// The host takes no slot of a peer that is barred.
+    void bar(PeerId peer, bool barred);
 
     /// The peer offers a slot. @return whether it is taken
     bool offered(PeerId peer);
@@ -41,6 +46,8 @@ class Suppliers {
     void revoked(PeerId peer);
     /// It has one more piece.
     void announced(PeerId peer, PieceIndex piece);
+    /// It told of many pieces at once.
+    void announced_many(PeerId peer);
 
     // What is under way between this host and the peer.
     void asked(PeerId peer, PieceIndex piece);
@@ -48,7 +55,11 @@ class Suppliers {
     void received(PeerId peer, PieceIndex piece, std::uint32_t start);
     /// Also notices who of them brings nothing while the others bring much.
     void verified(PieceIndex piece);
-    void failed(PieceIndex piece) { wanted_.failed(piece); }
+    void failed(PieceIndex piece);
+    /// A host that is kBehind its neighbours takes one more supplier, until it has caught up with them. Slots
+    /// last long, and with slightly slow suppliers it would fall behind ever further.
+    /// @param median  of the pieces that its neighbours have
+    void compare_with(std::uint32_t median);
 
     /// About once a second: a supplier that stays much slower than the best one, or brings nothing, makes
     /// room for another.
@@ -56,24 +67,32 @@ class Suppliers {
     std::vector<Answer> take_answers() { return std::exchange(answers_, {}); }
 
     [[nodiscard]] bool serves(PeerId peer) const;
+    /// Of those that serve it now.
+    [[nodiscard]] std::size_t count() const { return serving_.size(); }
+    /// Whether blocks are on their way from anybody.
+    [[nodiscard]] bool awaits_blocks() const;
+    /// Whether the host would take one more slot.
+    [[nodiscard]] bool room() const;
+    [[nodiscard]] const WantedPieces& wanted() const { return wanted_; }
 
   private:
     struct Peer {
         bool equal = false;
+        bool barred = false;
         bool serves = false;
         bool may_offer = true;     ///< it was not declined since it was last asked
         bool idles = false;        ///< nothing of it was under way when a block came
         std::uint32_t begged = 0;  ///< how often
         int rests = 0;             ///< ticks in which it is not asked for a slot
-        PieceIndex next = 0;       ///< where the search for a wanted piece goes on
         std::uint32_t blocks = 0;  ///< since suppliers were compared
         std::uint32_t slow = 0;    ///< comparisons in a row in which it was much slower
         std::uint32_t quiet = 0;   ///< ticks in which blocks were under way and none came
         std::uint32_t heard = 0;   ///< pieces that were here when it last brought a block, or was first asked
         std::unordered_map<PieceIndex, std::uint32_t> asked;  ///< blocks on their way
+        /// What it has and this host lacked; nothing: to be found out. Spares a search of all pieces.
+        std::optional<std::vector<PieceIndex>> useful;
     };
 
-    [[nodiscard]] bool room() const;
     bool wants(PeerId id, Peer& peer);
     void answer(PeerId id, Peer& peer, Need need);
     /// Of suppliers that have nothing more to bring.
@@ -81,6 +100,7 @@ class Suppliers {
     void stop(PeerId id, Peer& peer);
     void decline(PeerId id, Peer& peer, int rests);
     void forget_asked(Peer& peer);
+    void forget_useful();
     void look_for_more();
     void beg();
     void part_from_slow();
@@ -90,7 +110,7 @@ class Suppliers {
     WantedPieces wanted_;
     std::unordered_map<PeerId, Peer> peers_;
     std::vector<PeerId> serving_;
-    bool had_enough_ = false;  ///< as many as there may be, at some time
+    bool behind_ = false;
     std::uint32_t heard_ = 0;  ///< HAVEs since it begged
     std::uint32_t here_ = 0;   ///< pieces, so far
     std::vector<Answer> answers_;

@@ -23,9 +23,12 @@ class WantedPieces {
     [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(pieces_.size()); }
     /// Whether all of them are here.
     [[nodiscard]] bool complete() const { return missing_ == 0; }
-    [[nodiscard]] bool wants(PieceIndex piece) const {
-        return piece < pieces_.size() && !pieces_[piece].here && pieces_[piece].asked == 0;
+    /// How many are.
+    [[nodiscard]] std::uint32_t here() const { return count() - missing_; }
+    [[nodiscard]] bool lacks(PieceIndex piece) const {
+        return piece < pieces_.size() && !pieces_[piece].here;
     }
+    [[nodiscard]] bool wants(PieceIndex piece) const { return lacks(piece) && pieces_[piece].asked == 0; }
 
     /// A block of it was asked for.
     void asked(PieceIndex piece);

@@ -1,0 +1,42 @@
+#include "client/swarm/policy/request_depth.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::policy {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Of a host with pieces of 16 blocks, after blocks have come at one pace for long.
+RequestDepth depth_after(Duration between_blocks, Duration round_trip) {
+    RequestDepth depth;
+    depth.begin({1000, 256 << 10, 0});
+    TimePoint now{1h};
+    depth.asked({0, 0}, now - round_trip);
+    for (PieceIndex piece = 0; piece < 20'000; ++piece, now += between_blocks)
+        depth.received({piece, 0}, now);
+    return depth;
+}
+
+TEST(RequestDepth, GivesANewSupplierItsShareOfAFastLink) {
+    EXPECT_EQ(depth_after(20us, 200us).blocks(2, 3), 166U) << "a third of ten milliseconds";
+}
+
+TEST(RequestDepth, CoversTwoRoundTrips) {
+    EXPECT_EQ(depth_after(1ms, 30ms).blocks(2, 3), 20U);
+}
+
+TEST(RequestDepth, LeavesOtherPiecesToOtherSuppliers) {
+    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 3), 8U);
+}
+
+TEST(RequestDepth, DoesNotHoldBackTheOnlySupplier) {
+    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 1), 100U);
+}
+
+TEST(RequestDepth, IsTwoBlocksOnASlowLink) {
+    EXPECT_EQ(depth_after(1s, 1s).blocks(1, 3), 2U);
+}
+
+}  // namespace
+}  // namespace shoal::policy
