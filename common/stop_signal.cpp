@@ -24,9 +24,9 @@ extern "C" void handle_stop_signal(int signal_number) {
     ask_to_stop();
 }
 
-void set_stop_handler(void (*handler)(int)) {
+void set_stop_handler() {
     struct sigaction action {};
-    action.sa_handler = handler;
+    action.sa_handler = handle_stop_signal;
     sigemptyset(&action.sa_mask);
     // No SA_RESTART: a command that waits in read(2) or accept(2) should wake up.
     for (const int signal_number : {SIGINT, SIGTERM}) ::sigaction(signal_number, &action, nullptr);
@@ -37,12 +37,12 @@ void set_stop_handler(void (*handler)(int)) {
 StopSignal::StopSignal() {
     stop_requested.store(false);
     stop_event.store(&event_);
-    set_stop_handler(handle_stop_signal);
+    set_stop_handler();
     std::signal(SIGPIPE, SIG_IGN);
 }
 
 StopSignal::~StopSignal() {
-    set_stop_handler(SIG_DFL);
+    // The handler stays: a signal that comes while the program ends must not replace its exit code.
     stop_event.store(nullptr);
 }
 
