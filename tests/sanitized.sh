@@ -9,7 +9,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 preset=${SHOAL_PRESET:-clang}
 reports=$PWD/build/$preset/reports
 cmake --preset "$preset"
-cmake --build --preset "$preset" --target shoal shoal-tracker torrentgen shoal-simulate crash_point shifted_clock reflinks time_scale time_scale_probe
+cmake --build --preset "$preset" --target {shoal,shoal-tracker,torrentgen}_manual shoal-simulate \
+    crash_point shifted_clock reflinks time_scale time_scale_probe
 rm -rf "$reports"
 mkdir -p "$reports"
 

@@ -19,8 +19,11 @@ class Growth(unittest.TestCase):
         temporary = tempfile.TemporaryDirectory(prefix="shoal-growth-")
         self.addCleanup(temporary.cleanup)
         self.folder = pathlib.Path(temporary.name)
+        # The address sanitizer, where there is one, would keep what was freed.
+        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=0:detect_stack_use_after_return=0"
         self.daemon = Background([program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.folder / "downloads",
-                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0"], self.folder / "log")
+                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0"], self.folder / "log",
+                                 env={**os.environ, "ASAN_OPTIONS": sanitizer})
         self.addCleanup(self.daemon.stop)
         self.rpc = self.daemon.wait_for(r"control port address=(\S+)").group(1)
 
