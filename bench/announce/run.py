@@ -21,13 +21,13 @@ TORRENTS = 1000
 PEERS = 100_000
 
 
-def load(server, mode, seconds):
+def load(server, mode, seconds, torrents=TORRENTS, peers=PEERS):
     url = f"http://127.0.0.1:{server.port}"
     if mode == "udp":
-        words = [program("udp_load"), str(server.port), str(seconds), str(TORRENTS), str(PEERS)]
+        words = [program("udp_load"), str(server.port), str(seconds), str(torrents), str(peers)]
     else:
         words = [tool("wrk"), "-t1", "-c64", f"-d{seconds}s", "-s", pathlib.Path(__file__).with_name("announce.lua"), url, "--", mode,
-                 str(TORRENTS), str(PEERS)]
+                 str(torrents), str(peers)]
     before = server.cpu_seconds()
     output = subprocess.run(["taskset", "-c", "1", *words], capture_output=True, text=True, check=True).stdout
     cpu = server.cpu_seconds() - before

@@ -58,7 +58,7 @@ class Run:
     def __init__(self, asked, client, folder, network):
         self.asked, self.client, self.folder, self.network = asked, client, folder, network
         self.watch = slow_time.Stopwatch(asked.time_scale)
-        self.announce = f"http://{network.hosts[0].address}:{PORT}/announce"
+        self.announce = f"{'udp' if asked.udp else 'http'}://{network.hosts[0].address}:{PORT}/announce"
         self.patience = asked.patience * asked.time_scale  # on this machine's clock
         self.row = {}
         self.daemons = []
@@ -168,9 +168,11 @@ def main(arguments):
                         help="the programs' clocks run K times slower (%(default)s)")
     parser.add_argument("--client", type=options.names("client", DOWNLOADERS), default=["shoal"],
                         metavar="NAME,...", help=f"of {', '.join(DOWNLOADERS)} (shoal)")
+    parser.add_argument("--udp", action="store_true", help="announce over UDP, not HTTP")
     parser.add_argument("--patience", type=options.checked(options.whole), default=900, metavar="S", help="for all copies (%(default)s)")
     asked = options.parse(parser, arguments)
-    record = {**results.begin(), "blobs": asked.blobs, "size": asked.size, "hosts": asked.hosts, "rate": asked.rate, "time_scale": asked.time_scale, "rows": {}}
+    record = {**results.begin(), "blobs": asked.blobs, "size": asked.size, "hosts": asked.hosts, "rate": asked.rate, "udp": asked.udp,
+              "time_scale": asked.time_scale, "rows": {}}
     for client in asked.client:
         record["rows"][client] = [run_once(asked, client) for _ in range(asked.rounds)]
     print(f"{asked.blobs} blobs of {asked.size} bytes, {asked.hosts} hosts; seconds\n")
