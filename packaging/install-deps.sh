@@ -22,7 +22,7 @@ bench=(mktorrent wrk)
 packages=(debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
-ci=(clang clang-tidy libclang-rt-14-dev)
+ci=(clang clang-tidy libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
 case "${1:-}" in

@@ -7,7 +7,7 @@ set(libraries shoal_swarm shoal_swarm_engine shoal_client_channels shoal_channel
 shoal_unit_test(fuzz_tests LIBRARIES ${libraries} SOURCES ${readers} readers_test.cpp)
 target_compile_definitions(fuzz_tests PRIVATE "SHOAL_FUZZ_CORPUS=\"${CMAKE_CURRENT_SOURCE_DIR}/corpus\"")
 
-if(SHOAL_SANITIZE MATCHES "fuzzer")  # the preset `fuzz`
+if(SHOAL_SANITIZE MATCHES "fuzzer")  # the presets `fuzz` and `clang`
   add_executable(fuzz_readers ${readers} fuzz_main.cpp)
   target_link_libraries(fuzz_readers PRIVATE ${libraries} GTest::gmock shoal_warnings)
   target_link_options(fuzz_readers PRIVATE -fsanitize=fuzzer)

@@ -1,39 +1,59 @@
 #!/usr/bin/env bash
-# Fuzzes the readers of strangers' bytes with libFuzzer, under the address and undefined-behaviour sanitizers.
-#   tests/fuzz/run.sh [--minutes N] [READER...]      N minutes in all, 5 unless said; all readers unless named
-# What it learns stays in build/fuzz/corpus and is used by the next run. Bytes that break something are in build/fuzz/found:
-# put them into tests/fuzz/corpus/READER, where the unit tests read them from then on.
-# A busy machine may keep one waiting for a minute: only what takes five is a find.
+# Fuzzes the readers of strangers' bytes with libFuzzer, under the address and undefined-behaviour sanitizers, one on each core.
+#   tests/fuzz/run.sh [--minutes N] [READER...]      N minutes of all readers together, 5 unless said; all readers unless named
+#   tests/fuzz/run.sh --keep                         writes the fewest inputs that reach all known edges into learned.tar.xz
+# A run begins with tests/fuzz/learned.tar.xz. What it learns stays in build/fuzz/corpus and is used by the next run. Bytes that break
+# something are in build/fuzz/found: put them into tests/fuzz/corpus/READER, where the unit tests read them from then on.
+# SHOAL_PRESET=clang takes that build, as CI does: it is there already, and slower.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-minutes=5
-if [ "${1-}" = --minutes ]; then
-    minutes=$2
-    shift 2
-fi
-cmake --preset fuzz
-cmake --build --preset fuzz --target fuzz_readers
-program=build/fuzz/bin/fuzz_readers
-[ $# -gt 0 ] || mapfile -t all < <("$program")
-[ $# -gt 0 ] || set -- "${all[@]}"
+preset=${SHOAL_PRESET:-fuzz}
+learned=tests/fuzz/learned.tar.xz
+export build=build/$preset
+export program=$build/bin/fuzz_readers
 
-broken=0
-mkdir -p build/fuzz/log
-printf '\n%-18s %12s %7s  %s\n' reader executions edges found
-for reader in "$@"; do
-    corpus=build/fuzz/corpus/$reader found=build/fuzz/found/$reader log=build/fuzz/log/$reader
+# fuzz SECONDS READER prints one row. A busy machine may keep an input waiting for a minute: only what takes five is a find.
+fuzz() {
+    local corpus=$build/corpus/$2 found=$build/found/$2 log=$build/log/$2 result=nothing executions edges
+    local known=("$corpus")
     mkdir -p "$corpus" "$found"
-    export FUZZ_READER=$reader
-    FUZZ_SAMPLES=$corpus "$program"
-    known=("$corpus")
-    [ -d "tests/fuzz/corpus/$reader" ] && known+=("tests/fuzz/corpus/$reader")
-    result=nothing
-    "$program" -max_total_time=$((minutes * 60 / $# + 1)) -max_len=4096 -timeout=300 -print_final_stats=1 \
+    [ -d "tests/fuzz/corpus/$2" ] && known+=("tests/fuzz/corpus/$2")
+    FUZZ_READER=$2 FUZZ_SAMPLES=$corpus "$program"
+    FUZZ_READER=$2 "$program" -max_total_time="$1" -max_len=4096 -timeout=300 -print_final_stats=1 \
         -artifact_prefix="$found/" "${known[@]}" 2>"$log" || result="see $log"
     executions=$(sed -n 's/^stat::number_of_executed_units: *//p' "$log")
     edges=$(sed -n 's/.* cov: \([0-9]*\) .*/\1/p' "$log" | tail -n 1)
-    printf '%-18s %12s %7s  %s\n' "$reader" "${executions:--}" "${edges:--}" "$result"
-    [ "$result" = nothing ] || broken=1
-done
-exit $broken
+    printf '%-18s %12s %7s  %s\n' "$2" "${executions:--}" "${edges:--}" "$result"
+    [ "$result" = nothing ] && return
+    tail -n 60 "$log" >&2
+    return 1
+}
+export -f fuzz
+
+keep() {
+    rm -rf "$build/kept"
+    for reader in "$@"; do
+        mkdir -p "$build/kept/$reader" "$build/corpus/$reader"
+        FUZZ_READER=$reader "$program" -merge=1 -use_counters=0 "$build/kept/$reader" "$build/corpus/$reader" 2>"$build/log/$reader"
+    done
+    tar --create --xz --sort=name --mtime=2000-01-01 --owner=0 --group=0 --numeric-owner --file "$learned" -C "$build/kept" .
+}
+
+cmake --preset "$preset"
+cmake --build --preset "$preset" --target fuzz_readers
+mkdir -p "$build/log" "$build/corpus"
+tar --extract --file "$learned" -C "$build/corpus"
+mapfile -t all < <("$program")
+
+minutes=5
+if [ "${1-}" = --keep ]; then
+    keep "${all[@]}"
+    exit
+elif [ "${1-}" = --minutes ]; then
+    minutes=$2
+    shift 2
+fi
+[ $# -gt 0 ] || set -- "${all[@]}"
+printf '\n%-18s %12s %7s  %s\n' reader executions edges found
+printf '%s\n' "$@" | xargs -n 1 -P "$(nproc)" bash -c 'fuzz "$@"' - $((minutes * 60 / $# + 1)) || exit 1
