@@ -114,7 +114,7 @@ class TwoTrackers(SharedTest):
     def test_a_user_of_redis_access_lists(self):
         self.redis.command("ACL", "SETUSER", "fleet", "on", ">right", "~shoal:*", "+@all")
         url = self.redis.url().replace("://", "://fleet:right@")
-        with Tracker("--shared", url) as one, self.tracker() as two:
+        with Tracker("--shared", url) as one, Tracker("--shared", self.redis.url()) as two:
             one.announce(1)
             self.eventually_counts(two, (0, 1, 0))
 
