@@ -161,6 +161,8 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
         ParsedFiles of_tree = parse_file_tree(tree, source_name);
         if (v1) {
             check_hybrid(files.files, of_tree.files, manifest.piece_size, source_name);
+            if (manifest.single_file && tree.dict_size() != 1)
+                throw bad_torrent(source_name, "it is one file for v1 and a folder for v2");
             auto root = of_tree.roots.begin();
             for (const FileEntry& file : files.files) {
                 files.roots.push_back(file.pad ? std::string_view() : *root++);
@@ -168,8 +170,9 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
         } else {
             files = std::move(of_tree);
             // One file directly below the root is that file alone, whatever the name says (BEP 52).
-            manifest.single_file =
-                files.files.size() == 1 && files.files[0].path.find('/') == std::string::npos;
+            // An empty folder beside it makes the root a folder, as libtorrent has it.
+            manifest.single_file = tree.dict_size() == 1 && files.files.size() == 1 &&
+                                   files.files[0].path.find('/') == std::string::npos;
             if (manifest.single_file) manifest.name = files.files[0].path;
             check_paths_differ(files.files, source_name);
         }
