@@ -6,12 +6,17 @@ string(CONFIGURE [[
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
     set(configuration "/etc")
   endif()
+  # Several installations from one build may run at once.
+  string(RANDOM LENGTH 12 run)
+  set(units "@CMAKE_CURRENT_BINARY_DIR@/units-${run}")
   foreach(unit shoal shoal-tracker)
     file(READ "@CMAKE_CURRENT_SOURCE_DIR@/${unit}.service" text)
     string(REPLACE "=/usr/bin/" "=${CMAKE_INSTALL_PREFIX}/@CMAKE_INSTALL_BINDIR@/" text "${text}")
     string(REPLACE " /etc/" " ${configuration}/" text "${text}")
-    file(WRITE "@CMAKE_CURRENT_BINARY_DIR@/${unit}.service" "${text}")
+    file(WRITE "${units}/${unit}.service" "${text}")
+    file(INSTALL DESTINATION "${CMAKE_INSTALL_PREFIX}/lib/systemd/system" TYPE FILE FILES "${units}/${unit}.service")
   endforeach()
+  file(REMOVE_RECURSE "${units}")
   foreach(pair "shoal-daemon.toml=shoal/daemon.toml" "shoal-tracker.toml=shoal-tracker/shoal-tracker.toml")
     string(REPLACE "=" ";" pair "${pair}")
     list(GET pair 0 example)
@@ -25,8 +30,6 @@ string(CONFIGURE [[
   endforeach()
 ]] install_for_services @ONLY)
 install(CODE "${install_for_services}")
-install(FILES "${CMAKE_CURRENT_BINARY_DIR}/shoal.service" "${CMAKE_CURRENT_BINARY_DIR}/shoal-tracker.service"
-  DESTINATION lib/systemd/system)
 install(FILES "${PROJECT_SOURCE_DIR}/examples/shoal-daemon.toml" "${PROJECT_SOURCE_DIR}/examples/shoal-tracker.toml"
   DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples")
 install(DIRECTORY grafana prometheus python DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples"
