@@ -195,6 +195,10 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
                               fmt::format("{} piece hashes for {} pieces", out.pieces.size() / 20, pieces));
         }
         manifest.info_hash_v1 = hashing::hex_digest(hashing::Algorithm::kSha1, raw_bytes(node));
+    } else if (const auto stray = node.dict_find_string("pieces")) {
+        // libtorrent counts them though no v1 file list uses them.
+        if (static_cast<std::uint64_t>(stray.string_length()) != pieces * 20)
+            throw bad_torrent(source_name, "it has v1 piece hashes that fit none of its files");
     }
     if (v2) manifest.info_hash_v2 = hashing::hex_digest(hashing::Algorithm::kSha256, raw_bytes(node));
     // A v2 file whose layer is missing needs no hashes for its pieces, and could be said to have billions.
