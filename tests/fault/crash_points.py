@@ -2,6 +2,10 @@
 promises still holds. `python3 crash_points.py [SCENARIO...]` tries every moment and prints a table."""
 
 import argparse
+import concurrent.futures
+import contextlib
+import functools
+import queue
 import signal
 import sys
 import tempfile
@@ -45,6 +49,19 @@ def ways_to_crash(change, power_loss):
     return [{}, {"tear": True}] if writes else [{}]
 
 
+def attempt(free, name, changes, point):
+    """One crash with seeds and trackers that nobody else uses meanwhile: "killed", "broken", or "ended" before its moment came."""
+    at, how = point
+    both = free.get()
+    try:
+        return "killed" if SCENARIOS[name](both).attempt(at, **how) else "ended"
+    except Exception as failure:  # told, and the others are tried
+        print(f"{name} at {at} {how}, {changes[at - 1]}: {failure}", *getattr(failure, "__notes__", []), sep="\n", file=sys.stderr, flush=True)
+        return "broken"
+    finally:
+        free.put(both)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("scenarios", nargs="*", metavar="SCENARIO")
@@ -52,6 +69,7 @@ def main():
     parser.add_argument("--power-loss", action="store_true", help="the power goes: what was not synced is lost too")
     parser.add_argument("--from", dest="first", type=int, default=1, metavar="N", help="begin at this moment")
     parser.add_argument("--most", type=int, default=100_000, metavar="N", help="try at most so many moments of each")
+    parser.add_argument("--jobs", type=int, default=4, metavar="N", help="crashes side by side (%(default)s)")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that its programs and folders are removed
     if args.list:
@@ -61,22 +79,21 @@ def main():
     if unknown:
         parser.error(f"no scenario {unknown[0]}: there are {', '.join(SCENARIOS)}")
     broken = 0
-    print(f"{'scenario':<16}{'moments':>9}{'tried':>7}{'killed':>8}{'broken':>8}")
-    with shared() as both:
+    print(f"{'scenario':<18}{'moments':>9}{'tried':>7}{'killed':>8}{'broken':>8}")
+    with contextlib.ExitStack() as stack:
+        places = [stack.enter_context(shared()) for _ in range(args.jobs)]
+        free = queue.SimpleQueue()
+        for both in places:
+            free.put(both)
+        pool = concurrent.futures.ThreadPoolExecutor(args.jobs)
+        stack.callback(pool.shutdown, cancel_futures=True)
         for name in args.scenarios or SCENARIOS:
-            scenario = SCENARIOS[name](both)
-            changes = changes_of(scenario)
-            tried = killed = failures = 0
-            for at in [n for n in sample(len(changes), args.most) if n >= args.first]:
-                for how in ways_to_crash(changes[at - 1], args.power_loss):
-                    tried += 1
-                    try:
-                        killed += scenario.attempt(at, **how)
-                    except Exception as failure:  # told, and the others are tried
-                        failures += 1
-                        print(f"{name} at {at} {how}, {changes[at - 1]}: {failure}", file=sys.stderr, flush=True)
-            print(f"{name:<16}{len(changes):>9}{tried:>7}{killed:>8}{failures:>8}", flush=True)
-            broken += failures
+            changes = changes_of(SCENARIOS[name](places[0]))
+            points = [(at, how) for at in sample(len(changes), args.most) if at >= args.first
+                      for how in ways_to_crash(changes[at - 1], args.power_loss)]
+            ends = list(pool.map(functools.partial(attempt, free, name, changes), points))
+            print(f"{name:<18}{len(changes):>9}{len(ends):>7}{ends.count('killed'):>8}{ends.count('broken'):>8}", flush=True)
+            broken += ends.count("broken")
     return 1 if broken else 0
 
 

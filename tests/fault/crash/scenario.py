@@ -72,9 +72,18 @@ class Scenario:
             try:
                 self.go_on()
                 self.check()
+            except Exception as failure:
+                failure.add_note(self.evidence())
+                raise
             finally:
                 self.close()
             return killed
+
+    def evidence(self):
+        """The files and the ends of the logs: threads race, so the same moment may not break again."""
+        files = [f"{path.relative_to(self.folder)} {path.lstat().st_size}" for path in sorted(self.folder.rglob("*"))]
+        logs = [f"--- {log.name}\n{log.read_text(errors='replace')[-4000:]}" for log in sorted(self.folder.glob("*.log"))]
+        return "\n".join(files + logs)
 
     def prepare(self):
         pass
