@@ -1,10 +1,10 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <vector>
 
 #include "tracker/swarm/peer.hpp"
+#include "tracker/swarm/peer_blocks.hpp"
 
 namespace shoal::tracker {
 
@@ -13,6 +13,8 @@ namespace shoal::tracker {
 class PeerPool {
   public:
     static constexpr std::uint32_t kNone = UINT32_MAX;
+
+    explicit PeerPool(PeerBlocks& memory) : memory_(memory) {}
 
     [[nodiscard]] Peer& operator[](std::uint32_t place) { return blocks_[place / kBlock][place % kBlock]; }
     [[nodiscard]] const Peer& operator[](std::uint32_t place) const {
@@ -45,14 +47,15 @@ class PeerPool {
     }
 
   private:
-    static constexpr std::uint32_t kBlock = 64;
+    static constexpr std::uint32_t kBlock = PeerBlocks::kPeers;
 
     std::uint32_t append() {
-        if (end_ % kBlock == 0) blocks_.push_back(std::make_unique<Peer[]>(kBlock));
+        if (end_ % kBlock == 0) blocks_.push_back(memory_.take());
         return end_++;
     }
 
-    std::vector<std::unique_ptr<Peer[]>> blocks_;
+    PeerBlocks& memory_;
+    std::vector<Peer*> blocks_;
     std::uint32_t end_ = 0;
     std::uint32_t free_ = kNone;
 };

@@ -28,6 +28,7 @@ struct ShardContext {
     std::atomic<std::uint64_t> swarm_count{0};
     std::atomic<std::uint64_t> peer_count{0};  ///< also of those that are gone and not forgotten
     HostLoad host_load;
+    PeerBlocks peer_blocks;
 };
 
 /// Who was counted among a swarm's completions.
@@ -151,7 +152,7 @@ class Shard {
     /// That is the shortest interval that clients are told, and two of these are less than any peer's
     /// lifetime: one that goes on announcing never expires elsewhere.
     UnixSeconds share_period_ = std::max<UnixSeconds>(options_.interval / 2, 1);
-    PeerPool pool_;
+    PeerPool pool_{context_.peer_blocks};
     PeerDirectory directory_{pool_};
     std::unordered_map<InfoHash, std::uint32_t> by_hash_;
     std::vector<std::unique_ptr<Swarm>> swarms_;

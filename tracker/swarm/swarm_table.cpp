@@ -19,7 +19,7 @@ constexpr std::uint32_t kPeersASweep = 25'000;
 struct SwarmTable::Impl {
     template <std::size_t... I>
     Impl(SwarmOptions&& options, std::function<std::uint64_t()>&& r, std::index_sequence<I...>)
-        : context{options, Sites(options.sites), {}, {}, {}},
+        : context{options, Sites(options.sites), {}, {}, {}, {}},
           random(std::move(r)),
           shards{{((void)I, Shard(context))...}} {}
 
