@@ -170,7 +170,7 @@ class Run {
     }
 
     void add(Finished finished) {
-        constexpr std::size_t kMost = 16384;  // files without their name yet, and results not yet told
+        constexpr std::size_t kMost = 4096;  // files without their name yet, and results not yet told
         waiting_.push_back(std::move(finished));
         if (waiting_.size() >= kMost) deliver();
     }

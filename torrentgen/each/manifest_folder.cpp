@@ -18,6 +18,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kMaxRecordBytes = std::size_t{4} << 30;
+/// The system lets one thread at a time make or rename a file in a folder.
+constexpr unsigned kWaitingFolders = 64;
 
 void make_folder(const fs::path& path) {
     std::error_code error;
@@ -30,31 +32,28 @@ FileLook look_of(const struct stat& status) {
             std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec};
 }
 
-/// @return 0 or errno
-int give_name(const Staged& manifest, const std::string& path) {
-    const char* from = manifest.temporary.c_str();
-    if (!manifest.replace) {
-        if (::renameat2(AT_FDCWD, from, AT_FDCWD, path.c_str(), RENAME_NOREPLACE) == 0) return 0;
-        if (errno != EINVAL) return errno;  // NFS and some FUSE know no flags
-        if (::access(path.c_str(), F_OK) == 0) return EEXIST;
-    }
-    return ::rename(from, path.c_str()) == 0 ? 0 : errno;
-}
-
 }  // namespace
 
 ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), own_(folder_ / ".torrentgen") {
     make_folder(own_);
     files_ = FileDescriptor(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    lock_ = FileDescriptor(::open(own_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (files_.get() < 0 || lock_.get() < 0) throw file_error(folder_.string(), errno);
-    if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    hidden_ = FileDescriptor(::open(own_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (files_.get() < 0 || hidden_.get() < 0) throw file_error(folder_.string(), errno);
+    if (::flock(hidden_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         throw Error(ExitCode::kFileSystem, folder_.string(), "another torrentgen is writing to it",
                     "wait until that one is done");
     }
+    remove_waiting();
+}
+
+ManifestFolder::~ManifestFolder() {
+    remove_waiting();
+}
+
+void ManifestFolder::remove_waiting() const {
     std::error_code ignored;  // what stays is in nobody's way
-    for (const auto& left : fs::directory_iterator(own_, ignored)) {
-        if (left.path().filename().string().starts_with("new-")) fs::remove(left.path(), ignored);
+    for (fs::directory_iterator left(own_, ignored), end; left != end; left.increment(ignored)) {
+        if (left->path().filename().string().starts_with("new-")) fs::remove_all(left->path(), ignored);
     }
 }
 
@@ -64,12 +63,22 @@ std::optional<FileLook> ManifestFolder::look(const std::string& name) const {
     return look_of(status);
 }
 
+int ManifestFolder::make_file(const std::string& temporary) const {
+    constexpr int kNew = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC;
+    const int file = ::openat(hidden_.get(), temporary.c_str(), kNew, 0666);
+    if (file >= 0 || errno != ENOENT) return file;
+    const std::string folder = temporary.substr(0, temporary.find('/'));
+    if (::mkdirat(hidden_.get(), folder.c_str(), 0777) != 0 && errno != EEXIST) return -1;
+    return ::openat(hidden_.get(), temporary.c_str(), kNew, 0666);
+}
+
 Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bool replace) {
     Staged staged;
     staged.name = name;
     staged.replace = replace;
-    staged.temporary = fmt::format("{}/new-{}", own_.native(), next_.fetch_add(1, std::memory_order_relaxed));
-    FileDescriptor file(::open(staged.temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+    const unsigned number = next_.fetch_add(1, std::memory_order_relaxed);
+    staged.temporary = fmt::format("new-{}/{}", number % kWaitingFolders, number);
+    FileDescriptor file(make_file(staged.temporary));
     if (file.get() < 0) throw file_error(path_of(name), errno);
     int error = 0;
     for (std::string_view rest = bytes; error == 0 && !rest.empty();) {
@@ -80,7 +89,7 @@ Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bo
     struct stat status {};
     if (error == 0 && (::fstat(file.get(), &status) != 0 || file.close() != 0)) error = errno;
     if (error != 0) {
-        ::unlink(staged.temporary.c_str());
+        ::unlinkat(hidden_.get(), staged.temporary.c_str(), 0);
         throw file_error(path_of(name), error);
     }
     staged.look = look_of(status);
@@ -92,22 +101,32 @@ void ManifestFolder::flush(const std::vector<Staged>& manifests) const {
     constexpr std::size_t kFew = 64;
     if (manifests.size() > kFew && ::syncfs(files_.get()) == 0) return;
     for (const Staged& manifest : manifests) {
-        const FileDescriptor file(::open(manifest.temporary.c_str(), O_RDONLY | O_CLOEXEC));
+        const FileDescriptor file(::openat(hidden_.get(), manifest.temporary.c_str(), O_RDONLY | O_CLOEXEC));
         if (file.get() >= 0 && ::fsync(file.get()) != 0 && errno != EINVAL && errno != EROFS) {
             throw file_error(path_of(manifest.name), errno);
         }
     }
 }
 
+int ManifestFolder::give_name(const Staged& manifest) const {
+    const char* const from = manifest.temporary.c_str();
+    const char* const to = manifest.name.c_str();
+    if (!manifest.replace) {
+        if (::renameat2(hidden_.get(), from, files_.get(), to, RENAME_NOREPLACE) == 0) return 0;
+        if (errno != EINVAL) return errno;  // NFS and some FUSE know no flags
+        if (look(manifest.name)) return EEXIST;
+    }
+    return ::renameat(hidden_.get(), from, files_.get(), to) == 0 ? 0 : errno;
+}
+
 void ManifestFolder::deliver(std::vector<Staged>& manifests) const {
     if (manifests.empty()) return;
     flush(manifests);
     for (Staged& manifest : manifests) {
-        const std::string path = path_of(manifest.name);
-        const int error = give_name(manifest, path);
+        const int error = give_name(manifest);
         if (error == 0) continue;
-        ::unlink(manifest.temporary.c_str());
-        manifest.trouble = file_error(path, error);
+        ::unlinkat(hidden_.get(), manifest.temporary.c_str(), 0);
+        manifest.trouble = file_error(path_of(manifest.name), error);
     }
     sync_folder(folder_);
 }

@@ -16,7 +16,7 @@ namespace shoal::each {
 /// A manifest that is written, but not under its name yet.
 struct Staged {
     std::string name;       ///< it is to have in the folder
-    std::string temporary;  ///< path
+    std::string temporary;  ///< path in the hidden folder
     bool replace = false;   ///< what has that name goes
     FileLook look;
     std::optional<Error> trouble;  ///< why it did not get its name
@@ -26,7 +26,7 @@ struct Staged {
 ///
 ///     OUT/model-1.bin.torrent ...
 ///     OUT/.torrentgen/made          the record of what was made of which content
-///     OUT/.torrentgen/new-N         written, and waiting to be on the disk before it gets its name
+///     OUT/.torrentgen/new-K/N       written, and waiting to be on the disk before it gets its name
 ///
 /// So a name never stands for half a manifest, whenever the program or the machine stops, and thousands of
 /// manifests wait for the disk once and not each.
@@ -35,6 +35,9 @@ class ManifestFolder {
     /// Makes the folder where there is none, and removes what a killed run left waiting. Throws Error
     /// (kFileSystem), also where another run writes to it.
     explicit ManifestFolder(std::filesystem::path folder);
+    ManifestFolder(const ManifestFolder&) = delete;
+    ManifestFolder& operator=(const ManifestFolder&) = delete;
+    ~ManifestFolder();
 
     [[nodiscard]] std::string path_of(const std::string& name) const { return (folder_ / name).string(); }
     /// Nothing where no file has that name.
@@ -50,12 +53,17 @@ class ManifestFolder {
     void write_record(std::string_view text) const;
 
   private:
+    void remove_waiting() const;
+    /// @return its descriptor, or -1 with errno
+    [[nodiscard]] int make_file(const std::string& temporary) const;
+    /// @return 0 or errno
+    [[nodiscard]] int give_name(const Staged& manifest) const;
     void flush(const std::vector<Staged>& manifests) const;
 
     std::filesystem::path folder_;
     std::filesystem::path own_;  // the hidden folder in it
     FileDescriptor files_;       // the folder, open
-    FileDescriptor lock_;
+    FileDescriptor hidden_;      // own_, open and locked
     std::atomic<unsigned> next_{0};
 };
 
