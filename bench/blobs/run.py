@@ -21,6 +21,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from harness import command, machine, options, results, table, units  # noqa: E402
+from harness.guard import PREFIX, Guard  # noqa: E402
 from harness.testbed import slow_time  # noqa: E402
 from shoal_testing import namespaces  # noqa: E402
 from shoal_testing.clients.daemons import DOWNLOADERS  # noqa: E402
@@ -30,6 +31,7 @@ from shoal_testing.tools import program  # noqa: E402
 
 ALONE = 5
 ALONE_PATIENCE_S = 10
+LONGEST_PAUSE_S = 10
 PORT = 6969
 # What the kernel hands to a network card at once, at least. Here processors carry each piece, which a card would cut into packets itself.
 _SEGMENTS = pathlib.Path("/proc/sys/net/ipv4/tcp_min_tso_segs")
@@ -84,7 +86,7 @@ class Run:
         hosts = [self.start(f"host-{host.number}", self.folder / f"copy-{host.number}", host) for host in self.network.hosts[1:]]
         for host in hosts:
             host.has_content = False
-        self.row["origin_ready"] = self.timed(lambda: (origin.add(manifests), origin.wait_until_seeding(self.asked.blobs, self.patience)))
+        self.row["origin_ready"] = self.timed(lambda: (origin.add(manifests), origin.wait_until_seeding(self.asked.blobs, self.patience, look=0.5)))
         self.row["listing"] = self.timed(origin.seeding)
         self.row["alone"] = self.alone(origin, hosts[0])
         self.everywhere(origin, hosts, manifests, tracker)
@@ -103,16 +105,15 @@ class Run:
         return statistics.median(times)
 
     def wait(self, host, count, patience, look):
-        """Until it has so many, or the patience ends: a row tells of that. A list of thousands takes a host's time: it is asked for it during
-        a twentieth of that at most. But where another program held one up, that says nothing of the next."""
-        begin = self.watch.elapsed()
-        while True:
-            asked = time.monotonic()
+        """Until it has so many, or the patience ends: a row tells of that. A list of thousands takes processor time from what is measured.
+        So the next one is asked for when a third of what is missing should be there."""
+        begin, first_look = self.watch.elapsed(), time.monotonic()
+        first = there = host.seeding()
+        while there < count and self.watch.elapsed() - begin < patience:
+            passed = time.monotonic() - first_look
+            expected = passed * (count - there) / (there - first) if there > first else 0
+            time.sleep(max(look, min(expected / 3, passed / 3, LONGEST_PAUSE_S)))
             there = host.seeding()
-            now = time.monotonic()
-            if there >= count or self.watch.elapsed() - begin >= patience:
-                return
-            time.sleep(max(look, min(19 * (now - asked), 2)))
 
     def everywhere(self, origin, hosts, manifests, tracker):
         pids = [tracker.process.pid, origin.pid, *(host.pid for host in hosts)]
@@ -140,7 +141,10 @@ class Run:
 
 def run_once(asked, client):
     os.environ.update(slow_time.environment(asked.time_scale))
-    with options.folder(asked) as folder, Network(1 + asked.hosts, prefix="shoal-blobs") as network:
+    deadline = (3 * asked.patience + 600) * asked.time_scale
+    with Guard(asked.dir, "blobs", deadline) as guard, Network(1 + asked.hosts, prefix=PREFIX) as network:
+        folder = guard.folder
+        network.use_congestion_control(asked.congestion)
         if asked.rate:
             shape = f"tbf rate {asked.rate}bit burst 128k latency 50ms"
             network.shape_all([(host, shape, shape) for host in network.hosts])
@@ -168,11 +172,12 @@ def main(arguments):
                         help="the programs' clocks run K times slower (%(default)s)")
     parser.add_argument("--client", type=options.names("client", DOWNLOADERS), default=["shoal"],
                         metavar="NAME,...", help=f"of {', '.join(DOWNLOADERS)} (shoal)")
+    parser.add_argument("--congestion", metavar="NAME", default="cubic", help="TCP's congestion control (%(default)s)")
     parser.add_argument("--udp", action="store_true", help="announce over UDP, not HTTP")
     parser.add_argument("--patience", type=options.checked(options.whole), default=900, metavar="S", help="for all copies (%(default)s)")
     asked = options.parse(parser, arguments)
     record = {**results.begin(), "blobs": asked.blobs, "size": asked.size, "hosts": asked.hosts, "rate": asked.rate, "udp": asked.udp,
-              "time_scale": asked.time_scale, "rows": {}}
+              "time_scale": asked.time_scale, "congestion": asked.congestion, "rows": {}}
     for client in asked.client:
         record["rows"][client] = [run_once(asked, client) for _ in range(asked.rounds)]
     print(f"{asked.blobs} blobs of {asked.size} bytes, {asked.hosts} hosts; seconds\n")

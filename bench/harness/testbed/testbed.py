@@ -68,10 +68,7 @@ class Testbed:
         self.network.shape_all([(host, conditions.host_port(rate), conditions.switch_port(rate)) for host, rate in rates])
         if conditions.uplink:
             self.network.shape_uplinks(conditions.switch_port(conditions.uplink))
-        for host in self.network.hosts:
-            with namespaces.inside(host.namespace):
-                with open("/proc/sys/net/ipv4/tcp_congestion_control", "w", encoding="ascii") as file:
-                    file.write(conditions.congestion)
+        self.network.use_congestion_control(conditions.congestion)
 
     def program(self, place, args, barrier=None):
         """A program in that place, in the time of this race."""

@@ -86,6 +86,12 @@ class Network:
         self._tc([f"qdisc replace dev {end} root {qdisc}"
                   for rack in self.racks for end in (f"rack{rack}up", f"rack{rack}down")], self.switch)
 
+    def use_congestion_control(self, name):
+        """TCP's, on all hosts. They begin with this machine's, and may choose among its `tcp_allowed_congestion_control`."""
+        for host in self.hosts:
+            with namespaces.inside(host.namespace), open("/proc/sys/net/ipv4/tcp_congestion_control", "w", encoding="ascii") as file:
+                file.write(name)
+
     def unplug(self, host):
         """Pulls the host's cable: nothing in or out from now on, and no goodbye."""
         self._batch([f"link set {host.port} down"], self.switch)
