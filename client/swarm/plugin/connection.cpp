@@ -5,6 +5,12 @@
 namespace shoal::client {
 namespace lt = libtorrent;
 
+std::uint8_t message_id(const lt::bdecode_node& handshake, std::string_view name) {
+    const auto messages = handshake.dict_find_dict("m");
+    const auto id = messages ? messages.dict_find_int_value({name.data(), name.size()}, 0) : std::int64_t{0};
+    return static_cast<std::uint8_t>(id > 0 && id <= UINT8_MAX ? id : 0);
+}
+
 void send(const lt::peer_connection_handle& to, const std::string& message) {
     auto copy = to;
     if (copy.native_handle() == nullptr || copy.is_disconnecting()) return;

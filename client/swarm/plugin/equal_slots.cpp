@@ -73,7 +73,7 @@ void EqualSlots::remove(policy::PeerId peer) {
     act();
 }
 
-void EqualSlots::is_outsider(policy::PeerId peer, std::uint8_t import_id) {
+void EqualSlots::mark_outsider(policy::PeerId peer, std::uint8_t import_id) {
     peers_.at(peer).import_id = import_id;
     imports_.outsider_joined(peer);
     suppliers_.bar(peer, outsiders_barred_);
@@ -114,6 +114,7 @@ void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
     if (takes && suppliers_.wanted().wants(piece)) batches_.release(id);
     set_depth(id);
     peer.announcing = piece;
+    served_.announced(id);
     suppliers_.announced(id, piece);
     imports_.announced(id, piece);
     answer();

@@ -39,9 +39,9 @@ class EqualSlots {
     policy::PeerId add(const Connection& connection, std::uint8_t message_id);
     void remove(policy::PeerId peer);
     /// The peer is in another rack. @param import_id  what its handshake calls "shoal_import"
-    void is_outsider(policy::PeerId peer, std::uint8_t import_id);
+    void mark_outsider(policy::PeerId peer, std::uint8_t import_id);
     /// The peer is an origin that rations: it serves without slots until it speaks of them.
-    void is_rationing(policy::PeerId peer) { peers_.at(peer).rations = true; }
+    void mark_rationing(policy::PeerId peer) { peers_.at(peer).rations = true; }
     [[nodiscard]] bool rations(policy::PeerId peer) const { return peers_.at(peer).rations; }
     /// From now on it needs a slot here.
     void serve(policy::PeerId peer);

@@ -31,9 +31,7 @@ class ItemPeer : public lt::peer_plugin {
         handshake["m"][std::string(wire::kItemMessage)] = std::int64_t{wire::kItemId};
     }
     bool on_extension_handshake(const lt::bdecode_node& handshake) override {
-        if (const auto messages = handshake.dict_find_dict("m"))
-            message_ =
-                static_cast<std::uint8_t>(messages.dict_find_int_value(std::string(wire::kItemMessage), 0));
+        if (handshake.dict_find_dict("m")) message_ = message_id(handshake, wire::kItemMessage);
         port_ = static_cast<std::uint16_t>(handshake.dict_find_int_value("p", 0));
         return message_ != 0;
     }

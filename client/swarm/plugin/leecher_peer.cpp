@@ -43,11 +43,7 @@ bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
         return true;
     }
     link_.emplace(true, TorrentPolicy::now());
-    std::uint8_t message = 0;
-    if (const auto messages = handshake.dict_find_dict("m")) {
-        message =
-            static_cast<std::uint8_t>(messages.dict_find_int_value(std::string(wire::kOriginsMessage), 0));
-    }
+    const std::uint8_t message = message_id(handshake, wire::kOriginsMessage);
     torrent->origin_is(connection_, message, static_cast<policy::OriginId>(ration.int_value()));
     return true;
 }

@@ -39,10 +39,7 @@ bool OriginPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     // It holds everything and hides it, as we do: nothing to ration between us. Leechers tell us about it.
     another_origin_ = shoal_ && theirs.dict_find_int(std::string(wire::kRationKey));
     if (another_origin_ || id_) return true;
-    std::uint8_t dont_have = 0;
-    if (const auto messages = handshake.dict_find_dict("m")) {
-        dont_have = static_cast<std::uint8_t>(messages.dict_find_int_value("lt_donthave", 0));
-    }
+    const std::uint8_t dont_have = message_id(handshake, "lt_donthave");
     id_ = torrent->add_peer(connection_, shoal_ ? Kind::kShoal : Kind::kStandard, told_, dont_have,
                             rack_key::of(theirs));
     return true;

@@ -15,17 +15,6 @@
 namespace shoal::client {
 namespace lt = libtorrent;
 
-namespace {
-
-/// What the peer calls one of our messages; 0: it does not know it.
-std::uint8_t message_id(const lt::bdecode_node& handshake, std::string_view name) {
-    const auto messages = handshake.dict_find_dict("m");
-    const auto id = messages ? messages.dict_find_int_value(std::string(name), 0) : std::int64_t{0};
-    return static_cast<std::uint8_t>(id > 0 && id <= UINT8_MAX ? id : 0);
-}
-
-}  // namespace
-
 SlotPeer* SlotPeer::of(const lt::peer_connection_handle& connection) {
     if (connection.native_handle() == nullptr) return nullptr;
     // Found by its name, so it is one. The handle has no other way to it.
@@ -74,14 +63,14 @@ bool SlotPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     if (id_) slots->remove(*id_);
     id_ = slots->add(connection_, message);
     const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
-    if (theirs && theirs.dict_find_int(std::string(wire::kRationKey))) slots->is_rationing(*id_);
+    if (theirs && theirs.dict_find_int(std::string(wire::kRationKey))) slots->mark_rationing(*id_);
     const std::string_view rack = rack_key::of(theirs);
     const std::uint8_t import_id = message_id(handshake, wire::kImportMessage);
     if (import_id != 0 && !rack.empty() && !torrent->racks().rack().empty()) {
         if (rack == torrent->racks().rack())
             slots->imports().mate_joined(*id_, rack_key::host_of(theirs));
         else
-            slots->is_outsider(*id_, import_id);
+            slots->mark_outsider(*id_, import_id);
     }
     torrent->chooses();
     if (!rations_) slots->serve(*id_);

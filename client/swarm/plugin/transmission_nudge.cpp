@@ -41,8 +41,7 @@ class Transmission : public lt::peer_plugin {
     bool on_handshake(lt::span<const char>) override { return is_client(connection_, "TR"); }
 
     bool on_extension_handshake(const lt::bdecode_node& handshake) override {
-        const auto messages = handshake.dict_find_dict("m");
-        if (messages) metadata_ = static_cast<std::uint8_t>(messages.dict_find_int_value("ut_metadata"));
+        if (handshake.dict_find_dict("m")) metadata_ = message_id(handshake, "ut_metadata");
         none_ = handshake.dict_find_int_value("metadata_size") / kMetadataPiece + 1;
         ask();
         return true;
