@@ -6,7 +6,8 @@ run on fresh folders: start, add, wait until all are checked and seeding, let th
 look again. qBittorrent, which checks one torrent after another, is told not to. Memory is what is anonymous in /proc/PID/smaps_rollup:
 page cache and the program's own pages on disk count for nobody. A manifest holds 20 bytes a piece.
 
-A daemon that was started announces its torrents for a while. With --rest its processor time is that of half a minute after so many seconds.
+A daemon that was started announces its torrents for a while. Processor time is that of --watch seconds, after --rest seconds. Announces
+come in waves, up to 36 minutes apart: a shorter watch sees a wave or none.
 --parts starts shoal's once more, with the most torrents, and tells whose the memory is (heaptrack)."""
 
 import contextlib
@@ -44,11 +45,11 @@ def settle(daemon):
     return now
 
 
-def idle_cpu(pid, seconds=2):
+def idle_cpu(pid, seconds):
     """Processor time that doing nothing takes, in percent of a core."""
     before = machine.processor_seconds(pid)
     time.sleep(seconds)
-    return round(100 * (machine.processor_seconds(pid) - before) / seconds, 1)
+    return round(100 * (machine.processor_seconds(pid) - before) / seconds, 2)
 
 
 def measure(client, count, asked):
@@ -71,7 +72,7 @@ def measure(client, count, asked):
             result["restart_seconds"] = round(time.monotonic() - begin, 2)
             result["memory_after_restart"] = settle(daemon)
             time.sleep(asked.rest)
-            result["idle_cpu_percent"] = idle_cpu(daemon.pid, 30 if asked.rest else 2)
+            result["idle_cpu_percent"] = idle_cpu(daemon.pid, asked.watch)
             if asked.parts and client.name == "shoal" and count == max(asked.torrents):
                 result["parts"] = memory_by_part(daemon, count, folder / "heaptrack")
             return result
@@ -106,7 +107,8 @@ def cells(row, rows):
     for when, key in (("memory", "kb_a_torrent"), ("memory_after_restart", "kb_a_torrent_after_restart")):
         each = row[key] = per_torrent(row, rows, when)
         yield from (f"{row[when]['anonymous'] / 1e6:.1f}", "-" if each is None else f"{each:.1f}")
-    yield from (f"{row[name]:.1f}" for name in ("add_seconds", "stop_seconds", "restart_seconds", "idle_cpu_percent"))
+    yield from (f"{row[name]:.1f}" for name in ("add_seconds", "stop_seconds", "restart_seconds"))
+    yield f"{row['idle_cpu_percent']:.2f}"
 
 
 def main(arguments):
@@ -115,6 +117,7 @@ def main(arguments):
     parser.add_argument("--pieces", type=options.checked(options.whole), default=64, help="of each torrent, 16 KiB each (%(default)s)")
     parser.add_argument("--rest", type=options.checked(options.whole), default=0, metavar="S",
                         help="seconds until processor time is looked at (at once)")
+    parser.add_argument("--watch", type=options.checked(options.whole), default=2, metavar="S", help="and for how long (%(default)s)")
     parser.add_argument("--parts", action="store_true", help="tell whose the memory is")
     parser.add_argument("--client", action="append", choices=list(DAEMONS), help="only this one, again for another one")
     asked = options.parse(parser, arguments)

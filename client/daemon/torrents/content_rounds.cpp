@@ -7,6 +7,8 @@ namespace shoal::daemon {
 namespace {
 
 constexpr std::size_t kFilesARound = 256;  // a stat takes a microsecond, and on a network much longer
+/// Nobody is being sent these. Of 20,000 each has its turn in about ten minutes.
+constexpr std::size_t kIdleTorrentsARound = 32;
 
 }  // namespace
 
@@ -23,7 +25,8 @@ void ContentRounds::tick() {
         if (left == 0) return;
         look_at(torrents_.at(number));
     }
-    for (std::size_t round = torrents_.size(); round > 0 && left > 0; --round) {
+    for (std::size_t round = std::min(torrents_.size(), kIdleTorrentsARound); round > 0 && left > 0;
+         --round) {
         Torrent& torrent = torrents_.next_after(last_);
         last_ = torrent.number();
         look_at(torrent);

@@ -383,6 +383,7 @@ void SwarmEngine::forget(const Torrent& torrent) {
     saver_.forget(number);
     health_.forget(number);
     traffic_.forget(number);
+    wanting_peers_.erase(number);
     torrents_.erase(torrent);
 }
 
@@ -417,10 +418,13 @@ void SwarmEngine::tick() {
 
 void SwarmEngine::look_after_some() {
     std::vector<TorrentNumber> numbers = traffic_.busy();
+    numbers.insert(numbers.end(), wanting_peers_.begin(), wanting_peers_.end());
     for (std::size_t left = std::min(torrents_.size(), kIdleAtOnce); left > 0; --left) {
         looked_after_ = torrents_.next_after(looked_after_).number();
         numbers.push_back(looked_after_);
     }
+    std::sort(numbers.begin(), numbers.end());
+    numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
     for (const TorrentNumber number : numbers) {
         Torrent& one = torrents_.at(number);
         guarded(one, [&] {
@@ -434,7 +438,12 @@ void SwarmEngine::look_after_some() {
 }
 
 void SwarmEngine::ask_for_peers(Torrent& torrent) {
-    if (!torrent.wants_peers()) torrent.fed_at = ticks_;
+    if (torrent.wants_peers()) {
+        wanting_peers_.insert(torrent.number());
+    } else {
+        wanting_peers_.erase(torrent.number());
+        torrent.fed_at = ticks_;
+    }
     // Ticks and not the clock, which may be set.
     const std::chrono::seconds without_progress(ticks_ - torrent.fed_at);
     const bool unanswered = torrent.trouble == TroubleKind::kTracker;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -277,8 +278,9 @@ class SwarmEngine : public Engine {
     PeerLookup lookup_;
     client::FileJobs copies_;  ///< of older versions, and moves that were killed; by the torrent's number
     std::int64_t ticks_ = 0;
-    TorrentNumber looked_after_ = 0;  ///< the last one that had its turn
-    std::int64_t next_activity_ = 0;  ///< the tick from which on the swarm is asked for news again
+    std::set<TorrentNumber> wanting_peers_;  ///< these do not wait for their turn among the idle ones
+    TorrentNumber looked_after_ = 0;         ///< the last one that had its turn
+    std::int64_t next_activity_ = 0;         ///< the tick from which on the swarm is asked for news again
     /// Hidden folders of what was delivered, until the state has been flushed.
     std::vector<std::unique_ptr<client::StagingFolder>> delivered_;
     /// The same after that, for the torrents that wait for their turn. A daemon that is killed finds each by
