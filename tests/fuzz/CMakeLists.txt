@@ -1,5 +1,6 @@
-set(readers reader.cpp bencode_change.cpp answer_readers.cpp channel_readers.cpp daemon_readers.cpp file_readers.cpp
-  manifest_readers.cpp peer_readers.cpp torrent_readers.cpp tracker_readers.cpp)
+set(groups answer channel daemon file manifest peer torrent tracker)
+list(TRANSFORM groups APPEND _readers.cpp OUTPUT_VARIABLE readers)
+list(PREPEND readers reader.cpp bencode_change.cpp)
 set(libraries shoal_swarm shoal_swarm_engine shoal_client_channels shoal_channel shoal_daemon shoal_remote shoal_content shoal_swarm_plugin
   shoal_swarm_policy shoal_magnet shoal_each shoal_manifest shoal_chunks shoal_hashing shoal_tracker_shared shoal_tracker_web
   shoal_tracker_access shoal_tracker_protocol shoal_http shoal_cli CLI11::CLI11 LibtorrentRasterbar::torrent-rasterbar Boost::headers)
@@ -7,8 +8,19 @@ set(libraries shoal_swarm shoal_swarm_engine shoal_client_channels shoal_channel
 shoal_unit_test(fuzz_tests LIBRARIES ${libraries} SOURCES ${readers} readers_test.cpp)
 target_compile_definitions(fuzz_tests PRIVATE "SHOAL_FUZZ_CORPUS=\"${CMAKE_CURRENT_SOURCE_DIR}/corpus\"")
 
-if(SHOAL_SANITIZE MATCHES "fuzzer")  # the presets `fuzz` and `clang`
-  add_executable(fuzz_readers ${readers} fuzz_main.cpp)
-  target_link_libraries(fuzz_readers PRIVATE ${libraries} GTest::gmock shoal_warnings)
-  target_link_options(fuzz_readers PRIVATE -fsanitize=fuzzer)
+# libFuzzer clears and reads a counter for each edge of its program after each input, which takes longer than most readers do. So each
+# group of readers is a program, and the linker leaves out all code that the group cannot reach, with its counters.
+if(SHOAL_SANITIZE MATCHES "fuzzer")  # the presets `fuzz`, `fuzz-fast` and `clang`
+  add_library(fuzzed_readers STATIC ${readers})
+  target_link_libraries(fuzzed_readers PRIVATE ${libraries} GTest::gmock shoal_warnings)
+  target_compile_options(fuzzed_readers PRIVATE -ffunction-sections -fdata-sections)
+  add_custom_target(fuzz_readers)
+  foreach(group IN LISTS groups)
+    set(program fuzz_${group}_readers)
+    add_executable(${program} fuzz_main.cpp)
+    target_compile_definitions(${program} PRIVATE SHOAL_FUZZ_READERS=${group}_readers)
+    target_link_libraries(${program} PRIVATE fuzzed_readers shoal_common shoal_warnings)
+    target_link_options(${program} PRIVATE -fsanitize=fuzzer LINKER:--gc-sections,-z,start-stop-gc)
+    add_dependencies(fuzz_readers ${program})
+  endforeach()
 endif()

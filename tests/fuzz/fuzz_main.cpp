@@ -1,4 +1,4 @@
-// A program of libFuzzer's for the reader that FUZZ_READER names; without it, it lists them.
+// A program of libFuzzer's for the reader that FUZZ_READER names; without it, it lists its readers.
 // With FUZZ_SAMPLES it writes the reader's samples into that folder, and ends.
 
 #include <cstdint>
@@ -25,7 +25,7 @@ void write_samples(const std::string& folder) {
 
 extern "C" int LLVMFuzzerInitialize(int*, char***) {
     const char* const name = std::getenv("FUZZ_READER");
-    for (const shoal::fuzz::Reader& one : shoal::fuzz::all_readers()) {
+    for (const shoal::fuzz::Reader& one : shoal::fuzz::SHOAL_FUZZ_READERS()) {
         if (name == nullptr) std::puts(one.name.c_str());
         if (name != nullptr && one.name == name) reader = one;
     }

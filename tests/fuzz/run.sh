@@ -5,17 +5,29 @@
 # A run begins with tests/fuzz/learned.tar.xz. What it learns stays in build/fuzz/corpus and is used by the next run. Bytes that break
 # something are in build/fuzz/found: put them into tests/fuzz/corpus/READER, where the unit tests read them from then on.
 # SHOAL_PRESET=clang takes that build, as CI does: it is there already, and slower.
+# SHOAL_PRESET=fuzz-fast explores many times as fast, without the address sanitizer. A usual run after it checks what it has learned.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 preset=${SHOAL_PRESET:-fuzz}
 learned=tests/fuzz/learned.tar.xz
 export build=build/$preset
-export program=$build/bin/fuzz_readers
+export corpora=build/fuzz/corpus
+
+# program_of READER
+program_of() {
+    local program
+    for program in "$build"/bin/fuzz_*_readers; do
+        grep -qx "$1" <<<"$("$program")" && echo "$program" && return
+    done
+    echo "no reader is called $1" >&2
+    return 1
+}
 
 # fuzz SECONDS READER prints one row. A busy machine may keep an input waiting for a minute: only what takes five is a find.
 fuzz() {
-    local corpus=$build/corpus/$2 found=$build/found/$2 log=$build/log/$2 result=nothing executions edges
+    local corpus=$corpora/$2 found=$build/found/$2 log=$build/log/$2 result=nothing executions edges program
+    program=$(program_of "$2") || return
     local known=("$corpus")
     mkdir -p "$corpus" "$found"
     [ -d "tests/fuzz/corpus/$2" ] && known+=("tests/fuzz/corpus/$2")
@@ -29,22 +41,22 @@ fuzz() {
     tail -n 60 "$log" >&2
     return 1
 }
-export -f fuzz
+export -f fuzz program_of
 
 keep() {
     rm -rf "$build/kept"
     for reader in "$@"; do
-        mkdir -p "$build/kept/$reader" "$build/corpus/$reader"
-        FUZZ_READER=$reader "$program" -merge=1 -use_counters=0 "$build/kept/$reader" "$build/corpus/$reader" 2>"$build/log/$reader"
+        mkdir -p "$build/kept/$reader" "$corpora/$reader"
+        FUZZ_READER=$reader "$(program_of "$reader")" -merge=1 -use_counters=0 "$build/kept/$reader" "$corpora/$reader" 2>"$build/log/$reader"
     done
     tar --create --xz --sort=name --mtime=2000-01-01 --owner=0 --group=0 --numeric-owner --file "$learned" -C "$build/kept" .
 }
 
 cmake --preset "$preset"
 cmake --build --preset "$preset" --target fuzz_readers
-mkdir -p "$build/log" "$build/corpus"
-tar --extract --file "$learned" -C "$build/corpus"
-mapfile -t all < <("$program")
+mkdir -p "$build/log" "$corpora"
+tar --extract --file "$learned" -C "$corpora"
+mapfile -t all < <(for program in "$build"/bin/fuzz_*_readers; do "$program"; done)
 
 minutes=5
 if [ "${1-}" = --keep ]; then
