@@ -1,5 +1,6 @@
 #include "client/swarm/plugin/fan_out.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <libtorrent/extensions.hpp>
 #include <libtorrent/info_hash.hpp>
@@ -23,7 +24,8 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
     explicit Session(const FanOutOptions& options)
         : options_(std::make_shared<const FanOutOptions>(options)),
           random_(std::random_device{}()),
-          slots_(options.slots) {}
+          slots_(options.slots),
+          queue_slots_({options.slots.fewest, options.slots.most, false}) {}
 
     lt::feature_flags_t implemented_features() override { return tick_feature; }
     void added(const lt::session_handle& session) override {
@@ -77,6 +79,8 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
     std::mt19937_64 random_;
     lt::session_handle session_;
     policy::UnchokeSlots slots_;
+    /// For torrents of one piece. Never everybody: UploadQueue chooses only among peers that wait.
+    policy::UnchokeSlots queue_slots_;
     std::shared_ptr<Uplink> uplink_ = std::make_shared<Uplink>();
     bool chooses_ = false;
     policy::TurnoverPause turnover_;
@@ -92,7 +96,11 @@ void FanOut::Session::on_tick() {
     const policy::TimePoint now = TorrentPolicy::now();
     const double seconds = std::chrono::duration<double>(now - std::exchange(looked_, now)).count();
     const double pieces_sent = std::exchange(uplink_->pieces_sent, 0.0);
-    if (seconds > 0) slots_.sample(pieces_sent / seconds);
+    const double single_pieces_sent = std::exchange(uplink_->single_pieces_sent, 0.0);
+    if (seconds > 0) {
+        slots_.sample(pieces_sent / seconds);
+        queue_slots_.sample(single_pieces_sent / seconds);
+    }
     // Who rations decides who gets what, and a choked peer could not fetch it.
     chooses_ = std::exchange(uplink_->chooses, false);
     set_slots();
@@ -112,7 +120,7 @@ void FanOut::Session::keep_neighbours(int max_failcount) {
 
 void FanOut::Session::set_slots() {
     const auto some = chooses_ ? std::nullopt : slots_.slots();
-    const int slots = some ? static_cast<int>(*some) : -1;
+    const int slots = some ? static_cast<int>(std::max(*some, queue_slots_.slots().value_or(0))) : -1;
     if (std::exchange(slots_set_, slots) == slots) return;
     lt::settings_pack settings;
     settings.set_int(lt::settings_pack::unchoke_slots_limit, slots);

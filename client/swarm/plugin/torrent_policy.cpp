@@ -167,7 +167,7 @@ void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
     idle_since_ = now();
     if (slots_ != nullptr) slots_->verified(from_libtorrent(piece));
     const auto info = torrent_.torrent_file();
-    if (!first_block_ || !on_first_piece_ || info == nullptr) return;
+    if (!first_block_ || !on_first_piece_ || info == nullptr || one_piece_ != nullptr) return;
     // A clock may be coarser than a piece.
     const auto took = std::max<policy::Duration>(now() - *first_block_, std::chrono::microseconds(100));
     const double pieces = static_cast<double>(received_) / info->piece_length();
@@ -263,7 +263,7 @@ double TorrentPolicy::pieces_sent(std::int64_t uploaded) {
 }
 
 void TorrentPolicy::publish(double pieces_sent) {
-    uplink_->pieces_sent += pieces_sent;
+    (one_piece_ != nullptr ? uplink_->single_pieces_sent : uplink_->pieces_sent) += pieces_sent;
     const Lock lock(view_->mutex);
     if (ration_ != nullptr) {
         view_->ration = ration_->status();

@@ -41,6 +41,7 @@ struct Uplink {
     bool chooses = false;             ///< one of them chose itself whom it serves, since the session looked
     std::function<void()> on_choice;  ///< called when that becomes so
     double pieces_sent = 0;           ///< since the session looked
+    double single_pieces_sent = 0;    ///< the same, of torrents that have one piece only
 
     void choose() {
         if (!std::exchange(chooses, true) && on_choice) on_choice();
