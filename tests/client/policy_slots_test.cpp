@@ -327,7 +327,7 @@ TEST_F(SuppliersTest, PartWhenNothingComesWhileOthersBringMuch) {
     fill();
     EXPECT_FALSE(suppliers_.offered(5));
     answers();
-    for (std::uint32_t piece = 0; piece < kSilentPieces && suppliers_.serves(1); ++piece) {
+    for (std::uint32_t piece = 0; piece < kSilentPieces; ++piece) {
         for (PeerId alive = 2; alive <= kEqualSlots; ++alive) {
             suppliers_.asked(alive, alive);
             suppliers_.received(alive, alive, 0);
@@ -337,6 +337,17 @@ TEST_F(SuppliersTest, PartWhenNothingComesWhileOthersBringMuch) {
     }
     EXPECT_FALSE(suppliers_.serves(1));
     EXPECT_EQ(answers(), (std::map<PeerId, Need>{{1, Need::kNone}, {5, Need::kOne}}));
+}
+
+TEST_F(SuppliersTest, OneThatWasOnlyLateIsAskedAgainAsSoonAsItsBlockComes) {
+    for (int piece = 0; piece < 100; ++piece) suppliers_.verified(7);
+    ASSERT_TRUE(suppliers_.offered(1));
+    suppliers_.asked(1, 1);
+    for (std::uint32_t piece = 0; piece < Patience::kLeast; ++piece) suppliers_.verified(7);
+    EXPECT_EQ(answers().at(1), Need::kNone);
+    EXPECT_FALSE(suppliers_.wanted().wants(1)) << "it is still on its way";
+    suppliers_.received(1, 1, 0);
+    EXPECT_NE(answers().at(1), Need::kNone);
 }
 
 TEST_F(SuppliersTest, AreBeggedForOneAfterAnotherWhereHardlyAnybodyIsLeft) {

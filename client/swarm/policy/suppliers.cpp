@@ -168,6 +168,9 @@ void Suppliers::received(PeerId id, PieceIndex piece, std::uint32_t start) {
     peer.quiet = 0;
     if (peer.equal) patience_.answered_after(here_ - peer.heard);
     peer.heard = here_;
+    if (!std::exchange(peer.missed, false)) return;
+    peer.rests = 0;
+    look_for_more();
 }
 
 void Suppliers::verified(PieceIndex piece) {
@@ -178,14 +181,21 @@ void Suppliers::verified(PieceIndex piece) {
 }
 
 void Suppliers::part_from_silent() {
-    const std::size_t before = serving_.size();
-    for (std::size_t n = serving_.size(); n-- > 0;) {
-        Peer& peer = peers_.at(serving_[n]);
-        if (peer.asked.empty() || here_ - peer.heard < patience_.pieces()) continue;
-        forget_asked(peer);
-        decline(serving_[n], peer, 1);
+    bool changed = false;
+    for (auto& [id, peer] : peers_) {
+        if (peer.asked.empty()) continue;
+        const std::uint32_t silence = here_ - peer.heard;
+        if (peer.serves && silence >= patience_.pieces()) {
+            decline(id, peer, 1);
+            changed = peer.missed = true;
+        }
+        // Not sooner: its blocks may yet come, and libtorrent asks nobody else for them before the end.
+        if (peer.missed && silence >= kSilentPieces) {
+            forget_asked(peer);
+            changed = true;
+        }
     }
-    if (serving_.size() < before) look_for_more();
+    if (changed) look_for_more();
 }
 
 void Suppliers::part() {

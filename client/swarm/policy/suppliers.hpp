@@ -84,6 +84,7 @@ class Suppliers {
         bool may_offer = true;     ///< it was not declined since it was last asked
         bool idles = false;        ///< nothing of it was under way when a block came
         std::uint32_t begged = 0;  ///< how often
+        bool missed = false;       ///< it lost its slot for silence; a block makes up for that
         bool mute = false;         ///< it has said nothing since it was last begged
         int rests = 0;             ///< ticks in which it is not asked for a slot
         std::uint32_t blocks = 0;  ///< since suppliers were compared
