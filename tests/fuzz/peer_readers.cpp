@@ -161,7 +161,6 @@ class RackHost {
                 break;
             case 1:
                 pieces_[peer].insert(piece);
-                served_.announced(peer);
                 suppliers_.announced(peer, piece);
                 imports_.announced(peer, piece);
                 break;
