@@ -108,6 +108,13 @@ class Batch {
 
 void hash_side_by_side(std::span<HashJob> jobs) {
     Batch(jobs).run();
+    // What could not be read was hashed as the buffer happened to be, and that may be the right bytes of an
+    // earlier read. libtorrent's check compares the digest even where the file is missing or too short.
+    for (HashJob& job : jobs) {
+        if (!job.error) continue;
+        job.digest.clear();
+        for (lt::sha256_hash& block : job.blocks) block.clear();
+    }
 }
 
 }  // namespace shoal::client::disk

@@ -22,7 +22,7 @@ struct HashJob {
     std::int64_t v2_bytes = 0;         ///< 0: no SHA-256; otherwise the piece without its padding
     lt::span<lt::sha256_hash> blocks;  ///< receives the SHA-256 of each block of the v2 bytes
     bool in_order = false;             ///< part of a check of everything: neighbours follow
-    lt::sha1_hash digest;              ///< the result, unless there is an error
+    lt::sha1_hash digest;              ///< the result; with an error it is all zeros, as `blocks` are
     lt::storage_error error;
     std::function<void(const HashJob&)> done;  ///< for the network thread
 

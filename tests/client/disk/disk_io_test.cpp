@@ -110,6 +110,24 @@ TEST_F(DiskIoTest, AMissingFileIsAnErrorThatNamesIt) {
     EXPECT_EQ(read_error_.ec, boost::system::errc::no_such_file_or_directory);
 }
 
+// libtorrent's check compares them in spite of the error.
+TEST_F(DiskIoTest, APieceThatCannotBeReadHasNoHashesThoughItWasReadBefore) {
+    open();
+    write_all();
+    EXPECT_FALSE(hash_error(0));
+    std::filesystem::resize_file(folder_ / "t/a", 1);
+    std::vector<lt::sha256_hash> blocks(4, lt::sha256_hash::max());
+    lt::sha1_hash piece = lt::sha1_hash::max();
+    disk_->async_hash(torrent_, lt::piece_index_t(0), blocks, lt::disk_interface::v1_hash,
+                      [&](lt::piece_index_t, const lt::sha1_hash& digest, const lt::storage_error& error) {
+                          EXPECT_TRUE(error);
+                          piece = digest;
+                      });
+    run();
+    EXPECT_TRUE(piece.is_all_zeros());
+    for (const lt::sha256_hash& block : blocks) EXPECT_TRUE(block.is_all_zeros());
+}
+
 TEST_F(DiskIoTest, AFailedWriteSaysWhichFileAndWhy) {
     open();
     std::ofstream(folder_ / "t") << "a file where the folder should be";
