@@ -10,6 +10,7 @@
 #include "client/content/existing_content.hpp"
 #include "common/empty_folders.hpp"
 #include "common/error.hpp"
+#include "common/file_io.hpp"
 #include "common/move_file.hpp"
 
 namespace shoal::client {
@@ -60,6 +61,12 @@ void finish_move(const std::vector<fs::path>& files, const fs::path& from, const
         throw file_error((to / file).string(), reason);
     }
     remove_empty_folders(files, from);
+    sync_move(from, to);
+}
+
+void sync_move(const fs::path& from, const fs::path& to) {
+    sync_folder(to);
+    sync_folder(from);
 }
 
 }  // namespace shoal::client

@@ -13,4 +13,8 @@ namespace shoal::client {
 void finish_move(const std::vector<std::filesystem::path>& files, const std::filesystem::path& from,
                  const std::filesystem::path& to, const std::function<bool()>& stopped);
 
+/// Has the disk take the new names of a move between these folders. It comes before the state that tells of
+/// the move: else a power failure may leave files in a folder where nobody looks any more.
+void sync_move(const std::filesystem::path& from, const std::filesystem::path& to);
+
 }  // namespace shoal::client

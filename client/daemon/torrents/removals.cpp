@@ -5,6 +5,7 @@
 
 #include "client/content/overlap.hpp"
 #include "common/error.hpp"
+#include "common/file_io.hpp"
 #include "common/log.hpp"
 
 namespace shoal::daemon {
@@ -41,6 +42,8 @@ bool Removals::is_over(Removal& removal) {
     if (fs::exists(fs::symlink_status(removal.content, error)) && --removal.looks > 0) return false;
     try {
         if (removal.staging) removal.staging->remove();
+        // Else a power failure may bring files back that no record tells of any more.
+        sync_folder((removal.staging ? removal.staging->folder() : removal.content).parent_path());
         store_.remove(removal.number);
     } catch (const Error& failure) {
         if (removal.looks > 0) return false;

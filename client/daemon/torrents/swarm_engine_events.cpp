@@ -8,6 +8,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
+#include "client/content/finish_move.hpp"
 #include "client/content/link_check.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
@@ -300,6 +301,7 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
             choices_changed(torrent);
         }
     } else if (auto* const move = std::get_if<Relocating>(&work)) {
+        client::sync_move(torrent.record.folder, torrent.record.moving_to);
         removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
         torrent.record.folder = std::exchange(torrent.record.moving_to, {});
         torrent.record.made_folder = std::move(move->made_folder);

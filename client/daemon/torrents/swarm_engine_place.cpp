@@ -20,6 +20,7 @@
 #include "client/swarm/swarm.hpp"
 #include "client/swarm/torrent_spec.hpp"
 #include "common/error.hpp"
+#include "common/file_io.hpp"
 #include "common/log.hpp"
 #include "torrentgen/manifest/manifest.hpp"
 
@@ -231,6 +232,7 @@ void SwarmEngine::finish_removals() {
         if (facts && places_.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
         try {
             if (torrent.record.staged || torrent.awaits_files()) torrent.hidden_folder().remove_leftovers();
+            sync_folder(torrent.record.folder);
             store_.remove(number);
             log::info("torrent removed", {{"id", std::to_string(number)}, {"with content", "yes"}});
         } catch (const Error& failure) {
