@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 
 #include "client/swarm/plugin/fan_out.hpp"
 #include "tests/client/loopback_swarm.hpp"
@@ -36,6 +37,33 @@ TEST(OnePiecePeer, AsksForNothingWithoutASlotEvenWhereThatIsAllowed) {
     EXPECT_EQ(next(peer), kReject);
     peer.unchoke();
     EXPECT_EQ(next(peer), kRequest);
+}
+
+TEST(OnePiecePeer, WaitsForASlotHoweverFastTheLinkIs) {
+    const LoopbackContent content(1);
+    FanOutOptions options;
+    options.slots.everybody = true;
+    lt::session_params params = LoopbackHost::params(1);
+    params.settings.set_int(lt::settings_pack::unchoke_slots_limit, static_cast<int>(options.slots.fewest));
+    LoopbackHost origin(1, std::move(params));
+    FanOut fan_out(options);
+    fan_out.attach(origin.session);
+    origin.add_torrent(content.info(), content.folder_for(1, true), true);
+    ASSERT_TRUE(eventually([&] { return origin.done(); }));
+    WirePeer peer(origin.endpoint(), content.info().info_hashes().v1, "peer");
+    peer.read_handshake();
+    peer.interested();
+    while (!peer.read_message().starts_with('\1')) {  // UNCHOKE
+    }
+    // A slot is added for each piece a second, and from four on a large torrent would serve everybody.
+    int slots = 0;
+    ASSERT_TRUE(eventually([&] {
+        for (int block = 0; block < 100; ++block) peer.request(0);
+        while (peer.has_more()) peer.read_message();
+        slots = origin.session.get_settings().get_int(lt::settings_pack::unchoke_slots_limit);
+        return slots < 0 || slots == static_cast<int>(options.slots.most);
+    }));
+    EXPECT_GT(slots, 0);
 }
 
 }  // namespace

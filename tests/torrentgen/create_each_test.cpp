@@ -246,5 +246,13 @@ TEST_F(CreateEach, VerifyEachNamesTheManifestWhoseContentDiffers) {
     EXPECT_THAT(errors, ElementsAre(Pair("broken", ExitCode::kBadTorrent)));
 }
 
+TEST_F(CreateEach, LeavesNothingWaitingOfItsOwnOrOfAKilledRun) {
+    const fs::path hidden = options_.manifests / ".torrentgen";
+    manifest::test::write(hidden / "new-0/6400", "half a manifest");
+    for (int number = 0; number < 100; ++number) write(std::to_string(number), "content");
+    for (const auto& [name, outcome] : run()) EXPECT_EQ(outcome, Outcome::kCreated) << name;
+    EXPECT_THAT(std::vector<fs::path>(fs::directory_iterator(hidden), {}), ElementsAre(hidden / "made"));
+}
+
 }  // namespace
 }  // namespace shoal::each

@@ -91,5 +91,18 @@ TEST_F(ContentRoundsTest, LooksOnlyAtWhatIsServedFromItsPlace) {
     EXPECT_THAT(changed_, IsEmpty());
 }
 
+TEST_F(ContentRoundsTest, IdleOnesTakeTurnsAndWhatIsBeingSentDoesNotWait) {
+    for (TorrentNumber number = 1; number < 60; ++number) serve(number);
+    Torrent& busy = serve(60);
+    busy.activity.rate_up = 1;
+    traffic_.update(busy);
+    edit(59);
+    edit(60);
+    rounds_.tick();
+    EXPECT_THAT(changed_, ElementsAre(60));
+    rounds_.tick();
+    EXPECT_THAT(changed_, testing::Contains(59));
+}
+
 }  // namespace
 }  // namespace shoal::daemon

@@ -456,5 +456,28 @@ TEST_F(EngineSteps, LetWhatIsWantedFirstNotWait) {
     EXPECT_EQ(engine_->view(engine_->add(request).number).state, TorrentState::kDownloading);
 }
 
+TEST_F(EngineSteps, AStarvedTorrentAsksForPeersAsOftenAmongThousandsAsAlone) {
+    const auto ticks_of_asking = [this](const std::string& source) {
+        add(source);
+        const client::TorrentId id = swarm_->torrents.rbegin()->first;
+        say(id, client::TorrentActivity::State::kDownloading);
+        std::vector<int> ticks;
+        for (int tick = 0; tick < 100; ++tick) {
+            engine_->tick();
+            if (std::erase(swarm_->calls, "reannounce " + std::to_string(id)) > 0) ticks.push_back(tick);
+        }
+        return ticks;
+    };
+    const std::vector<int> alone = ticks_of_asking("alone");
+    EXPECT_GE(alone.size(), 3u);
+    AddRequest idle;
+    idle.paused = true;
+    for (int number = 10'000; number < 16'000; ++number) {
+        idle.magnet = "magnet:?xt=urn:btih:" + std::string(35, 'a') + std::to_string(number);
+        engine_->add(idle);
+    }
+    EXPECT_EQ(ticks_of_asking("among thousands"), alone);
+}
+
 }  // namespace
 }  // namespace shoal::daemon
