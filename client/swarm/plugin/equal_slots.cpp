@@ -114,7 +114,6 @@ void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
     if (takes && suppliers_.wanted().wants(piece)) batches_.release(id);
     set_depth(id);
     peer.announcing = piece;
-    served_.announced(id);
     suppliers_.announced(id, piece);
     imports_.announced(id, piece);
     answer();

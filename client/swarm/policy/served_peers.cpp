@@ -8,8 +8,6 @@ namespace shoal::policy {
 namespace {
 
 constexpr int kIdleTicks = 3;
-/// A neighbour sends its HAVEs in batches, about one for so many pieces.
-constexpr std::uint32_t kQuietPieces = 8;
 
 }  // namespace
 
@@ -24,8 +22,6 @@ void ServedPeers::interested(PeerId peer, bool now) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
     found->second.interested = now;
-    found->second.spoke = got_;
-    if (!now) found->second.awaited = false;
     if (!now && found->second.served) stop(peer, found->second);
 }
 
@@ -38,27 +34,18 @@ void ServedPeers::stop(PeerId id, Peer& peer) {
 
 void ServedPeers::declined(PeerId peer) {
     const auto found = peers_.find(peer);
-    if (found == peers_.end()) return;
-    answered(found->second);
-    found->second.awaited = false;
-    stop(peer, found->second);
+    if (found != peers_.end()) stop(peer, found->second);
 }
 
 void ServedPeers::wants(PeerId peer) {
     const auto found = peers_.find(peer);
-    if (found == peers_.end()) return;
-    found->second.declined = false;
-    found->second.spoke = got_;
-}
-
-void ServedPeers::announced(PeerId peer) {
-    if (const auto found = peers_.find(peer); found != peers_.end()) found->second.spoke = got_;
+    if (found != peers_.end()) found->second.declined = false;
 }
 
 void ServedPeers::starves(PeerId peer) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
-    wants(peer);
+    found->second.declined = false;
     if (found->second.served || served_ < kEqualSlots) return;
     std::pair<std::uint32_t, PeerId> richest{};
     for (const auto& [id, one] : peers_) {
@@ -70,7 +57,7 @@ void ServedPeers::starves(PeerId peer) {
 }
 
 void ServedPeers::give(PeerId id, Peer& peer) {
-    peer.served = peer.awaited = true;
+    peer.served = true;
     peer.idle_ticks = 0;
     peer.heard = got_;
     ++served_;
@@ -81,19 +68,13 @@ void ServedPeers::asked(PeerId peer) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
     found->second.idle_ticks = 0;
-    answered(found->second);
-}
-
-void ServedPeers::answered(Peer& peer) {
-    if (peer.awaited) patience_.answered_after(got_ - peer.heard);
-    peer.heard = peer.spoke = got_;
+    found->second.heard = got_;
 }
 
 void ServedPeers::got_piece() {
     ++got_;
-    patience_.got_piece();
     for (auto& [id, peer] : peers_) {
-        if (peer.served && got_ - peer.heard >= patience_.pieces()) stop(id, peer);
+        if (peer.served && got_ - peer.heard >= kSilentPieces) stop(id, peer);
     }
 }
 
@@ -106,7 +87,6 @@ void ServedPeers::tick() {
 std::vector<ServedPeers::Change> ServedPeers::take_changes() {
     if (served_ < kEqualSlots) {
         struct Waiting {
-            bool silent;
             std::uint32_t pieces;
             std::uint64_t lot;
             PeerId id;
@@ -115,7 +95,7 @@ std::vector<ServedPeers::Change> ServedPeers::take_changes() {
         std::vector<Waiting> waiting;
         for (const auto& [id, peer] : peers_) {
             if (!peer.served && !peer.declined && peer.interested)
-                waiting.push_back({got_ - peer.spoke >= kQuietPieces, pieces_(id), random_(), id});
+                waiting.push_back({pieces_(id), random_(), id});
         }
         std::sort(waiting.begin(), waiting.end());
         for (auto next = waiting.begin(); served_ < kEqualSlots && next != waiting.end(); ++next)

@@ -77,7 +77,6 @@ bool Suppliers::offered(PeerId id) {
     const auto found = peers_.find(id);
     if (found == peers_.end()) return false;
     Peer& peer = found->second;
-    peer.mute = false;
     if (peer.serves) return true;
     if (!room() || !wants(id, peer)) {
         answer(id, peer, Need::kNone);
@@ -112,7 +111,6 @@ void Suppliers::announced(PeerId id, PieceIndex piece) {
     const auto found = peers_.find(id);
     if (found == peers_.end()) return;
     Peer& peer = found->second;
-    peer.mute = false;
     // A peer may repeat a HAVE for ever.
     if (peer.useful && peer.useful->size() >= wanted_.count()) peer.useful.reset();
     if (peer.useful && wanted_.lacks(piece)) peer.useful->push_back(piece);
@@ -166,36 +164,24 @@ void Suppliers::received(PeerId id, PieceIndex piece, std::uint32_t start) {
     Peer& peer = peers_[id];
     ++peer.blocks;
     peer.quiet = 0;
-    if (peer.equal) patience_.answered_after(here_ - peer.heard);
     peer.heard = here_;
-    if (!std::exchange(peer.missed, false)) return;
-    peer.rests = 0;
-    look_for_more();
 }
 
 void Suppliers::verified(PieceIndex piece) {
     wanted_.verified(piece);
     ++here_;
-    patience_.got_piece();
     part_from_silent();
 }
 
 void Suppliers::part_from_silent() {
-    bool changed = false;
-    for (auto& [id, peer] : peers_) {
-        if (peer.asked.empty()) continue;
-        const std::uint32_t silence = here_ - peer.heard;
-        if (peer.serves && silence >= patience_.pieces()) {
-            decline(id, peer, 1);
-            changed = peer.missed = true;
-        }
-        // Not sooner: its blocks may yet come, and libtorrent asks nobody else for them before the end.
-        if (peer.missed && silence >= kSilentPieces) {
-            forget_asked(peer);
-            changed = true;
-        }
+    const std::size_t before = serving_.size();
+    for (std::size_t n = serving_.size(); n-- > 0;) {
+        Peer& peer = peers_.at(serving_[n]);
+        if (peer.asked.empty() || here_ - peer.heard < kSilentPieces) continue;
+        forget_asked(peer);
+        decline(serving_[n], peer, 1);
     }
-    if (changed) look_for_more();
+    if (serving_.size() < before) look_for_more();
 }
 
 void Suppliers::part() {
@@ -227,13 +213,10 @@ void Suppliers::beg() {
     for (auto& one : peers_) {
         Peer& peer = one.second;
         if (!peer.equal || peer.serves || peer.rests > 0 || !wants(one.first, peer)) continue;
-        if (next == nullptr ||
-            std::pair(peer.mute, peer.begged) < std::pair(next->second.mute, next->second.begged))
-            next = &one;
+        if (next == nullptr || peer.begged < next->second.begged) next = &one;
     }
     if (next == nullptr) return;
     ++next->second.begged;
-    next->second.mute = true;
     answer(next->first, next->second, Need::kUrgent);
 }
 

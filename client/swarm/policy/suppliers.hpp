@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "client/swarm/policy/patience.hpp"
 #include "client/swarm/policy/served_peers.hpp"
 #include "client/swarm/policy/types.hpp"
 #include "client/swarm/policy/wanted_pieces.hpp"
@@ -84,8 +83,6 @@ class Suppliers {
         bool may_offer = true;     ///< it was not declined since it was last asked
         bool idles = false;        ///< nothing of it was under way when a block came
         std::uint32_t begged = 0;  ///< how often
-        bool missed = false;       ///< it lost its slot for silence; a block makes up for that
-        bool mute = false;         ///< it has said nothing since it was last begged
         int rests = 0;             ///< ticks in which it is not asked for a slot
         std::uint32_t blocks = 0;  ///< since suppliers were compared
         std::uint32_t slow = 0;    ///< comparisons in a row in which it was much slower
@@ -116,7 +113,6 @@ class Suppliers {
     bool behind_ = false;
     std::uint32_t heard_ = 0;  ///< HAVEs since it begged
     std::uint32_t here_ = 0;   ///< pieces, so far
-    Patience patience_;
     std::vector<Answer> answers_;
 };
 
