@@ -19,23 +19,28 @@ RequestDepth depth_after(Duration between_blocks, Duration round_trip) {
 }
 
 TEST(RequestDepth, GivesANewSupplierItsShareOfAFastLink) {
-    EXPECT_EQ(depth_after(20us, 200us).blocks(2, 3), 166U) << "a third of ten milliseconds";
+    EXPECT_EQ(depth_after(20us, 200us).blocks(2, 3, 20), 100U) << "two milliseconds";
 }
 
 TEST(RequestDepth, CoversTwoRoundTrips) {
-    EXPECT_EQ(depth_after(1ms, 30ms).blocks(2, 3), 20U);
+    EXPECT_EQ(depth_after(1ms, 30ms).blocks(2, 3, 20), 20U);
 }
 
 TEST(RequestDepth, LeavesOtherPiecesToOtherSuppliers) {
-    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 3), 8U);
+    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 3, 20), 8U);
 }
 
-TEST(RequestDepth, DoesNotHoldBackTheOnlySupplier) {
-    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 1), 100U);
+TEST(RequestDepth, DoesNotHoldBackTheOnlyNeighbour) {
+    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 1, 1), 100U);
+}
+
+TEST(RequestDepth, DoesNotJumpWhileAHostChangesItsSuppliers) {
+    EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 1, 20), 8U);
+    EXPECT_EQ(depth_after(20us, 200us).blocks(2, 1, 20), 100U);
 }
 
 TEST(RequestDepth, IsTwoBlocksOnASlowLink) {
-    EXPECT_EQ(depth_after(1s, 1s).blocks(1, 3), 2U);
+    EXPECT_EQ(depth_after(1s, 1s).blocks(1, 3, 20), 2U);
 }
 
 }  // namespace

@@ -118,6 +118,54 @@ TEST(ServedPeers, LoseASlotThatTheyDoNotUseWhileThisHostGetsMuch) {
     EXPECT_EQ(after(peers.take_changes(), {1, 2}), std::set<PeerId>{1});
 }
 
+TEST(ServedPeers, LoseAnUnusedSlotSoonWhereOthersAnswerAtOnce) {
+    ServedPeers peers = served(1);
+    const auto go_on = [&](std::uint32_t pieces) {
+        peers.take_changes();
+        for (std::uint32_t piece = 0; piece < pieces; ++piece) {
+            peers.asked(1);
+            peers.got_piece();
+        }
+    };
+    go_on(100);
+    peers.joined(2);
+    peers.interested(2, true);
+    go_on(Patience::kLeastPieces - 1);
+    EXPECT_TRUE(peers.serves(2));
+    go_on(1);
+    EXPECT_FALSE(peers.serves(2));
+
+    peers.asked(2);
+    peers.wants(2);
+    go_on(Patience::kLeastPieces + 1);
+    EXPECT_TRUE(peers.serves(2)) << "it was only far away, and the host has learned that";
+}
+
+TEST(ServedPeers, AreNotThoseWhoHaveFewPiecesBecauseTheyAreDead) {
+    ServedPeers peers = served(6, [](PeerId peer) { return static_cast<std::uint32_t>(peer); });
+    for (std::uint32_t piece = 0; piece < kSilentPieces; ++piece) peers.got_piece();
+    peers.announced(5);
+    peers.wants(6);
+    EXPECT_EQ(after(peers.take_changes()), (std::set<PeerId>{1, 5, 6})) << "a silent one gets what is left";
+}
+
+TEST(ServedPeers, KeepTheirSlotsWhereEveryBlockTakesSeconds) {
+    ServedPeers peers = served(1);
+    const auto stays_for = [&](std::uint32_t seconds) {
+        peers.wants(1);
+        peers.take_changes();
+        for (std::uint32_t second = 0; second < seconds; ++second) peers.tick();
+        peers.asked(1);
+        return peers.serves(1);
+    };
+    EXPECT_FALSE(stays_for(8));
+    EXPECT_TRUE(stays_for(15));
+    EXPECT_TRUE(stays_for(Patience::kMostSeconds - 1));
+    EXPECT_FALSE(stays_for(Patience::kMostSeconds));
+    for (int block = 0; block < 100; ++block) stays_for(0);
+    EXPECT_FALSE(stays_for(Patience::kLeastSeconds)) << "the link is fast again";
+}
+
 TEST(WantedPieces, AreThoseThatNobodyWasAskedFor) {
     WantedPieces pieces;
     EXPECT_FALSE(pieces.wants(3)) << "there is no manifest yet";
@@ -289,11 +337,35 @@ TEST_F(SuppliersTest, PartWhenNothingComesWhileOthersBringMuch) {
             suppliers_.asked(alive, alive);
             suppliers_.received(alive, alive, 0);
         }
-        EXPECT_TRUE(suppliers_.serves(1));
         suppliers_.verified(7);
+        EXPECT_TRUE(piece >= kSilentPieces / 2 || suppliers_.serves(1)) << "a new host is patient";
     }
     EXPECT_FALSE(suppliers_.serves(1));
     EXPECT_EQ(answers(), (std::map<PeerId, Need>{{1, Need::kNone}, {5, Need::kOne}}));
+}
+
+TEST_F(SuppliersTest, OneThatWasOnlyLateIsAskedAgainAsSoonAsItsBlockComes) {
+    for (int piece = 0; piece < 100; ++piece) suppliers_.verified(7);
+    ASSERT_TRUE(suppliers_.offered(1));
+    suppliers_.asked(1, 1);
+    for (std::uint32_t piece = 0; piece < Patience::kLeastPieces; ++piece) suppliers_.verified(7);
+    EXPECT_EQ(answers().at(1), Need::kNone);
+    EXPECT_FALSE(suppliers_.wanted().wants(1)) << "it is still on its way";
+    suppliers_.received(1, 1, 0);
+    EXPECT_NE(answers().at(1), Need::kNone);
+}
+
+TEST_F(SuppliersTest, StayWhereEveryBlockTakesSeconds) {
+    const auto stays_for = [&](int seconds) {
+        suppliers_.offered(1);
+        suppliers_.asked(1, 1);
+        for (int second = 0; second < seconds; ++second) suppliers_.tick();
+        suppliers_.received(1, 1, 0);
+        return suppliers_.serves(1);
+    };
+    EXPECT_FALSE(stays_for(8));
+    EXPECT_NE(answers().at(1), Need::kNone) << "it was only late, and need not rest";
+    EXPECT_TRUE(stays_for(15));
 }
 
 TEST_F(SuppliersTest, AreBeggedForOneAfterAnotherWhereHardlyAnybodyIsLeft) {
@@ -322,9 +394,9 @@ TEST_F(SuppliersTest, AreOneMoreUntilTheHostHasCaughtUp) {
     EXPECT_FALSE(suppliers_.offered(6));
     suppliers_.verified(7);
     suppliers_.compare_with(1);
-    EXPECT_EQ(suppliers_.count(), kEqualSlots + 1);
+    EXPECT_EQ(suppliers_.serving().size(), kEqualSlots + 1);
     suppliers_.compare_with(0);
-    EXPECT_EQ(suppliers_.count(), kEqualSlots);
+    EXPECT_EQ(suppliers_.serving().size(), kEqualSlots);
 }
 
 TEST_F(SuppliersTest, AreNotThoseThatAreBarred) {

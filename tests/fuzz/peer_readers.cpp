@@ -192,7 +192,7 @@ class RackHost {
                 suppliers_.tick();
                 imports_.tick();
         }
-        require(suppliers_.count() <= policy::kEqualSlots + 1, "too many suppliers");
+        require(suppliers_.serving().size() <= policy::kEqualSlots + 1, "too many suppliers");
         for (const auto& answer : suppliers_.take_answers())
             require(pieces_.contains(answer.peer), "a message to a peer that left");
         for (const auto& [from, one] : imports_.take_imports())

@@ -114,6 +114,7 @@ void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
     if (takes && suppliers_.wanted().wants(piece)) batches_.release(id);
     set_depth(id);
     peer.announcing = piece;
+    served_.announced(id);
     suppliers_.announced(id, piece);
     imports_.announced(id, piece);
     answer();
@@ -126,7 +127,8 @@ void EqualSlots::set_depth(policy::PeerId id) {
     if (native == nullptr || peer.message_id == 0) return;
     std::uint16_t& desired = native.get()->*RequestQueue::kDesired;
     const std::uint32_t most = native.get()->*RequestQueue::kMost;
-    desired = static_cast<std::uint16_t>(std::min(depth_.blocks(desired, suppliers_.count()), most));
+    desired = static_cast<std::uint16_t>(
+        std::min(depth_.blocks(desired, suppliers_.serving().size(), peers_.size()), most));
 }
 
 void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
@@ -151,6 +153,8 @@ void EqualSlots::verified(policy::PieceIndex piece) {
     suppliers_.compare_with(median_pieces());
     imports_.verified(piece);
     served_.got_piece();
+    // libtorrent asks them for more now, and its tick may have put its own depth back.
+    for (const policy::PeerId supplier : suppliers_.serving()) set_depth(supplier);
     act();
     // A HAVE waits only for those of pieces that are on their way.
     if (suppliers_.awaits_blocks() && !suppliers_.wanted().complete())

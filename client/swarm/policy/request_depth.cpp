@@ -9,8 +9,9 @@
 namespace shoal::policy {
 namespace {
 
-/// What is asked for lasts two round trips, and at least as long as a supplier may wait for a core.
 constexpr Duration kShortestHorizon = std::chrono::milliseconds(10);
+/// A supplier may have to wait for a core. It is asked for at least what the host receives in this time.
+constexpr Duration kReserve = std::chrono::milliseconds(2);
 /// One is sent while the request for the next one travels.
 constexpr std::uint32_t kFewestBlocks = 2;
 constexpr Duration kProbeLost = std::chrono::seconds(5);
@@ -30,15 +31,20 @@ void RequestDepth::received(Block block, TimePoint now) {
         round_trip_ = std::min(round_trip_.value_or(Duration::max()), now - probe_->asked);
         probe_.reset();
     }
-    const Duration horizon = std::max(kShortestHorizon, 2 * round_trip_.value_or(Duration::zero()));
     const std::chrono::duration<double> age = now - std::exchange(last_block_, now);
-    recent_ = 1 + recent_ * std::exp(-age / horizon);
+    recent_ = 1 + recent_ * std::exp(-age / horizon());
 }
 
-std::uint32_t RequestDepth::blocks(std::uint32_t by_rate, std::size_t suppliers) const {
-    const double share = recent_ / static_cast<double>(std::max<std::size_t>(suppliers, 1));
+Duration RequestDepth::horizon() const {
+    return std::max(kShortestHorizon, two_round_trips());
+}
+
+std::uint32_t RequestDepth::blocks(std::uint32_t by_rate, std::size_t suppliers,
+                                   std::size_t neighbours) const {
+    const auto sharing = static_cast<Duration::rep>(std::max<std::size_t>(suppliers, 1));
+    const double share = recent_ * std::max(kReserve, two_round_trips() / sharing) / horizon();
     const std::uint32_t needed = std::max(kFewestBlocks, static_cast<std::uint32_t>(share));
-    return std::max(needed, suppliers > 1 ? std::min(by_rate, half_a_piece_) : by_rate);
+    return std::max(needed, neighbours > 1 ? std::min(by_rate, half_a_piece_) : by_rate);
 }
 
 }  // namespace shoal::policy

@@ -13,7 +13,8 @@ namespace shoal::policy {
 /// libtorrent asks for a second's worth of what that neighbour has brought in the last five. Where a transfer
 /// takes seconds that is wrong twice. A new supplier has brought nothing yet, and is asked for two blocks a
 /// round trip. An old one is asked for many pieces, which wait in queues and which nobody else may bring.
-/// So the depth follows what the whole host has received in the last moments.
+/// So the depth follows what the whole host has received in the last moments. Hosts share a supplier's link
+/// by how much each asks for, so the depth is as small, and as equal among hosts, as the round trip allows.
 class RequestDepth {
   public:
     struct Block {
@@ -26,15 +27,21 @@ class RequestDepth {
     void asked(Block block, TimePoint now);
     void received(Block block, TimePoint now);
 
-    /// @param by_rate    blocks, as libtorrent has it
-    /// @param suppliers  that serve the host now; with one, nobody else could bring what it is asked for
-    [[nodiscard]] std::uint32_t blocks(std::uint32_t by_rate, std::size_t suppliers) const;
+    /// @param by_rate     blocks, as libtorrent has it
+    /// @param suppliers   that serve the host now
+    /// @param neighbours  all of them; with one, nobody else could bring what it is asked for
+    [[nodiscard]] std::uint32_t blocks(std::uint32_t by_rate, std::size_t suppliers,
+                                       std::size_t neighbours) const;
 
   private:
     struct Probe {
         Block block;
         TimePoint asked;
     };
+
+    [[nodiscard]] Duration two_round_trips() const { return 2 * round_trip_.value_or(Duration::zero()); }
+    /// The time over which the host's rate is taken.
+    [[nodiscard]] Duration horizon() const;
 
     std::uint32_t half_a_piece_ = 0;      ///< blocks
     std::optional<Probe> probe_;          ///< the one request that is being timed

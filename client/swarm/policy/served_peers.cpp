@@ -7,7 +7,8 @@
 namespace shoal::policy {
 namespace {
 
-constexpr int kIdleTicks = 3;
+/// A neighbour sends its HAVEs in batches, at least one for so many pieces if it has up to 50 neighbours.
+constexpr std::uint32_t kQuietPieces = 12;
 
 }  // namespace
 
@@ -22,6 +23,8 @@ void ServedPeers::interested(PeerId peer, bool now) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
     found->second.interested = now;
+    found->second.spoke = patience_.now();
+    if (!now) found->second.awaited = false;
     if (!now && found->second.served) stop(peer, found->second);
 }
 
@@ -34,18 +37,27 @@ void ServedPeers::stop(PeerId id, Peer& peer) {
 
 void ServedPeers::declined(PeerId peer) {
     const auto found = peers_.find(peer);
-    if (found != peers_.end()) stop(peer, found->second);
+    if (found == peers_.end()) return;
+    answered(found->second);
+    found->second.awaited = false;
+    stop(peer, found->second);
 }
 
 void ServedPeers::wants(PeerId peer) {
     const auto found = peers_.find(peer);
-    if (found != peers_.end()) found->second.declined = false;
+    if (found == peers_.end()) return;
+    found->second.declined = false;
+    found->second.spoke = patience_.now();
+}
+
+void ServedPeers::announced(PeerId peer) {
+    if (const auto found = peers_.find(peer); found != peers_.end()) found->second.spoke = patience_.now();
 }
 
 void ServedPeers::starves(PeerId peer) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
-    found->second.declined = false;
+    wants(peer);
     if (found->second.served || served_ < kEqualSlots) return;
     std::pair<std::uint32_t, PeerId> richest{};
     for (const auto& [id, one] : peers_) {
@@ -57,36 +69,40 @@ void ServedPeers::starves(PeerId peer) {
 }
 
 void ServedPeers::give(PeerId id, Peer& peer) {
-    peer.served = true;
-    peer.idle_ticks = 0;
-    peer.heard = got_;
+    peer.served = peer.awaited = true;
+    peer.heard = patience_.now();
     ++served_;
     changes_.push_back({id, true});
 }
 
 void ServedPeers::asked(PeerId peer) {
     const auto found = peers_.find(peer);
-    if (found == peers_.end()) return;
-    found->second.idle_ticks = 0;
-    found->second.heard = got_;
+    if (found != peers_.end()) answered(found->second);
+}
+
+void ServedPeers::answered(Peer& peer) {
+    if (peer.awaited) patience_.answered(peer.heard);
+    peer.heard = peer.spoke = patience_.now();
 }
 
 void ServedPeers::got_piece() {
-    ++got_;
+    patience_.got_piece();
     for (auto& [id, peer] : peers_) {
-        if (peer.served && got_ - peer.heard >= kSilentPieces) stop(id, peer);
+        if (peer.served && patience_.out_of_pieces(peer.heard)) stop(id, peer);
     }
 }
 
 void ServedPeers::tick() {
+    patience_.tick();
     for (auto& [id, peer] : peers_) {
-        if (peer.served && ++peer.idle_ticks >= kIdleTicks) stop(id, peer);
+        if (peer.served && patience_.out_of_time(peer.heard)) stop(id, peer);
     }
 }
 
 std::vector<ServedPeers::Change> ServedPeers::take_changes() {
     if (served_ < kEqualSlots) {
         struct Waiting {
+            bool silent;
             std::uint32_t pieces;
             std::uint64_t lot;
             PeerId id;
@@ -95,7 +111,8 @@ std::vector<ServedPeers::Change> ServedPeers::take_changes() {
         std::vector<Waiting> waiting;
         for (const auto& [id, peer] : peers_) {
             if (!peer.served && !peer.declined && peer.interested)
-                waiting.push_back({pieces_(id), random_(), id});
+                waiting.push_back(
+                    {patience_.pieces_since(peer.spoke) >= kQuietPieces, pieces_(id), random_(), id});
         }
         std::sort(waiting.begin(), waiting.end());
         for (auto next = waiting.begin(); served_ < kEqualSlots && next != waiting.end(); ++next)

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/swarm/policy/patience.hpp"
 #include "client/swarm/policy/types.hpp"
 
 namespace shoal::policy {
@@ -24,7 +25,8 @@ inline constexpr std::uint32_t kOpenWindow = kEqualSlots + 1;
 
 /// Whom a host serves. A neighbour keeps its slot for as long as it finds something to ask for. Then the one
 /// gets it that has the fewest pieces, of equals one by lot. By lot alone a host with few neighbours would be
-/// served by half as many as others, and be done last.
+/// served by half as many as others, and be done last. A dead neighbour soon has the fewest pieces of all,
+/// so whoever has long been silent comes after the others.
 class ServedPeers {
   public:
     /// Pieces that a peer must be ahead of another one to lose its slot to it. Each change idles a link.
@@ -50,7 +52,10 @@ class ServedPeers {
     void starves(PeerId peer);
     /// It asked for a block.
     void asked(PeerId peer);
-    /// This host got one more piece. Whoever asked for nothing since many of them loses its slot.
+    /// It told of a piece: it is alive.
+    void announced(PeerId peer);
+    /// This host got one more piece. Whoever asked for nothing for longer than Patience allows loses its
+    /// slot.
     void got_piece();
     /// About once a second: a slot that nobody uses is taken back.
     void tick();
@@ -65,9 +70,12 @@ class ServedPeers {
         bool interested = false;
         bool served = false;
         bool declined = false;
-        int idle_ticks = 0;
-        std::uint32_t heard = 0;  ///< pieces that this host had got when the peer last asked
+        bool awaited = false;    ///< it was given a slot, and has not said that it is done with it
+        Patience::Moment heard;  ///< when it last asked, or got its slot
+        Patience::Moment spoke;  ///< when it last said anything
     };
+    /// It used its slot, or gave it back.
+    void answered(Peer& peer);
     void stop(PeerId id, Peer& peer);
     void give(PeerId id, Peer& peer);
 
@@ -75,7 +83,7 @@ class ServedPeers {
     std::function<std::uint32_t(PeerId)> pieces_;
     std::unordered_map<PeerId, Peer> peers_;
     std::size_t served_ = 0;
-    std::uint32_t got_ = 0;  ///< pieces
+    Patience patience_;
     std::vector<Change> changes_;
 };
 

@@ -9,7 +9,6 @@ namespace {
 constexpr std::uint32_t kComparedBlocks = 32;
 constexpr std::uint32_t kMuchSlower = 4;
 constexpr std::uint32_t kSlowInARow = 2;
-constexpr std::uint32_t kQuietTicks = 3;
 constexpr int kSlowRest = 10;
 /// A round trip takes less than so many HAVEs of all neighbours.
 constexpr std::uint32_t kBegAgain = 20;
@@ -77,6 +76,7 @@ bool Suppliers::offered(PeerId id) {
     const auto found = peers_.find(id);
     if (found == peers_.end()) return false;
     Peer& peer = found->second;
+    peer.mute = false;
     if (peer.serves) return true;
     if (!room() || !wants(id, peer)) {
         answer(id, peer, Need::kNone);
@@ -84,7 +84,7 @@ bool Suppliers::offered(PeerId id) {
     }
     peer.serves = peer.may_offer = true;
     peer.idles = false;
-    peer.blocks = peer.slow = peer.quiet = 0;
+    peer.blocks = peer.slow = 0;
     serving_.push_back(id);
     return true;
 }
@@ -111,6 +111,7 @@ void Suppliers::announced(PeerId id, PieceIndex piece) {
     const auto found = peers_.find(id);
     if (found == peers_.end()) return;
     Peer& peer = found->second;
+    peer.mute = false;
     // A peer may repeat a HAVE for ever.
     if (peer.useful && peer.useful->size() >= wanted_.count()) peer.useful.reset();
     if (peer.useful && wanted_.lacks(piece)) peer.useful->push_back(piece);
@@ -142,7 +143,7 @@ void Suppliers::compare_with(std::uint32_t median) {
 
 void Suppliers::asked(PeerId id, PieceIndex piece) {
     Peer& peer = peers_[id];
-    if (peer.asked.empty()) peer.heard = here_;
+    if (peer.asked.empty()) peer.heard = patience_.now();
     ++peer.asked[piece];
     peer.idles = false;
     wanted_.asked(piece);
@@ -163,25 +164,34 @@ void Suppliers::received(PeerId id, PieceIndex piece, std::uint32_t start) {
     wanted_.received(piece, start);
     Peer& peer = peers_[id];
     ++peer.blocks;
-    peer.quiet = 0;
-    peer.heard = here_;
+    if (peer.equal) patience_.answered(peer.heard);
+    peer.heard = patience_.now();
+    if (!std::exchange(peer.missed, false)) return;
+    peer.rests = 0;
+    look_for_more();
 }
 
 void Suppliers::verified(PieceIndex piece) {
     wanted_.verified(piece);
-    ++here_;
+    patience_.got_piece();
     part_from_silent();
 }
 
 void Suppliers::part_from_silent() {
-    const std::size_t before = serving_.size();
-    for (std::size_t n = serving_.size(); n-- > 0;) {
-        Peer& peer = peers_.at(serving_[n]);
-        if (peer.asked.empty() || here_ - peer.heard < kSilentPieces) continue;
-        forget_asked(peer);
-        decline(serving_[n], peer, 1);
+    bool changed = false;
+    for (auto& [id, peer] : peers_) {
+        if (peer.asked.empty()) continue;
+        if (peer.serves && patience_.out_of_pieces(peer.heard)) {
+            decline(id, peer, 1);
+            changed = peer.missed = true;
+        }
+        // Not sooner: its blocks may yet come, and libtorrent asks nobody else for them before the end.
+        if (peer.missed && patience_.pieces_since(peer.heard) >= kSilentPieces) {
+            forget_asked(peer);
+            changed = true;
+        }
     }
-    if (serving_.size() < before) look_for_more();
+    if (changed) look_for_more();
 }
 
 void Suppliers::part() {
@@ -213,10 +223,13 @@ void Suppliers::beg() {
     for (auto& one : peers_) {
         Peer& peer = one.second;
         if (!peer.equal || peer.serves || peer.rests > 0 || !wants(one.first, peer)) continue;
-        if (next == nullptr || peer.begged < next->second.begged) next = &one;
+        if (next == nullptr ||
+            std::pair(peer.mute, peer.begged) < std::pair(next->second.mute, next->second.begged))
+            next = &one;
     }
     if (next == nullptr) return;
     ++next->second.begged;
+    next->second.mute = true;
     answer(next->first, next->second, Need::kUrgent);
 }
 
@@ -239,14 +252,17 @@ void Suppliers::part_from_slow() {
 }
 
 void Suppliers::tick() {
+    patience_.tick();
     forget_useful();
     part_from_slow();
     for (auto& [id, peer] : peers_) {
         peer.rests = std::max(peer.rests - 1, 0);
-        if (peer.asked.empty() || ++peer.quiet < kQuietTicks) continue;
+        if (peer.asked.empty() || !patience_.out_of_time(peer.heard)) continue;
         // Others may bring it, once libtorrent gives it up too.
         forget_asked(peer);
-        if (peer.serves) decline(id, peer, kSlowRest);
+        if (!peer.serves) continue;
+        decline(id, peer, kSlowRest);
+        peer.missed = true;
     }
     look_for_more();
 }

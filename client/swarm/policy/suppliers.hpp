@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/swarm/policy/patience.hpp"
 #include "client/swarm/policy/served_peers.hpp"
 #include "client/swarm/policy/types.hpp"
 #include "client/swarm/policy/wanted_pieces.hpp"
@@ -67,8 +68,8 @@ class Suppliers {
     std::vector<Answer> take_answers() { return std::exchange(answers_, {}); }
 
     [[nodiscard]] bool serves(PeerId peer) const;
-    /// Of those that serve it now.
-    [[nodiscard]] std::size_t count() const { return serving_.size(); }
+    /// Those that serve it now.
+    [[nodiscard]] const std::vector<PeerId>& serving() const { return serving_; }
     /// Whether blocks are on their way from anybody.
     [[nodiscard]] bool awaits_blocks() const;
     /// Whether the host would take one more slot.
@@ -83,11 +84,12 @@ class Suppliers {
         bool may_offer = true;     ///< it was not declined since it was last asked
         bool idles = false;        ///< nothing of it was under way when a block came
         std::uint32_t begged = 0;  ///< how often
+        bool missed = false;       ///< it lost its slot for silence; a block makes up for that
+        bool mute = false;         ///< it has said nothing since it was last begged
         int rests = 0;             ///< ticks in which it is not asked for a slot
         std::uint32_t blocks = 0;  ///< since suppliers were compared
         std::uint32_t slow = 0;    ///< comparisons in a row in which it was much slower
-        std::uint32_t quiet = 0;   ///< ticks in which blocks were under way and none came
-        std::uint32_t heard = 0;   ///< pieces that were here when it last brought a block, or was first asked
+        Patience::Moment heard;    ///< when it last brought a block, or was first asked
         std::unordered_map<PieceIndex, std::uint32_t> asked;  ///< blocks on their way
         /// What it has and this host lacked; nothing: to be found out. Spares a search of all pieces.
         std::optional<std::vector<PieceIndex>> useful;
@@ -112,7 +114,7 @@ class Suppliers {
     std::vector<PeerId> serving_;
     bool behind_ = false;
     std::uint32_t heard_ = 0;  ///< HAVEs since it begged
-    std::uint32_t here_ = 0;   ///< pieces, so far
+    Patience patience_;
     std::vector<Answer> answers_;
 };
 
