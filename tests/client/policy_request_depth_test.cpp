@@ -8,9 +8,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Of a host with pieces of 16 blocks, after blocks have come at one pace for long.
-RequestDepth depth_after(Duration between_blocks, Duration round_trip) {
+RequestDepth depth_after(Duration between_blocks, Duration round_trip, std::uint32_t piece_size = 256 << 10) {
     RequestDepth depth;
-    depth.begin({1000, 256 << 10, 0});
+    depth.begin({1000, piece_size, 0});
     TimePoint now{1h};
     depth.asked({0, 0}, now - round_trip);
     for (PieceIndex piece = 0; piece < 20'000; ++piece, now += between_blocks)
@@ -41,6 +41,12 @@ TEST(RequestDepth, DoesNotJumpWhileAHostChangesItsSuppliers) {
 
 TEST(RequestDepth, IsTwoBlocksOnASlowLink) {
     EXPECT_EQ(depth_after(1s, 1s).blocks(1, 3, 20), 2U);
+}
+
+TEST(RequestDepth, IsOneBlockOfTinyPiecesWhereOthersFillTheLink) {
+    EXPECT_EQ(depth_after(1s, 1s, 32 << 10).blocks(2, 3, 20), 1U);
+    EXPECT_EQ(depth_after(1s, 1s, 32 << 10).blocks(2, 2, 20), 2U);
+    EXPECT_EQ(depth_after(10ms, 30ms, 32 << 10).blocks(2, 3, 20), 2U) << "three a round trip do not fill it";
 }
 
 }  // namespace

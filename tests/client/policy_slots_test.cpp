@@ -399,6 +399,14 @@ TEST_F(SuppliersTest, AreOneMoreUntilTheHostHasCaughtUp) {
     EXPECT_EQ(suppliers_.serving().size(), kEqualSlots);
 }
 
+TEST_F(SuppliersTest, AreNoMoreForAHostThatCameLate) {
+    fill();
+    suppliers_.compare_with(Suppliers::kFarBehind);
+    EXPECT_FALSE(suppliers_.offered(5));
+    suppliers_.compare_with(Suppliers::kFarBehind - 1);
+    EXPECT_TRUE(suppliers_.offered(5));
+}
+
 TEST_F(SuppliersTest, AreNotThoseThatAreBarred) {
     fill();
     suppliers_.bar(1, true);

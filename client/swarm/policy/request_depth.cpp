@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "client/swarm/policy/served_peers.hpp"
 #include "client/swarm/policy/wanted_pieces.hpp"
 
 namespace shoal::policy {
@@ -12,8 +13,6 @@ namespace {
 constexpr Duration kShortestHorizon = std::chrono::milliseconds(10);
 /// A supplier may have to wait for a core. It is asked for at least what the host receives in this time.
 constexpr Duration kReserve = std::chrono::milliseconds(2);
-/// One is sent while the request for the next one travels.
-constexpr std::uint32_t kFewestBlocks = 2;
 constexpr Duration kProbeLost = std::chrono::seconds(5);
 
 }  // namespace
@@ -43,7 +42,9 @@ std::uint32_t RequestDepth::blocks(std::uint32_t by_rate, std::size_t suppliers,
                                    std::size_t neighbours) const {
     const auto sharing = static_cast<Duration::rep>(std::max<std::size_t>(suppliers, 1));
     const double share = recent_ * std::max(kReserve, two_round_trips() / sharing) / horizon();
-    const std::uint32_t needed = std::max(kFewestBlocks, static_cast<std::uint32_t>(share));
+    // While a request travels, another block must be on its way: from this supplier, or from the others.
+    const std::uint32_t fewest = suppliers >= kEqualSlots && half_a_piece_ < 2 ? 1 : 2;
+    const std::uint32_t needed = std::max(fewest, static_cast<std::uint32_t>(share));
     return std::max(needed, neighbours > 1 ? std::min(by_rate, half_a_piece_) : by_rate);
 }
 

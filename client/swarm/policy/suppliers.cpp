@@ -135,7 +135,8 @@ void Suppliers::forget_useful() {
 }
 
 void Suppliers::compare_with(std::uint32_t median) {
-    const bool behind = median >= wanted_.here() + (behind_ ? 0 : kBehind);
+    const bool behind =
+        median >= wanted_.here() + (behind_ ? 0 : kBehind) && median < wanted_.here() + kFarBehind;
     if (std::exchange(behind_, behind) == behind) return;
     if (behind) return look_for_more();
     if (serving_.size() > kEqualSlots) decline(serving_.front(), peers_.at(serving_.front()), 0);

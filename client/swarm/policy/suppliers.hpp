@@ -20,6 +20,7 @@ namespace shoal::policy {
 class Suppliers {
   public:
     static constexpr std::uint32_t kBehind = 5;  ///< pieces, see compare_with()
+    static constexpr std::uint32_t kFarBehind = 20;
 
     enum class Need {
         kNone,  ///< of a slot, now
@@ -58,7 +59,8 @@ class Suppliers {
     void verified(PieceIndex piece);
     void failed(PieceIndex piece);
     /// A host that is kBehind its neighbours takes one more supplier, until it has caught up with them. Slots
-    /// last long, and with slightly slow suppliers it would fall behind ever further.
+    /// last long, and with slightly slow suppliers it would fall behind ever further. One that is kFarBehind
+    /// came late or has a slow link. It would hold the slot to the end, and another host would go short.
     /// @param median  of the pieces that its neighbours have
     void compare_with(std::uint32_t median);
 
