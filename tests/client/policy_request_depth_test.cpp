@@ -32,6 +32,7 @@ TEST(RequestDepth, LeavesOtherPiecesToOtherSuppliers) {
 
 TEST(RequestDepth, DoesNotHoldBackTheOnlyNeighbour) {
     EXPECT_EQ(depth_after(4ms, 4ms).blocks(100, 1, 1), 100U);
+    EXPECT_EQ(depth_after(20us, 200us).blocks(2, 1, 1), 500U) << "before libtorrent knows its rate";
 }
 
 TEST(RequestDepth, DoesNotJumpWhileAHostChangesItsSuppliers) {

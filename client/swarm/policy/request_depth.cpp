@@ -45,7 +45,9 @@ std::uint32_t RequestDepth::blocks(std::uint32_t by_rate, std::size_t suppliers,
     // While a request travels, another block must be on its way: from this supplier, or from the others.
     const std::uint32_t fewest = suppliers >= kEqualSlots && half_a_piece_ < 2 ? 1 : 2;
     const std::uint32_t needed = std::max(fewest, static_cast<std::uint32_t>(share));
-    return std::max(needed, neighbours > 1 ? std::min(by_rate, half_a_piece_) : by_rate);
+    // More than is needed saves processor time, since blocks then come many at a time.
+    const std::uint32_t ample = std::max(by_rate, static_cast<std::uint32_t>(recent_));
+    return std::max(needed, neighbours > 1 ? std::min(ample, half_a_piece_) : ample);
 }
 
 }  // namespace shoal::policy
