@@ -43,6 +43,7 @@ def measure(kind, size, seconds, folder):
     first, last = growth.ends(watch.looks)
     return {"size": size, "seconds": seconds, "done": done, "started": watch.looks[0], "first": first, "last": last,
             "requests": len(times), "p50_ms": 1000 * statistics.median(times), "p99_ms": 1000 * percentile(times, 0.99),
+            "p99_ms_first_and_last": [1000 * percentile(some, 0.99) for some in growth.first_and_last(times)],
             "grows": growth.growing(first, last) if seconds >= SHORTEST else [], "looks": watch.looks}
 
 
@@ -58,7 +59,8 @@ def main(arguments):
         record |= measure(kind, asked.size or kind.SIZE, 60 * asked.minutes, folder)
     print(f"{asked.load}: {record['size']:,} {kind.UNIT}, {asked.minutes:g} minutes, {record['done']}\n")
     print(table.draw([["", "started", "first", "last"],
-                      *([name, *(growth.show(name, record[when][name]) for when in ("started", "first", "last"))] for name in growth.ROOM)]))
+                      *([name, *(growth.show(name, record[when][name]) for when in ("started", "first", "last"))] for name in growth.ROOM),
+                      ["p99", "", *(f"{ms:.1f} ms" for ms in record["p99_ms_first_and_last"])]]))
     print(f"\n{record['requests']:,} requests, p50 {record['p50_ms']:.1f} ms, p99 {record['p99_ms']:.1f} ms")
     results.write(asked.json, record)
     if record["grows"]:

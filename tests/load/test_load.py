@@ -23,6 +23,7 @@ class Load(unittest.TestCase):
             record = json.loads(report.read_text())
         self.assertGreater(record["requests"], 0)
         self.assertLessEqual(record["p50_ms"], record["p99_ms"])
+        self.assertGreater(min(record["p99_ms_first_and_last"]), 0)
         for when in ("started", "first", "last"):
             self.assertGreater(min(record[when].values()), 0)
         self.assertIn("| descriptors |", done.stdout)

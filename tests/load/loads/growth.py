@@ -17,11 +17,16 @@ def look(pid):
     return {"memory": status["VmRSS"], "descriptors": len(os.listdir(f"/proc/{pid}/fd")), "threads": len(os.listdir(f"/proc/{pid}/task"))}
 
 
+def first_and_last(series):
+    """Its first and its last third after the warm-up."""
+    after = series[int(len(series) * WARM_UP):]
+    part = max(1, len(after) // 3)
+    return after[:part], after[-part:]
+
+
 def ends(looks):
     """What it held early after the warm-up, and at last: medians, so that one look does not decide."""
-    after = looks[int(len(looks) * WARM_UP):]
-    part = max(1, len(after) // 3)
-    return tuple({name: int(statistics.median(one[name] for one in some)) for name in ROOM} for some in (after[:part], after[-part:]))
+    return tuple({name: int(statistics.median(one[name] for one in some)) for name in ROOM} for some in first_and_last(looks))
 
 
 def growing(first, last):
