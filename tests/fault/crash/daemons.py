@@ -5,6 +5,7 @@ import json
 import pathlib
 import shutil
 import signal
+import sqlite3
 import subprocess
 import tempfile
 import time
@@ -283,6 +284,15 @@ class DaemonRemove(Daemon):
         self.rpc(daemon, "torrent-remove", ids=1, delete_local_data=True)
         self.confirmed.append("removed")
         self.wait_alive(daemon, lambda: not list(self.target.iterdir()), "the content gone")
+        self.wait_alive(daemon, self.has_no_record, "the torrent's record gone")
+
+    def has_no_record(self):
+        """Asks a copy of the state: SQLite would mend the files of a killed daemon before the check sees them."""
+        with tempfile.TemporaryDirectory() as folder:
+            for name in ("state.db", "state.db-wal"):
+                shutil.copy(self.folder / "state" / name, folder)
+            with contextlib.closing(sqlite3.connect(f"{folder}/state.db")) as state:
+                return not state.execute("SELECT number FROM record WHERE number > 0").fetchall()
 
     def check_at_once(self):
         pass  # it is being deleted, file by file
