@@ -11,6 +11,7 @@ add_subdirectory(remote)
 add_executable(shoal
   main.cpp
   app.cpp
+  timer_clock.cpp
   commands/add.cpp
   commands/add_request.cpp
   commands/channel.cpp

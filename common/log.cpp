@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/printable.hpp"
+#include "common/time_of_day.hpp"
 #include "common/url_secrets.hpp"
 
 namespace shoal::log {
@@ -89,7 +90,7 @@ void write(Level level, std::string_view message, std::initializer_list<Field> f
         for (const auto& field : fields)
             line += " " + std::string(field.name) + "=" + text_value(shown(field));
     }
-    logger().log(spdlog_level, line);
+    logger().log(time_of_day(), {}, spdlog_level, line);
 }
 
 }  // namespace shoal::log

@@ -14,6 +14,7 @@
 #include "client/content/resume_record.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/time_of_day.hpp"
 
 namespace shoal::client {
 namespace {
@@ -51,8 +52,7 @@ std::string boot_of_machine() {
 }
 
 void note_verified(const manifest::Manifest& manifest, const fs::path& content) {
-    const auto now = std::chrono::duration_cast<std::chrono::nanoseconds>(
-        std::chrono::system_clock::now().time_since_epoch());
+    const auto now = std::chrono::duration_cast<std::chrono::nanoseconds>(time_of_day().time_since_epoch());
     const std::string note = fmt::format("{} {}", now.count(), facts_of(manifest, content));
     // Without the note the content is read again, and nothing else.
     static_cast<void>(::lsetxattr(content.c_str(), kAttribute, note.data(), note.size(), 0));

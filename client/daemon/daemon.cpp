@@ -28,6 +28,7 @@
 #include "common/reload_signal.hpp"
 #include "common/service_notifier.hpp"
 #include "common/stop_signal.hpp"
+#include "common/time_of_day.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -184,7 +185,7 @@ class Daemon::Parts {
         notifier_.send("WATCHDOG=1");
         if (!watch_ || ticks_++ % kScanEvery != 0) return;
         try {
-            report(watch_->take_settled(WatchFolder::SystemTime::clock::now(), take_));
+            report(watch_->take_settled(std::chrono::file_clock::from_sys(time_of_day()), take_));
             watch_complained_ = false;
         } catch (const Error& error) {
             if (!std::exchange(watch_complained_, true))

@@ -13,6 +13,7 @@
 #include "common/http/tls_stream.hpp"
 #include "common/log.hpp"
 #include "common/socket_address.hpp"
+#include "common/time_of_day.hpp"
 
 namespace shoal::http {
 namespace {
@@ -129,7 +130,7 @@ void Worker::take_connection(int socket, const Endpoint& remote) {
 
 void Worker::tick() {
     now_ = std::chrono::steady_clock::now();
-    date_ = http_date(std::chrono::system_clock::now());
+    date_ = http_date(time_of_day());
     if (draining_ && (connections_.empty() || now_ >= drain_until_)) {
         // Closing a socket ends its pending operation, which lets go of the connection: run() then returns.
         for (ConnectionBase* connection : connections_) connection->abort();

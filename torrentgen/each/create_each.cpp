@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/time_of_day.hpp"
 #include "common/units.hpp"
 #include "torrentgen/each/blob_list.hpp"
 #include "torrentgen/each/blob_maker.hpp"
@@ -24,7 +25,7 @@ namespace {
 constexpr std::uint64_t kLargeBlob = 256u << 20;
 
 std::int64_t nanoseconds_now() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    const auto now = time_of_day().time_since_epoch();
     return std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
 }
 
