@@ -25,7 +25,9 @@ class Reader:
         self._thread.start()
 
     def _run(self):
-        while not self._stop.is_set():
+        last = False
+        while not last:
+            last = self._stop.is_set()  # one reading begins after the stop
             found = digest(self._path)
             if found not in self.seen:
                 self.seen.append(found)
