@@ -166,6 +166,20 @@ TEST(ServedPeers, KeepTheirSlotsWhereEveryBlockTakesSeconds) {
     EXPECT_FALSE(stays_for(Patience::kLeastSeconds)) << "the link is fast again";
 }
 
+TEST(WantedPieces, AreAlsoThoseWhoseBlocksCameAndWereDropped) {
+    WantedPieces pieces;
+    pieces.begin({2, WantedPieces::kBlock, 0});
+    pieces.received(0, 0);
+    pieces.received(1, 0);
+    pieces.verified(1);
+    for (int tick = 0; tick < WantedPieces::kCheckTicks; ++tick) {
+        EXPECT_TRUE(pieces.complete());
+        pieces.tick();
+    }
+    EXPECT_TRUE(pieces.wants(0));
+    EXPECT_FALSE(pieces.wants(1));
+}
+
 TEST(WantedPieces, AreThoseThatNobodyWasAskedFor) {
     WantedPieces pieces;
     EXPECT_FALSE(pieces.wants(3)) << "there is no manifest yet";

@@ -254,6 +254,7 @@ void Suppliers::part_from_slow() {
 
 void Suppliers::tick() {
     patience_.tick();
+    wanted_.tick();
     forget_useful();
     part_from_slow();
     for (auto& [id, peer] : peers_) {

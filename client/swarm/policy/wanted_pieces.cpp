@@ -21,11 +21,21 @@ void WantedPieces::received(PieceIndex piece, std::uint32_t start) {
     if (block < blocks.size()) blocks[block] = true;
     if (!std::all_of(blocks.begin(), blocks.end(), [](bool came) { return came; })) return;
     set_here(piece, true);
+    unchecked_[piece] = 0;
+}
+
+void WantedPieces::tick() {
+    std::vector<PieceIndex> overdue;
+    for (auto& [piece, ticks] : unchecked_) {
+        if (++ticks >= kCheckTicks) overdue.push_back(piece);
+    }
+    for (const PieceIndex piece : overdue) set_here(piece, false);
 }
 
 void WantedPieces::set_here(PieceIndex piece, bool here) {
     if (std::exchange(pieces_[piece].here, here) != here) missing_ += here ? -1U : 1U;
     blocks_.erase(piece);
+    unchecked_.erase(piece);
 }
 
 void WantedPieces::verified(PieceIndex piece) {

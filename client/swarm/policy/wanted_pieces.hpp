@@ -12,6 +12,7 @@ namespace shoal::policy {
 class WantedPieces {
   public:
     static constexpr std::uint32_t kBlock = 16 << 10;
+    static constexpr int kCheckTicks = 3;
 
     /// Once the manifest is here; before that nothing is wanted. Again, it changes nothing.
     void begin(const Layout& layout) {
@@ -40,6 +41,10 @@ class WantedPieces {
     void verified(PieceIndex piece);
     /// It was not: all blocks are asked for again.
     void failed(PieceIndex piece);
+    /// About once a second. libtorrent drops blocks without a word, such as those that it did not ask for. So
+    /// a piece is wanted again whose blocks all came, and that is neither verified nor failed after
+    /// kCheckTicks.
+    void tick();
 
   private:
     struct Piece {
@@ -52,6 +57,7 @@ class WantedPieces {
     std::vector<Piece> pieces_;
     std::uint32_t missing_ = 0;                                 ///< pieces that are not here
     std::unordered_map<PieceIndex, std::vector<bool>> blocks_;  ///< that came, of pieces under way
+    std::unordered_map<PieceIndex, int> unchecked_;             ///< ticks since all blocks came
 };
 
 }  // namespace shoal::policy
