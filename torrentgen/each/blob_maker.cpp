@@ -72,7 +72,7 @@ void BlobMaker::put(const Blob& blob, manifest::CreatedManifest created, Finishe
     out.result.info_hash_v2 = std::move(created.info_hash_v2);
     out.result.warnings = std::move(created.warnings);
     out.result.outcome = Outcome::kCreated;
-    if (const auto there = folder_.look(name)) {
+    if (const auto there = folder_.was_empty() ? std::nullopt : folder_.look(name)) {
         const bool same = there->size == created.bytes.size() &&
                           read_file(out.result.manifest, manifest::kMaxManifestBytes) == created.bytes;
         out.result.outcome = same ? Outcome::kUnchanged : Outcome::kReplaced;

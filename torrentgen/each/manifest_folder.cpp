@@ -27,6 +27,14 @@ void make_folder(const fs::path& path) {
     if (error) throw file_error(path.string(), error.value());
 }
 
+bool holds_only(const fs::path& folder, const fs::path& one) {
+    std::error_code error;
+    for (fs::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+        if (entry->path() != one) return false;
+    }
+    return !error;
+}
+
 FileLook look_of(const struct stat& status) {
     return {static_cast<std::uint64_t>(status.st_size),
             std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec};
@@ -44,6 +52,7 @@ ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), ow
                     "wait until that one is done");
     }
     remove_waiting();
+    was_empty_ = holds_only(folder_, own_);
 }
 
 ManifestFolder::~ManifestFolder() {

@@ -42,6 +42,8 @@ class ManifestFolder {
     [[nodiscard]] std::string path_of(const std::string& name) const { return (folder_ / name).string(); }
     /// Nothing where no file has that name.
     [[nodiscard]] std::optional<FileLook> look(const std::string& name) const;
+    /// It held nothing when this run began. A look for a name waits while other manifests get theirs.
+    [[nodiscard]] bool was_empty() const { return was_empty_; }
 
     /// Any number of threads at once. Throws Error (kFileSystem).
     Staged stage(const std::string& name, std::string_view bytes, bool replace);
@@ -64,6 +66,7 @@ class ManifestFolder {
     std::filesystem::path own_;  // the hidden folder in it
     FileDescriptor files_;       // the folder, open
     FileDescriptor hidden_;      // own_, open and locked
+    bool was_empty_ = false;
     std::atomic<unsigned> next_{0};
 };
 
