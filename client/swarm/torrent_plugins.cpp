@@ -3,6 +3,7 @@
 #include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_info.hpp>
 
+#include "client/swarm/plugin/first_dial.hpp"
 #include "client/swarm/plugin/no_delay.hpp"
 #include "client/swarm/plugin/passive_close.hpp"
 #include "client/swarm/plugin/plain_handshake.hpp"
@@ -29,6 +30,11 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
         [log = news.damage](Torrent torrent, Data) { return std::make_shared<DamageWatch>(torrent, log); });
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
+    if (network.short_trips) {
+        session.add_extension([others = std::make_shared<TinyTorrents>()](Torrent torrent, Data) {
+            return FirstDial::of(torrent, others);
+        });
+    }
     if (encryption != Encryption::kAllowed) return;
     session.add_extension([always = network.plain_handshake](Torrent torrent, Data) {
         // It leads to v2 at once, where a link with a wrong v2 hash would find nobody.

@@ -120,7 +120,6 @@ class TorrentSession final : public Swarm {
         if (info) require_certificate(*info, profile_);
         // Before libtorrent has it: it takes the layers out.
         const bool lacks_layers = info && lacks_piece_layers(*info);
-        set_first_dials(params);
         lt::error_code error;
         const lt::torrent_handle handle = session_.add_torrent(std::move(params), error);
         if (error == lt::errors::duplicate_torrent)
@@ -353,21 +352,6 @@ class TorrentSession final : public Swarm {
         session_.apply_settings(std::move(settings));
     }
 
-    /// A connection costs as much as a tiny torrent does. Among many of them each dials one peer at once, and
-    /// the others only if it is still there at libtorrent's next tick. A torrent reads the setting as it is
-    /// added.
-    void set_first_dials(const lt::add_torrent_params& params) {
-        constexpr std::int64_t kTiny = 256 << 10;
-        constexpr std::size_t kMany = 50;
-        const bool one = !network_.smooth_connects && torrents_.awake() >= kMany &&
-                         tracker_is_enough(params) && params.ti->total_size() <= kTiny;
-        const int dials = one ? 1 : network_.torrent_connect_boost;
-        if (std::exchange(first_dials_, dials) == dials) return;
-        lt::settings_pack settings;
-        settings.set_int(lt::settings_pack::torrent_connect_boost, dials);
-        session_.apply_settings(std::move(settings));
-    }
-
     /// Whatever goes wrong with one alert is the trouble of its torrent.
     void take(const lt::alert& alert, std::vector<Event>& events) {
         const auto find = [this](const lt::torrent_handle& handle) { return torrents_.id_of(handle); };
@@ -467,7 +451,6 @@ class TorrentSession final : public Swarm {
     LayerWaits layer_waits_;
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;
-    int first_dials_ = network_.torrent_connect_boost;
     lt::session session_;
     SessionTorrents torrents_;  ///< ends before the session
 };

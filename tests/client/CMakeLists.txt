@@ -20,6 +20,8 @@ shoal_unit_test(policy_tests
 # Sockets on loopback, so not a unit test.
 add_executable(policy_plugin_tests
   added_places_test.cpp
+  fading_rates_test.cpp
+  first_dial_test.cpp
   leecher_peer_test.cpp
   no_delay_test.cpp
   one_piece_peer_test.cpp

@@ -150,9 +150,10 @@ void SwarmEngine::update(Torrent& torrent, const TorrentActivity& activity) {
         torrent.fed_at = ticks_;
     if (moved_bytes) {
         torrent.record.active_at = clock_();
-        session_state_.count_transfer(
-            activity.downloaded - std::min(activity.downloaded, torrent.activity.downloaded),
-            activity.uploaded - std::min(activity.uploaded, torrent.activity.uploaded));
+        const auto down = activity.downloaded - std::min(activity.downloaded, torrent.activity.downloaded);
+        const auto up = activity.uploaded - std::min(activity.uploaded, torrent.activity.uploaded);
+        session_state_.count_transfer(down, up);
+        traffic_.count(down, up);
     }
     const bool was_complete = torrent.complete();
     torrent.activity = activity;

@@ -1,5 +1,7 @@
 #include "client/daemon/torrents/traffic.hpp"
 
+#include <algorithm>
+
 namespace shoal::daemon {
 
 void Traffic::update(const Torrent& torrent) {
@@ -10,7 +12,15 @@ void Traffic::update(const Torrent& torrent) {
         busy_.erase(torrent.number());
 }
 
+void Traffic::count(std::uint64_t down, std::uint64_t up) {
+    counted_.down += down;
+    counted_.up += up;
+}
+
 void Traffic::sample() {
+    // As libtorrent averages the rate of a torrent.
+    average_ = {(4 * average_.down + counted_.down) / 5, (4 * average_.up + counted_.up) / 5};
+    counted_ = {};
     const Rates now = rates();
     down_.sample(now.down);
     up_.sample(now.up);
@@ -22,7 +32,7 @@ Rates Traffic::rates() const {
         sum.down += rates.down;
         sum.up += rates.up;
     }
-    return sum;
+    return {std::max(sum.down, average_.down), std::max(sum.up, average_.up)};
 }
 
 std::vector<TorrentNumber> Traffic::busy() const {

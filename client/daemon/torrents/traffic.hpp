@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <unordered_map>
 #include <vector>
 
@@ -15,6 +16,8 @@ class Traffic {
   public:
     /// After each change of its rates.
     void update(const Torrent& torrent);
+    /// Bytes of content that a torrent has moved.
+    void count(std::uint64_t down, std::uint64_t up);
     void forget(TorrentNumber number) { busy_.erase(number); }
     /// Once a second.
     void sample();
@@ -28,6 +31,9 @@ class Traffic {
 
   private:
     std::unordered_map<TorrentNumber, Rates> busy_;
+    Rates counted_;  ///< bytes since the last sample
+    /// Their average over some five seconds. A small torrent is over before it has much of a rate.
+    Rates average_;
     client::SteadyRate down_;
     client::SteadyRate up_;
 };

@@ -5,7 +5,9 @@ add_library(shoal_swarm_plugin STATIC
   damage_watch.cpp
   equal_slots.cpp
   eviction_shield.cpp
+  fading_rates.cpp
   fan_out.cpp
+  first_dial.cpp
   have_batches.cpp
   item_talk.cpp
   leecher_peer.cpp

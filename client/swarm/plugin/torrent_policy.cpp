@@ -7,6 +7,7 @@
 #include <libtorrent/torrent_status.hpp>
 
 #include "client/swarm/plugin/connection.hpp"
+#include "client/swarm/plugin/fading_rates.hpp"
 #include "client/swarm/plugin/leecher_peer.hpp"
 #include "client/swarm/plugin/origin_peer.hpp"
 #include "client/swarm/plugin/piece_index.hpp"
@@ -207,7 +208,7 @@ bool TorrentPolicy::idles() {
 }
 
 void TorrentPolicy::tick() {
-    if (idles()) return;
+    if (idles()) return end_fading_rates(torrent_);
     if (ration_ != nullptr) {
         ration_->tick(now());
         act();

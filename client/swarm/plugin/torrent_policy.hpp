@@ -122,8 +122,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
         policy::OriginId id;
     };
 
-    /// libtorrent ticks a complete torrent until its rates have faded out, which takes 40 s. Thousands of
-    /// them fade beside each other.
+    /// It downloads nothing, and had no peer since the last tick.
     [[nodiscard]] bool idles();
     void use_equal_slots(const Connection& connection);
     /// Once the manifest is here, and what of the content.

@@ -35,6 +35,21 @@ TEST(Traffic, AddsUpWhatMoves) {
     EXPECT_EQ(traffic.rates(), Rates{});
 }
 
+TEST(Traffic, CountsTorrentsThatAreOverBeforeTheyHaveARate) {
+    Traffic traffic;
+    for (int second = 0; second < 60; ++second) {
+        traffic.count(1'000'000, 0);
+        traffic.sample();
+    }
+    EXPECT_NEAR(static_cast<double>(traffic.rates().down), 1e6, 100);
+    EXPECT_EQ(traffic.rates().up, 0u);
+    traffic.update(torrent(1, 3'000'000, 0));
+    EXPECT_EQ(traffic.rates().down, 3'000'000u) << "its bytes are not counted twice";
+    traffic.forget(1);
+    for (int second = 0; second < 60; ++second) traffic.sample();
+    EXPECT_EQ(traffic.rates(), Rates{});
+}
+
 TEST(Traffic, IsSteadyOnceItStaysNearItsBest) {
     Traffic traffic;
     traffic.update(torrent(1, 1000, 0));
