@@ -62,6 +62,7 @@ def measure(client, count, asked):
             daemon.add(torrents)
             daemon.wait_until_seeding(count, _PATIENCE_S)
             added = time.monotonic() - begin
+            time.sleep(asked.settle if count > 0 else 0)
             result = {"client": client.name, "torrents": count, "add_seconds": round(added, 2), "memory": settle(daemon)}
             begin = time.monotonic()
             daemon.stop()
@@ -115,6 +116,8 @@ def main(arguments):
     parser = options.parser(__file__, __doc__, dir=True)
     parser.add_argument("--torrents", type=options.counts("torrents", least=0), default="0,1000,3000", help="how many, one run each (%(default)s)")
     parser.add_argument("--pieces", type=options.checked(options.whole), default=64, help="of each torrent, 16 KiB each (%(default)s)")
+    parser.add_argument("--settle", type=options.checked(options.whole), default=0, metavar="S",
+                        help="seconds from adding until memory is looked at; shoal's torrents are dormant after 120 (at once)")
     parser.add_argument("--rest", type=options.checked(options.whole), default=0, metavar="S",
                         help="seconds until processor time is looked at (at once)")
     parser.add_argument("--watch", type=options.checked(options.whole), default=2, metavar="S", help="and for how long (%(default)s)")

@@ -9,6 +9,7 @@
 #include <libtorrent/torrent_info.hpp>
 #include <libtorrent/torrent_status.hpp>
 #include <libtorrent/write_resume_data.hpp>
+#include <memory_resource>
 #include <random>
 #include <unordered_map>
 #include <utility>
@@ -195,8 +196,10 @@ class DormantTorrents::Table : public lt::plugin {
 
     lt::session_handle session_;  ///< of libtorrent's thread
     Mutex mutex_;
-    std::unordered_map<TorrentId, DormantTorrent> torrents_ SHOAL_GUARDED_BY(mutex_);
-    std::unordered_map<lt::sha1_hash, TorrentId> ids_ SHOAL_GUARDED_BY(mutex_);
+    /// Keeps the entries together. In the holes that torrents leave, each would keep a page from the system.
+    std::pmr::unsynchronized_pool_resource memory_;
+    std::pmr::unordered_map<TorrentId, DormantTorrent> torrents_ SHOAL_GUARDED_BY(mutex_){&memory_};
+    std::pmr::unordered_map<lt::sha1_hash, TorrentId> ids_ SHOAL_GUARDED_BY(mutex_){&memory_};
     std::vector<TorrentId> woken_ SHOAL_GUARDED_BY(mutex_);
     std::shared_ptr<const std::string> folder_ SHOAL_GUARDED_BY(mutex_);
     std::shared_ptr<const TrackerList> trackers_ SHOAL_GUARDED_BY(mutex_);

@@ -1,5 +1,7 @@
 #include "client/swarm/session_torrents.hpp"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <exception>
 #include <libtorrent/settings_pack.hpp>
@@ -175,7 +177,7 @@ void SessionTorrents::let_idle_leave(Clock::time_point now, std::vector<Event>& 
         dormant_.take_out(id, entry.handle, entry.read_manifest);
         asked.push_back(id);
     }
-    if (asked.empty()) return;
+    if (asked.empty()) return return_memory();
     dormant_.settle();
     for (const TorrentId id : asked) {
         if (!dormant_.has(id)) continue;
@@ -183,10 +185,20 @@ void SessionTorrents::let_idle_leave(Clock::time_point now, std::vector<Event>& 
         ids_.erase(entry.handle);
         entry = {};
         idle_.forget(id);
+        ++left_;
         announce(id, true);
         events.emplace_back(BecameDormant{id});
         log::debug("torrent is dormant", {{"torrent", std::to_string(id)}});
     }
+}
+
+void SessionTorrents::return_memory() {
+    constexpr std::size_t kWorthIt = 500;  // torrents of some 10 KB
+    if (left_ < kWorthIt) return;
+    left_ = 0;
+#ifdef __GLIBC__
+    ::malloc_trim(0);
+#endif
 }
 
 void SessionTorrents::announce_to_dht(Clock::time_point now) {

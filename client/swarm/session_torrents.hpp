@@ -78,6 +78,8 @@ class SessionTorrents {
     std::vector<Event> wake_all(const std::vector<TorrentId>& ids);
     void announce(TorrentId id, bool known);
     void let_idle_leave(Clock::time_point now, std::vector<Event>& events);
+    /// What torrents had in the session goes back to the system. The C library would keep it.
+    void return_memory();
     /// One after the other, as the session does it with its own.
     void announce_to_dht(Clock::time_point now);
 
@@ -93,7 +95,8 @@ class SessionTorrents {
     Announcer announcer_;
     std::chrono::seconds goodbye_;
     Clock::time_point next_step_;
-    bool behind_ = false;  ///< more is to be announced than can be at a time
+    std::size_t left_ = 0;  ///< torrents that left the session since memory was returned
+    bool behind_ = false;   ///< more is to be announced than can be at a time
     Clock::time_point next_in_dht_;
     TorrentId last_in_dht_ = 0;
 };

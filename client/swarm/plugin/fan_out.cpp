@@ -42,7 +42,11 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
 
     std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle& torrent,
                                                     lt::client_data_t) override {
-        auto view = std::make_shared<FanOutView>();
+        const std::shared_ptr<FanOutView> view(
+            new FanOutView, [session = weak_from_this(), hashes = torrent.info_hashes()](FanOutView* ended) {
+                delete ended;
+                if (const auto here = session.lock()) here->forget_view(hashes);
+            });
         // Never 0 and never negative: it travels as a bencoded integer.
         const policy::OriginId self = 1 + random_() % (std::uint64_t{1} << 62);
         auto policy = std::make_shared<TorrentPolicy>(torrent, options_, self, random_(), view, uplink_);
@@ -55,10 +59,6 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
         // One that was dormant is served at once, without a look at its files.
         if (torrent.status({}).is_seeding) policy->on_files_checked();
         const Lock lock(mutex_);
-        if (views_.size() >= views_to_sweep_) {
-            std::erase_if(views_, [](const auto& entry) { return entry.second.expired(); });
-            views_to_sweep_ = 2 * views_.size() + 100;
-        }
         views_[torrent.info_hashes()] = view;
         return policy;
     }
@@ -72,6 +72,12 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
     }
 
   private:
+    void forget_view(const lt::info_hash_t& torrent) {
+        const Lock lock(mutex_);
+        // The torrent may be back already, with another one.
+        const auto found = views_.find(torrent);
+        if (found != views_.end() && found->second.expired()) views_.erase(found);
+    }
     void set_slots();
     void keep_neighbours(int max_failcount);
 
@@ -89,7 +95,6 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
     mutable Mutex mutex_;
     /// A view lives as long as its torrent's policy.
     std::map<lt::info_hash_t, std::weak_ptr<FanOutView>> views_ SHOAL_GUARDED_BY(mutex_);
-    std::size_t views_to_sweep_ SHOAL_GUARDED_BY(mutex_) = 100;
 };
 
 void FanOut::Session::on_tick() {
