@@ -95,7 +95,7 @@ LACKS = {
     ("rTorrent", "web-seed"): "rTorrent 0.9.8 knows no web seeds",
     ("rTorrent", "v2"): "rTorrent 0.9.8 knows no v2",
     ("Deluge", "ipv6"): "Deluge 2.0.3 listens on 0.0.0.0 alone, unless its `listen_interface` says otherwise",
-    ("opentracker", "webtorrent", LEECHER, "magnet"): "webtorrent 1.9 did not get a magnet link's content through opentracker, cause unknown",
+    ("opentracker", "webtorrent", LEECHER, "magnet"): "webtorrent 1.9 announces a magnet link with an empty `left=`, which opentracker refuses",
     ("opentracker", "ipv6"): "Debian builds opentracker for IPv4 alone (its README_v6)",
 }
 
