@@ -91,6 +91,15 @@ class Arrows(unittest.TestCase):
             with self.subTest(library):
                 self.assertEqual(rooms - used[library], set(), f"take them out of {DOCUMENT}")
 
+    def test_the_client_reads_the_time_of_day_in_one_way(self):
+        """In `shoal` the standard library's clocks of the day never jump: see common/time_of_day.hpp."""
+        for path in self.sources:
+            if path.parts[0] in ("tracker", "bench") or str(path) == "client/timer_clock.cpp":
+                continue
+            with self.subTest(str(path)):
+                calls = re.findall(r"(?:system_clock|file_clock|file_time_type::clock)::now", (house.ROOT / path).read_text())
+                self.assertEqual(calls, [], "call time_of_day()")
+
     def test_tests_link_no_program(self):
         for path in house.sources():
             if path.parts[0] != "tests":
