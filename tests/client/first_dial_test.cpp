@@ -54,7 +54,7 @@ TEST_F(FirstDialTest, LeavesATorrentAloneThatIsOneOfFew) {
     EXPECT_EQ(host_.torrent.max_connections(), kOwnLimit);
 }
 
-TEST_F(FirstDialTest, TakesItFromTheLastSupplierAndDialsNobodyElse) {
+TEST_F(FirstDialTest, TakesItFromTheLastSupplier) {
     std::vector<std::unique_ptr<LoopbackHost>> seeds;
     std::vector<lt::tcp::endpoint> endpoints;
     for (int number = 2; number < 8; ++number) {
@@ -69,7 +69,8 @@ TEST_F(FirstDialTest, TakesItFromTheLastSupplierAndDialsNobodyElse) {
     tracker_names(endpoints);
     ASSERT_TRUE(eventually([&] { return host_.done(); }));
     EXPECT_TRUE(eventually([&] { return seeds[3]->uploaded() == LoopbackContent::kPieceSize; }));
-    EXPECT_EQ(host_.torrent.max_connections(), kOwnLimit);
+    // libtorrent calls it a seed before the last block is written, and changes its state after that.
+    ASSERT_TRUE(eventually([&] { return host_.torrent.max_connections() == kOwnLimit; }));
     EXPECT_EQ(tiny_->downloading, FirstDial::kMany);
 }
 
