@@ -377,23 +377,27 @@ int syncfs(int fd) noexcept {
     record_of("syncfs", fd);
     return real(fd);
 }
+// A rename is recorded once it is done: the system refuses one to another file system.
 int rename(const char* from, const char* to) noexcept {
     static const auto real = next<int(const char*, const char*)>("rename");
     change_at("rename", AT_FDCWD, to);
+    if (real(from, to) != 0) return -1;
     record_at("rename", AT_FDCWD, to, AT_FDCWD, from);
-    return real(from, to);
+    return 0;
 }
 int renameat(int from_folder, const char* from, int to_folder, const char* to) noexcept {
     static const auto real = next<int(int, const char*, int, const char*)>("renameat");
     change_at("rename", to_folder, to);
+    if (real(from_folder, from, to_folder, to) != 0) return -1;
     record_at("rename", to_folder, to, from_folder, from);
-    return real(from_folder, from, to_folder, to);
+    return 0;
 }
 int renameat2(int from_folder, const char* from, int to_folder, const char* to, unsigned flags) noexcept {
     static const auto real = next<int(int, const char*, int, const char*, unsigned)>("renameat2");
     change_at("rename", to_folder, to);
+    if (real(from_folder, from, to_folder, to, flags) != 0) return -1;
     record_at("rename", to_folder, to, from_folder, from, flags);
-    return real(from_folder, from, to_folder, to, flags);
+    return 0;
 }
 int unlink(const char* path) noexcept {
     static const auto real = next<int(const char*)>("unlink");

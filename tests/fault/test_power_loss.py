@@ -2,11 +2,14 @@
 
 import os
 import pathlib
+import subprocess
+import sys
 import tempfile
 import unittest
 
 import crash_points
 from crash.power_loss import LOSSES, Disk
+from crash.scenario import crashing
 from crash.with_programs import WithPrograms
 
 
@@ -88,6 +91,21 @@ class Model(unittest.TestCase):
         self.assertEqual([p.name for p in pathlib.Path(self.folder).iterdir()], ["a"])
         self.disk.put("early")
         self.assertEqual((pathlib.Path(self.folder) / "old").read_bytes(), b"old")
+
+
+class Record(unittest.TestCase):
+    def test_a_rename_that_the_system_refused_is_not_replayed(self):
+        with tempfile.TemporaryDirectory(prefix="shoal-disk-") as name, tempfile.NamedTemporaryFile() as record:
+            folder = pathlib.Path(name)
+            (folder / "file").write_bytes(b"content")
+            (folder / "taken").mkdir()
+            disk = Disk([folder])
+            renames = "import os; os.rename('file', 'moved'); os.rename('moved', 'taken')"
+            done = subprocess.run([sys.executable, "-c", renames], cwd=folder, env=crashing([folder], record=record.name),
+                                  capture_output=True, text=True, check=False)
+            self.assertIn("IsADirectoryError", done.stderr)
+            disk.replay(record.name)
+            self.assertEqual(disk.left("late"), {name: None, f"{name}/taken": None, f"{name}/moved": b"content"})
 
 
 class PowerCuts(WithPrograms):
