@@ -30,6 +30,9 @@ int copy_file(const std::string& from, const std::string& to, mode_t mode,
               const std::function<bool()>& stopped) {
     const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
     if (source.get() < 0) return errno;
+    // A power failure may leave both files, and whoever finishes the move knows the copy by its equal bytes.
+    // Where the source's disk fails, the copy is worth all the more.
+    ::fsync(source.get());
     const FileDescriptor copy(
         ::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (copy.get() < 0 || ::fchmod(copy.get(), mode) != 0) return errno;

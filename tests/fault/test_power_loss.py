@@ -143,6 +143,15 @@ class PowerCuts(WithPrograms):
         last = max(at for at, (call, path) in enumerate(changes) if call == "rename" and path.endswith(".bin"))
         self.assertTrue(any(call == "fsync" and path.endswith("/other") for call, path in changes[last:]), changes[last:])
 
+    def test_a_move_goes_on_that_has_copied_a_file_and_not_yet_removed_it(self):
+        """The file was downloaded a moment before, and nobody had synced it."""
+        scenario, changes = self.scenario("daemon_move_across")
+        at = next(at for at, change in enumerate(changes, 1) if change.split()[1] == "unlink" and change.endswith("/set/b.bin"))
+        # Threads race, so the moment is not the same in each run.
+        for moment in range(at - 4, at + 2):
+            with self.subTest(at=moment):
+                scenario.attempt(moment, loss="late")
+
     def test_daemon_follow(self):
         self.try_some("daemon_follow")
 
