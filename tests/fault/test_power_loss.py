@@ -92,6 +92,12 @@ class Model(unittest.TestCase):
         self.disk.put("early")
         self.assertEqual((pathlib.Path(self.folder) / "old").read_bytes(), b"old")
 
+    def test_hard_links_stay_one_file(self):
+        os.link(self.path("old"), self.path("other"))
+        self.disk.change("link", 0, self.path("other"), self.path("old"))
+        self.disk.put("late")
+        self.assertTrue(os.path.samefile(self.path("old"), self.path("other")))
+
 
 class Record(unittest.TestCase):
     def test_a_rename_that_the_system_refused_is_not_replayed(self):

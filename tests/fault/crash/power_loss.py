@@ -156,9 +156,13 @@ class Disk:
             kept = self._move_away(aside)
             for folder in self.folders:
                 shutil.rmtree(folder, ignore_errors=True)
+            first_names = {}
             for name, (node, what) in sorted(left.items()):
                 if isinstance(what, tuple):
                     os.symlink(what[1], name)
+                    continue
+                if first_names.setdefault(node, name) != name:
+                    os.link(first_names[node], name)
                     continue
                 if node in kept:
                     os.rename(kept.pop(node), name)

@@ -64,20 +64,27 @@ class Scenario:
             self.prepare()
             record = self.folder / "record" if loss else None
             disk = Disk(self.watched())
-            killed = self.work(crashing(self.watched(), at, tear, log, record, self.begin and self.folder / self.begin))
+            with self.with_evidence():
+                killed = self.work(crashing(self.watched(), at, tear, log, record, self.begin and self.folder / self.begin))
             if loss and record.exists():
                 disk.replay(record)
                 disk.put(loss, seed=at)
             self.check_at_once()
             try:
-                self.go_on()
-                self.check()
-            except Exception as failure:
-                failure.add_note(self.evidence())
-                raise
+                with self.with_evidence():
+                    self.go_on()
+                    self.check()
             finally:
                 self.close()
             return killed
+
+    @contextlib.contextmanager
+    def with_evidence(self):
+        try:
+            yield
+        except Exception as failure:
+            failure.add_note(self.evidence())
+            raise
 
     def evidence(self):
         """The files and the ends of the logs: threads race, so the same moment may not break again."""
