@@ -173,8 +173,11 @@ std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find) 
         return listening(*a);
     }
     if (const auto* a = lt::alert_cast<lt::listen_failed_alert>(&alert)) {
-        if (!takes_peers(a->socket_type)) return std::nullopt;
-        return ListenFailed{fmt::format("{}:{}", a->address.to_string(), a->port), a->error.message()};
+        // Without its UDP port libtorrent gives the TCP port up too.
+        const bool udp = !takes_peers(a->socket_type);
+        if (udp && a->op != lt::operation_t::sock_bind) return std::nullopt;
+        return ListenFailed{fmt::format("{}:{}", a->address.to_string(), a->port),
+                            a->error.message() + (udp ? " (UDP)" : "")};
     }
     if (const auto* a = lt::alert_cast<lt::state_update_alert>(&alert)) {
         ActivityChanged changed;

@@ -59,7 +59,10 @@ void set_listening(pack& s, const SessionProfile& profile) {
         s.set_str(pack::listen_interfaces, join(interfaces));
         // A port that was asked for by name may be open in a firewall: another one would not do.
         s.set_int(pack::max_retry_port_bind, 0);
-        s.set_bool(pack::listen_system_port_fallback, false);
+        // The port that the system gives for TCP may be taken for UDP: libtorrent would not listen at all.
+        const auto any_port = [](const Endpoint& endpoint) { return endpoint.port == 0; };
+        s.set_bool(pack::listen_system_port_fallback,
+                   std::all_of(profile.listen.begin(), profile.listen.end(), any_port));
     }
     // A thousand hosts that dial the origin in the same second overflow the default backlog of 5.
     s.set_int(pack::listen_queue_size, 512);

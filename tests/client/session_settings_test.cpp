@@ -61,6 +61,8 @@ TEST(SessionSettings, TakesAnotherPortOnlyWhenNoneWasAskedFor) {
     EXPECT_EQ(settings(profile).get_str(pack::listen_interfaces), "127.0.0.1:7000,[::1]:0");
     EXPECT_FALSE(settings(profile).get_bool(pack::listen_system_port_fallback));
     EXPECT_EQ(settings(profile).get_int(pack::max_retry_port_bind), 0);
+    profile.listen = {*Endpoint::parse("127.0.0.1:0")};
+    EXPECT_TRUE(settings(profile).get_bool(pack::listen_system_port_fallback));
 }
 
 TEST(SessionSettings, PassesLimitsThatFit) {

@@ -3,10 +3,11 @@
 import json
 import os
 import signal
+import socket
 import unittest
 
 from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
-from shoal_testing.processes import run
+from shoal_testing.processes import free_port, run
 from shoal_testing.tools import program
 
 
@@ -76,6 +77,14 @@ class Seed(ClientTest):
         done = run([program("shoal"), "seed", self.torrent, self.content, "--listen", address])
         self.assertEqual(done.returncode, 2, done.stderr)
         self.assertIn("already in use", done.stderr)
+
+    def test_a_port_that_is_taken_for_udp_alone(self):
+        port = free_port()
+        with socket.socket(type=socket.SOCK_DGRAM) as taken:
+            taken.bind(("127.0.0.1", port))
+            done = run([program("shoal"), "seed", self.torrent, self.content, "--listen", f"127.0.0.1:{port}", "--seed-for", "1m"])
+        self.assertEqual(done.returncode, 2, done.stderr)
+        self.assertIn("already in use (UDP)", done.stderr)
 
     def test_a_magnet_cannot_be_seeded(self):
         done = self.run_seed("magnet:?xt=urn:btih:" + "0" * 40, self.content)
