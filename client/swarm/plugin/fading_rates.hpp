@@ -8,8 +8,8 @@ namespace shoal::client {
 /// libtorrent's network thread alone, from a plugin's tick.
 ///
 /// libtorrent lets a rate fade by a fifth each second. Until it is 0, some 40 s later, libtorrent ticks the
-/// torrent and reports it as changed. Among thousands of small torrents that takes a tenth of all processor
-/// time.
+/// torrent and reports it as changed. Among thousands of small torrents the ticks alone take 3 % of all
+/// processor time.
 void end_fading_rates(const libtorrent::torrent_handle& torrent);
 
 }  // namespace shoal::client
