@@ -104,11 +104,19 @@ TEST_F(FirstDialTest, KeepsALimitThatTheOwnerSetMeanwhile) {
     EXPECT_EQ(host_.torrent.max_connections(), 5);
 }
 
-TEST(FirstDial, IsNothingForATorrentOfSeveralPieces) {
-    const LoopbackContent content(2);
+bool gets_the_plugin(int pieces, bool has_tracker) {
+    const LoopbackContent content(pieces);
+    lt::torrent_info info = content.info();
+    if (has_tracker) info.add_tracker("http://127.0.0.1:1/announce");
     LoopbackHost host(1);
-    host.add_torrent(content.info(), content.folder_for(1, false), false);
-    EXPECT_EQ(FirstDial::of(host.torrent, std::make_shared<TinyTorrents>()), nullptr);
+    host.add_torrent(info, content.folder_for(1, false), false);
+    return FirstDial::of(host.torrent, std::make_shared<TinyTorrents>()) != nullptr;
+}
+
+TEST(FirstDial, IsOnlyForATorrentOfOnePieceWithATracker) {
+    EXPECT_TRUE(gets_the_plugin(1, true));
+    EXPECT_FALSE(gets_the_plugin(2, true));
+    EXPECT_FALSE(gets_the_plugin(1, false));
 }
 
 }  // namespace

@@ -34,6 +34,7 @@ std::shared_ptr<FirstDial> FirstDial::of(const lt::torrent_handle& torrent,
                                          std::shared_ptr<TinyTorrents> others) {
     const auto info = torrent.torrent_file();
     if (info == nullptr || info->num_pieces() != 1 || info->total_size() > kTiny) return nullptr;
+    if (info->trackers().empty()) return nullptr;
     return std::make_shared<FirstDial>(torrent, std::move(others));
 }
 

@@ -30,7 +30,7 @@ class FirstDial : public libtorrent::torrent_plugin, public std::enable_shared_f
     static constexpr std::size_t kMany = 20;
     static constexpr std::chrono::seconds kPatience{1};
 
-    /// Null where the torrent is not tiny.
+    /// Null where the torrent is not tiny, or has no tracker that could name the last supplier.
     static std::shared_ptr<FirstDial> of(const libtorrent::torrent_handle& torrent,
                                          std::shared_ptr<TinyTorrents> others);
 
