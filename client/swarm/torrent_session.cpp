@@ -22,6 +22,7 @@
 #include <set>
 #include <utility>
 
+#include "client/swarm/add_torrent.hpp"
 #include "client/swarm/alert_translation.hpp"
 #include "client/swarm/certificate_lookup.hpp"
 #include "client/swarm/dht_items.hpp"
@@ -121,7 +122,7 @@ class TorrentSession final : public Swarm {
         // Before libtorrent has it: it takes the layers out.
         const bool lacks_layers = info && lacks_piece_layers(*info);
         lt::error_code error;
-        const lt::torrent_handle handle = session_.add_torrent(std::move(params), error);
+        const lt::torrent_handle handle = add_torrent(session_, std::move(params), error);
         if (error == lt::errors::duplicate_torrent)
             throw Error(ExitCode::kFailed, spec.label, "the same torrent is here already");
         if (error) throw refused(spec, error);

@@ -19,6 +19,7 @@ shoal_unit_test(policy_tests
 
 # Sockets on loopback, so not a unit test.
 add_executable(policy_plugin_tests
+  add_torrent_test.cpp
   added_places_test.cpp
   fading_rates_test.cpp
   first_dial_test.cpp
@@ -36,7 +37,7 @@ add_executable(policy_plugin_tests
   utp_refusal_test.cpp
   utp_window_test.cpp)
 target_link_libraries(policy_plugin_tests
-  PRIVATE shoal_swarm_plugin GTest::gmock GTest::gtest_main shoal_warnings)
+  PRIVATE shoal_swarm shoal_swarm_plugin GTest::gmock GTest::gtest_main shoal_warnings)
 gtest_discover_tests(policy_plugin_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
 
 # Sockets on loopback too.
