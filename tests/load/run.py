@@ -4,11 +4,12 @@
 tracker    shoal-tracker with 100,000 peers that come and go, and 500 slow or silent connections
 torrents   a daemon with 2,000 torrents, of which 200 are downloaded from it at any time
 clients    one origin, and 200 `shoal get` side by side that come and go
-turnover   a daemon to which torrents come and go without a pause
+turnover   a daemon to which torrents come and go without a pause. A day's worth is 17,280 adds and as many removes: one of each
+           every 5 s for 24 hours. The result says how many days' worth were done; give it more minutes where that is less than one
 
-Ends with 1 where memory, descriptors or threads grow from the middle of the run to its end, or where anything fails. "first" is the
-median of the first looks after the warm-up, which is 40 % of a run. A run of less than a minute is over before anything has warmed up, and
-only shows that all of this works."""
+Ends with 1 where memory, descriptors, threads or latency grow from the middle of the run to its end, or where anything fails. "first" is the
+median of the first looks after the warm-up, which is 40 % of a run. Latency grows where the last p99 is more than 3 times the first one and
+50 ms on top. A run of less than a minute is over before anything has warmed up: it judges none of them, and only shows that all of this works."""
 
 import pathlib
 import statistics
@@ -20,8 +21,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench"))
 from harness import command, options, results, table  # noqa: E402
 from loads import LOADS, growth  # noqa: E402
 from shoal_testing.processes import PATIENCE  # noqa: E402
-
-SHORTEST = 60  # seconds, for a word about growth
 
 
 def percentile(times, share):
@@ -41,10 +40,10 @@ def measure(kind, size, seconds, folder):
         command.say(None)
         done = load.done
     first, last = growth.ends(watch.looks)
+    p99_ms = [1000 * percentile(some, 0.99) for some in growth.first_and_last(times)]
     return {"size": size, "seconds": seconds, "done": done, "started": watch.looks[0], "first": first, "last": last,
             "requests": len(times), "p50_ms": 1000 * statistics.median(times), "p99_ms": 1000 * percentile(times, 0.99),
-            "p99_ms_first_and_last": [1000 * percentile(some, 0.99) for some in growth.first_and_last(times)],
-            "grows": growth.growing(first, last) if seconds >= SHORTEST else [], "looks": watch.looks}
+            "p99_ms_first_and_last": p99_ms, "grows": growth.verdict(seconds, first, last, p99_ms), "looks": watch.looks}
 
 
 def main(arguments):

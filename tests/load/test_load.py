@@ -27,6 +27,7 @@ class Load(unittest.TestCase):
         for when in ("started", "first", "last"):
             self.assertGreater(min(record[when].values()), 0)
         self.assertIn("| descriptors |", done.stdout)
+        return done.stdout
 
     def test_a_tracker_with_peers_that_come_and_go(self):
         self.load("tracker", 1000)
@@ -38,7 +39,7 @@ class Load(unittest.TestCase):
         self.load("clients", 3)
 
     def test_a_daemon_to_which_torrents_come_and_go(self):
-        self.load("turnover", 5)
+        self.assertRegex(self.load("turnover", 5), r"removed: \d+\.\d\d days' worth at 17,280 a day")
 
 
 class Growth(unittest.TestCase):
@@ -56,6 +57,22 @@ class Growth(unittest.TestCase):
     def test_a_leak_is_found(self):
         self.assertEqual(self.grows(memory=lambda n: (50 << 20) + n * (1 << 19)), ["memory"])
         self.assertEqual(self.grows(descriptors=lambda n: 100 + n), ["descriptors"])
+
+    @staticmethod
+    def verdict(seconds, *p99_ms, descriptors=100):
+        first = {"memory": 50 << 20, "descriptors": 100, "threads": 9}
+        return growth.verdict(seconds, first, {**first, "descriptors": descriptors}, p99_ms)
+
+    def test_answers_that_come_ever_later_are_found(self):
+        self.assertEqual(self.verdict(600, 100, 351), ["latency"])
+        self.assertEqual(self.verdict(600, 100, 351, descriptors=1000), ["descriptors", "latency"])
+
+    def test_answers_may_be_somewhat_later(self):
+        self.assertEqual(self.verdict(600, 100, 350), [])
+        self.assertEqual(self.verdict(600, 1, 40), [])
+
+    def test_a_short_run_judges_no_time(self):
+        self.assertEqual(self.verdict(59, 1, 60_000), [])
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""What a process holds over time, and whether that grows without end."""
+"""What a process holds over time and how soon it answers, and whether that grows without end."""
 
 import os
 import statistics
@@ -10,6 +10,11 @@ from harness import machine
 # What may come on top from the warm-up to the end, beside a tenth of what there was: allocators keep some, tables grow by doubling.
 ROOM = {"memory": 16 << 20, "descriptors": 32, "threads": 8}
 WARM_UP = 0.4  # of a run
+SHORTEST = 60  # seconds of a run, for a word about growth
+
+# How many times the first p99 the last one may be, and what may come on top. Generous: other work on the machine alone can double it, and
+# an answer of a millisecond is many times as late where the program waits once for a processor.
+SLOWER, SLOWER_ROOM_MS = 3, 50
 
 
 def look(pid):
@@ -32,6 +37,14 @@ def ends(looks):
 def growing(first, last):
     """The names of what grows."""
     return [name for name, room in ROOM.items() if last[name] > 1.1 * first[name] + room]
+
+
+def verdict(seconds, first, last, p99_ms):
+    """The names of what grows in a run, `latency` among them; `p99_ms` is the first and the last. A short run, as in a test, has none."""
+    if seconds < SHORTEST:
+        return []
+    early, late = p99_ms
+    return growing(first, last) + (["latency"] if late > SLOWER * early + SLOWER_ROOM_MS else [])
 
 
 def show(name, value):

@@ -6,6 +6,7 @@ from shoal_testing.clients import local_tracker
 from shoal_testing.clients.daemons import ShoalDaemon
 
 PIECE = 16384
+A_DAY = 24 * 3600 // 5  # adds, and as many removes, of a busy daemon: one of each every 5 s
 
 
 class Turnover:
@@ -60,4 +61,6 @@ class Turnover:
 
     @property
     def done(self):
-        return f"{self._added:,} torrents added, {self._added - len(self._there):,} removed"
+        removed = self._added - len(self._there)
+        days = 100 * removed // A_DAY / 100  # rounded down: nearly a day is not a day
+        return f"{self._added:,} torrents added, {removed:,} removed: {days:.2f} days' worth at {A_DAY:,} a day"
