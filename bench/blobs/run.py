@@ -4,7 +4,8 @@
 Each host is a daemon in a network namespace; all of them, the origin and the tracker share this machine's processors and disk. The rows:
 `torrentgen create --each` over the blobs, the same again over unchanged ones, the origin's daemon with all of them, a listing of them, and from
 `add` on all hosts at once until the last host has verified the last blob. "One blob alone" is from `add` to done, the median of five, while
-nothing else goes on. Processor time is what the programs took, whatever else the machine did meanwhile. Other clients do the same work with
+nothing else goes on. The recently active ones are asked of shoal alone; they include all that were added in the last minute.
+Processor time is what the programs took, whatever else the machine did meanwhile. Other clients do the same work with
 the same manifests and tracker; they are given as long as --patience says. Needs root.
 
 All hosts share this machine's processors, which may be slower than their links. With --time-scale K the programs' clocks run K times slower:
@@ -36,7 +37,8 @@ PORT = 6969
 # What the kernel hands to a network card at once, at least. Here processors carry each piece, which a card would cut into packets itself.
 _SEGMENTS = pathlib.Path("/proc/sys/net/ipv4/tcp_min_tso_segs")
 ROWS = {"create": "create --each", "create_again": "the same again", "origin_ready": "added to the origin, and checked",
-        "listing": "listing all of them", "alone": "one blob alone, from add to done", "added": "added to all hosts",
+        "listing": "listing all of them", "recently_active": "listing the recently active ones",
+        "alone": "one blob alone, from add to done", "added": "added to all hosts",
         "everywhere": "all blobs on all hosts, from add", "copies": "part of all copies that were made",
         "origin_processor": "processor time of the origin", "host_processor": "processor time of a host",
         "tracker_processor": "processor time of the tracker"}
@@ -88,6 +90,9 @@ class Run:
             host.has_content = False
         self.row["origin_ready"] = self.timed(lambda: (origin.add(manifests), origin.wait_until_seeding(self.asked.blobs, self.patience, look=0.5)))
         self.row["listing"] = self.timed(origin.seeding)
+        if self.client == "shoal":
+            asked = {"ids": "recently-active", "fields": ["status", "leftUntilDone", "errorString"]}
+            self.row["recently_active"] = self.timed(lambda: origin.call("torrent-get", asked))
         self.row["alone"] = self.alone(origin, hosts[0])
         self.everywhere(origin, hosts, manifests, tracker)
         for host in hosts:
@@ -183,8 +188,9 @@ def main(arguments):
     print(f"{asked.blobs} blobs of {asked.size} bytes, {asked.hosts} hosts; seconds\n")
     if asked.rate:
         print(f"one copy of all over one link: {8 * asked.blobs * asked.size / asked.rate / asked.time_scale:.1f}\n")
-    medians = {client: {name: statistics.median(row[name] for row in rows) for name in ROWS} for client, rows in record["rows"].items()}
-    print(table.draw([["", *medians], *([what, *(f"{median[name]:.3f}" for median in medians.values())] for name, what in ROWS.items())]))
+    medians = {client: {name: statistics.median(row[name] for row in rows) for name in rows[0]} for client, rows in record["rows"].items()}
+    print(table.draw([["", *medians], *([what, *(f"{median[name]:.3f}" if name in median else "-" for median in medians.values())]
+                                        for name, what in ROWS.items())]))
     results.write(asked.json, record)
 
 
