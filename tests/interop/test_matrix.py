@@ -1,28 +1,30 @@
-"""The cells of the matrix in docs/interop.md that no other test tries, and that the document has them all."""
+"""Most cells of the matrix in docs/interop.md for Debian's clients, each client with opentracker too, and that the document has all cells."""
 
 import concurrent.futures
 import unittest
 
 import matrix
 
-# Both of a client's roles where one is not named.
+# Both of a client's roles in each. Left out: a shoal that demands encryption beside qBittorrent and Deluge, which dial plainly, so that the
+# cell waits for an announce; and some kinds of Transmission, each cell of which waits for a timer of ten seconds.
 _CELLS = {
-    "aria2": ("magnet", "encrypted", "shoal-encrypted", "some-files", "web-seed"),
-    "Transmission": ("magnet", "encrypted", "some-files"),
-    "qBittorrent": ("hybrid", "v2", "encrypted", "some-files", "ipv6"),
-    "rTorrent": ("v1", "magnet", "encrypted"),
-    "Deluge": ("v1", "magnet", "private"),
+    "aria2": ("private", "magnet", "encrypted", "shoal-encrypted", "some-files", "web-seed", "ipv6"),
+    "Transmission": ("private", "magnet", "encrypted", "some-files", "web-seed"),
+    "qBittorrent": ("hybrid", "v2", "private", "magnet", "encrypted", "some-files", "web-seed", "ipv6"),
+    "rTorrent": ("v1", "hybrid", "private", "magnet", "encrypted", "shoal-encrypted", "some-files", "ipv6"),
+    "Deluge": ("v1", "hybrid", "v2", "private", "magnet", "encrypted", "some-files", "web-seed"),
 }
 _AT_ONCE = 3  # they wait most of the time
 
 
 class Cells(unittest.TestCase):
     def try_cells(self, client):
-        wanted = [cell for cell in matrix.cells([client], _CELLS[client], matrix.TRACKERS[:1]) if cell.lacks() is None]
+        wanted = [cell for cell in matrix.cells([client], _CELLS[client], ["shoal-tracker"]) if cell.lacks() is None]
         self.assertGreater(len(wanted), len(_CELLS[client]))
+        wanted += matrix.cells([client], ["v1"], ["opentracker"])
         with concurrent.futures.ThreadPoolExecutor(_AT_ONCE) as pool:
             for row in pool.map(matrix.try_cell, wanted):
-                with self.subTest(role=row["role"], kind=row["kind"]):
+                with self.subTest(tracker=row["tracker"], role=row["role"], kind=row["kind"]):
                     self.assertEqual(row["outcome"], "same", row["why"])
 
     def test_aria2(self):
