@@ -10,9 +10,10 @@
 // CRASH_LOG      a file that gets a line "N CALL PATH" for each change, before it is made; may be missing
 // CRASH_RECORD   a file that gets each change with its data as it is made, for a replay as after a power cut
 //                (crash/power_loss.py); may be missing
-// CRASH_FAIL     a file: while it is there, writes fail as where a quota is used up; may be missing. With the
-// text
-//                "ERRNO N" every N-th write or sync fails with that error
+// CRASH_FAIL     a file: while it is there, writes fail as where a quota is used up; may be missing.
+//                With the text "ERRNO N" every N-th write or sync fails with that error
+// CRASH_FAIL_READS  a file with such a text: while it is there, every N-th read at an offset fails. Content
+//                and databases are read so; may be missing
 //
 // Counted are the functions of the C library below. Not counted are changes through a mapping (SQLite's
 // -shm) and those of the C library's own streams, which none of our programs writes state with.
@@ -45,6 +46,7 @@ struct Plan {
     long at = 0;
     const char* begin = nullptr;
     const char* failing = nullptr;
+    const char* failing_reads = nullptr;
     bool tear = false;
     int log = -1;
     int record = -1;
@@ -72,6 +74,7 @@ __attribute__((constructor)) void read_plan() {
     plan.at = at == nullptr ? 0 : ::atol(at);
     plan.begin = ::getenv("CRASH_BEGIN");
     plan.failing = ::getenv("CRASH_FAIL");
+    plan.failing_reads = ::getenv("CRASH_FAIL_READS");
     const char* const tear = ::getenv("CRASH_TEAR");
     plan.tear = tear != nullptr && ::strcmp(tear, "1") == 0;
     if (const char* const log = ::getenv("CRASH_LOG"))
@@ -156,12 +159,12 @@ bool change_of(const char* call, int descriptor, bool may_tear = false) {
     return tears;
 }
 
-/// True where the call must fail; errno says why.
-bool fails(int descriptor, bool sync = false) {
-    if (plan.failing == nullptr || !armed) return false;
+/// True where the call must fail, as the file `orders` has it; errno says why.
+bool fails_by(const char* orders, int descriptor, bool needs_text) {
+    if (orders == nullptr || !armed) return false;
     const int kept = errno;
     char text[32] = {};
-    const auto order = static_cast<int>(::syscall(SYS_openat, AT_FDCWD, plan.failing, O_RDONLY | O_CLOEXEC));
+    const auto order = static_cast<int>(::syscall(SYS_openat, AT_FDCWD, orders, O_RDONLY | O_CLOEXEC));
     if (order >= 0) {
         ::syscall(SYS_read, order, text, sizeof text - 1);
         ::syscall(SYS_close, order);
@@ -169,12 +172,20 @@ bool fails(int descriptor, bool sync = false) {
     char path[PATH_MAX];
     const bool counted = order >= 0 && path_of(descriptor, path) && counts(path);
     errno = kept;
-    if (!counted || (sync && text[0] == '\0')) return false;
+    if (!counted || (needs_text && text[0] == '\0')) return false;
     int reason = EDQUOT;
     long every = 1;
     if (::sscanf(text, "%d %ld", &reason, &every) == 2 && ++failable % every != 0) return false;
     errno = reason;
     return true;
+}
+
+bool fails(int descriptor, bool sync = false) {
+    return fails_by(plan.failing, descriptor, sync);
+}
+
+bool read_fails(int descriptor) {
+    return fails_by(plan.failing_reads, descriptor, true);
 }
 
 template <typename Function>
@@ -288,6 +299,17 @@ void record_symlink(const char* to, const char* path) {
 extern "C" {
 
 // The library's own declarations say what may be null; ours must agree with them in nothing but the types.
+ssize_t pread(int fd, void* data, size_t bytes, off_t at) {
+    return pread64(fd, data, bytes, at);
+}
+ssize_t pread64(int fd, void* data, size_t bytes, off64_t at) {
+    static const auto real = next<ssize_t(int, void*, size_t, off64_t)>("pread64");
+    return read_fails(fd) ? -1 : real(fd, data, bytes, at);
+}
+ssize_t preadv2(int fd, const iovec* parts, int count, off_t at, int flags) {
+    static const auto real = next<ssize_t(int, const iovec*, int, off_t, int)>("preadv2");
+    return read_fails(fd) ? -1 : real(fd, parts, count, at, flags);
+}
 ssize_t write(int fd, const void* data, size_t bytes) {
     static const auto real = next<ssize_t(int, const void*, size_t)>("write");
     if (fails(fd)) return -1;
