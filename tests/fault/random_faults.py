@@ -29,7 +29,7 @@ def main():
         violations = episode.run()
         begun += episode.begun
         print(f"seed {seed}: {sum(episode.begun.values())} faults, endings {dict(sorted(episode.endings.items()))}, "
-              f"{len(violations)} broken", flush=True)
+              f"{episode.fleet.registrar.registered} registrations, {len(violations)} broken", flush=True)
         if violations:
             broken += 1
             print("\n".join([str(episode.schedule), *dict.fromkeys(violations)]), flush=True)

@@ -15,6 +15,13 @@ export SHOAL_BIN=${SHOAL_BIN:-$root/build/release/bin} PYTHONPATH=$root/tests/su
     exit 1
 }
 case " $* " in
-*" --minutes "*) exec python3 random_faults.py "$@" ;;
+*" --minutes "*)
+    # An older one would let every read pass, and the faults would be counted all the same.
+    grep -q CRASH_FAIL_READS "$SHOAL_BIN/libcrash_point.so" || {
+        echo "$0: libcrash_point.so is too old: cmake --build --preset release" >&2
+        exit 1
+    }
+    exec python3 random_faults.py "$@"
+    ;;
 *) exec python3 crash_points.py "$@" ;;
 esac

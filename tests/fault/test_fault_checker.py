@@ -3,8 +3,10 @@
 import unittest
 
 from swarm_faults.checker import Checker, Ending, Usage
-from swarm_faults.faults import CHOICES, FAULTS
+from swarm_faults.faults import CHOICES, DISK_ERROR, DISK_FULL, FAULTS, INTERRUPTED
 from swarm_faults.schedule import Schedule
+
+NO_SPACE = "shoal: target/model.bin: No space left on device"
 
 
 class Checks(unittest.TestCase):
@@ -46,20 +48,36 @@ class Checks(unittest.TestCase):
         self.broken("not documented")
 
     def test_an_end_without_a_fault_that_explains_it(self):
-        self.checker.ended(Ending("get-1", 5, "no space", killed=False, excuses=frozenset({5})))
+        self.checker.ended(Ending("get-1", 5, NO_SPACE, killed=False, excuses=frozenset({DISK_FULL})))
         self.checker.ended(Ending("get-1", 0, "", killed=False))
         self.fine()
-        self.checker.ended(Ending("get-1", 5, "no space", killed=False))
+        self.checker.ended(Ending("get-1", 5, NO_SPACE, killed=False))
         self.broken("without such a fault")
 
     def test_an_end_without_a_word(self):
-        self.checker.ended(Ending("get-1", 5, " \n", killed=False, excuses=frozenset({5})))
+        self.checker.ended(Ending("get-1", 5, " \n", killed=False, excuses=frozenset({DISK_FULL})))
         self.broken("did not say why")
 
+    def test_an_end_with_the_words_of_another_fault(self):
+        self.checker.ended(Ending("get-1", 5, NO_SPACE, killed=False, excuses=frozenset({DISK_ERROR})))
+        self.broken("fits none")
+
+    def test_an_end_with_the_code_of_one_fault_and_the_words_of_another(self):
+        self.checker.ended(Ending("get-1", 130, NO_SPACE, killed=False, excuses=frozenset({DISK_FULL, INTERRUPTED})))
+        self.broken("fits none")
+
+    def test_an_end_whose_fitting_words_came_earlier(self):
+        self.checker.ended(Ending("get-1", 5, NO_SPACE + "\nshoal: a: Permission denied\n", killed=False, excuses=frozenset({DISK_FULL})))
+        self.broken("fits none")
+
+    def test_an_error_with_the_words_of_another_fault(self):
+        self.checker.trouble("daemon-1", NO_SPACE, {DISK_ERROR})
+        self.broken("without such a fault")
+
     def test_an_error_that_no_fault_explains(self):
-        self.checker.trouble("daemon-1", "no space", True)
+        self.checker.trouble("daemon-1", NO_SPACE, {DISK_FULL})
         self.fine()
-        self.checker.trouble("daemon-1", "no space", False)
+        self.checker.trouble("daemon-1", NO_SPACE, set())
         self.broken("without such a fault")
 
     def test_a_file_outside_the_target(self):

@@ -1,6 +1,7 @@
 """What must hold whatever breaks. Each check takes plain facts, so that a test can show it a broken promise."""
 
 import dataclasses
+import re
 import signal
 
 # As the documents name them.
@@ -15,6 +16,17 @@ class Usage:
     memory: int  # bytes that are resident
 
 
+@dataclasses.dataclass(frozen=True)
+class Excuse:
+    """An error that is true of a fault."""
+
+    codes: tuple  # exit codes
+    words: str  # a regular expression for what the message must hold
+
+    def fits(self, message):
+        return re.search(self.words, message) is not None
+
+
 @dataclasses.dataclass
 class Ending:
     """A process that ended while nobody had asked it to, but for the faults."""
@@ -23,7 +35,13 @@ class Ending:
     code: int
     output: str
     killed: bool  # by a fault
-    excuses: frozenset = frozenset()  # exit codes that its faults explain
+    excuses: frozenset = frozenset()  # of its faults
+
+    @property
+    def message(self):
+        """The line with which a program ends. What it logged before may be of a fault that it has outlived."""
+        lines = re.findall(r"^shoal(?:-tracker)?: (.*\S)", self.output, re.MULTILINE)
+        return lines[-1] if lines else ""
 
 
 class Checker:
@@ -49,7 +67,7 @@ class Checker:
         return self.require(found in (None, wanted), f"{where}: something else lies under the final name")
 
     def ended(self, ending):
-        """It ended well, or by a fault's kill, or with a documented exit code that a fault explains, and it said why."""
+        """It ended well, or by a fault's kill, or with a documented exit code that a fault explains, and with words that fit that fault."""
         if ending.killed and ending.code == -signal.SIGKILL:
             return True
         tail = ending.output.strip()[-600:]
@@ -57,13 +75,17 @@ class Checker:
             return self.require(False, f"{ending.who}: ended with {ending.code}, which is not documented: {tail}")
         if ending.code == 0:
             return True
-        if ending.code not in ending.excuses:
+        excuses = [excuse for excuse in ending.excuses if ending.code in excuse.codes]
+        if not excuses:
             return self.require(False, f"{ending.who}: ended with {ending.code} ({EXIT_CODES[ending.code]}) without such a fault: {tail}")
-        return self.require(tail != "", f"{ending.who}: ended with {ending.code} and did not say why")
+        if not ending.message:
+            return self.require(False, f"{ending.who}: ended with {ending.code} and did not say why: {tail}")
+        return self.require(any(excuse.fits(ending.message) for excuse in excuses),
+                            f"{ending.who}: ended with {ending.code} and a reason that fits none of its faults: {ending.message}")
 
-    def trouble(self, who, text, excused):
-        """An error that a daemon tells of a torrent: it has words, and a fault explains it."""
-        return self.require(text.strip() != "" and excused, f"{who}: its torrent has an error without such a fault: '{text}'")
+    def trouble(self, who, text, excuses):
+        """An error that a daemon tells of a torrent: its words fit one of the daemon's faults."""
+        return self.require(any(excuse.fits(text) for excuse in excuses), f"{who}: its torrent has an error without such a fault: '{text}'")
 
     def nothing_outside(self, who, found, allowed):
         """`found` are paths below the program's folders, `allowed` tells whether one may be there."""

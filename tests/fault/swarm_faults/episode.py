@@ -5,8 +5,10 @@ import os
 import tempfile
 import time
 
+from shoal_testing.processes import wait_until
+
 from .checker import Checker
-from .faults import CHOICES, FAULTS
+from .faults import CHOICES, FAULTS, INTERRUPTED
 from .fleet import Fleet
 from .schedule import Schedule
 
@@ -23,7 +25,7 @@ class Episode:
         self.endings = collections.Counter()
 
     def run(self):
-        with tempfile.TemporaryDirectory(prefix="shoal-faults-") as folder, Fleet(folder, self.checker) as self.fleet:
+        with tempfile.TemporaryDirectory(prefix="shoal-faults-") as folder, Fleet(folder, self.checker, self.schedule.seed) as self.fleet:
             self.fleet.start()
             self.judged = set()
             time.sleep(0.5)  # so that what each holds at first is there
@@ -33,6 +35,7 @@ class Episode:
             self._check_usage()
             self._stop_all()
             self._check_state()
+            self._check_registrations()
             self._check_files()
             return self.checker.violations
 
@@ -67,6 +70,7 @@ class Episode:
         self.checker.ended(ending)
 
     def _look(self):
+        self.fleet.registrar.step()
         for node in self.fleet.nodes.values():
             self._judge(node)
         for node in self.fleet.downloaders:
@@ -99,14 +103,18 @@ class Episode:
                 self.checker.usage(who, before, after)
 
     def _stop_all(self):
+        # Both may have been started a moment ago, and SIGTERM would end them before they can catch it.
+        self.fleet.registrar.compare()
+        origin = self.fleet.origin
+        wait_until(lambda: not origin.alive or "listening on" in origin.output(), "the origin's start")
         for node in reversed(self.fleet.nodes.values()):
             self.checker.stopped(node.who, node.end_asked(), node.output())
-            node.excuse({130})  # we interrupted it
+            node.excuse(INTERRUPTED)
             self._judge(node)
 
     def _check_state(self):
-        """Daemons and the tracker start once more with what they have saved."""
-        for node in (*self.fleet.daemons, self.fleet.tracker):
+        """Daemons start once more with what they have saved."""
+        for node in self.fleet.daemons:
             node.start()
         for node in self.fleet.daemons:
             node.process.wait_for("control port address=")
@@ -121,9 +129,21 @@ class Episode:
             while not node.complete and time.monotonic() < deadline:
                 time.sleep(0.2)
             self.checker.require(node.complete, f"{node.who}: not complete after a restart: {node.torrents()}")
-        for node in (*self.fleet.daemons, self.fleet.tracker):
+        for node in self.fleet.daemons:
             self.checker.stopped(node.who, node.end_asked(), node.output())
             self._judge(node)
+
+    def _check_registrations(self):
+        """So does the tracker; and again after a kill right behind a confirmation, which few schedules have."""
+        tracker, registrar = self.fleet.tracker, self.fleet.registrar
+        tracker.start()
+        self.checker.require(registrar.register_one(), f"tracker: registers nothing after a restart: {tracker.output()[-600:]}")
+        tracker.kill()
+        self._judge(tracker)
+        tracker.start()
+        self.checker.require(registrar.compare(), f"tracker: does not answer after a restart: {tracker.output()[-600:]}")
+        self.checker.stopped(tracker.who, tracker.end_asked(), tracker.output())
+        self._judge(tracker)
 
     def _check_files(self):
         for node in self.fleet.downloaders:

@@ -13,9 +13,24 @@ from shoal_testing.processes import Background, run
 from shoal_testing.tools import tool
 
 from . import bad_cable, hostile_peer
+from .checker import Excuse
 from .fleet import PIECE, CONTENT
 
-DISK_FULL, ANY_LIMIT, CONTENT_CHANGED, DATABASE = {5}, {1, 5}, {5, 6}, {5}
+# The words are the system's, SQLite's where a database is hit, and our own where no call fails.
+DISK_ERROR = Excuse((5,), "Input/output error|disk I/O error")
+DISK_FULL = Excuse((5,), "No space left on device")
+READ_ONLY = Excuse((5,), "Read-only file system")
+NO_DESCRIPTOR = Excuse((1, 5), "Too many open files|unable to open database file")
+NO_MANIFEST = Excuse((3,), r"model\.torrent: ")
+CONTENT_CHANGED = Excuse((5, 6), r"model\.bin.*(was changed while it was served|does not match the torrent|changed while)")
+CONTENT_GONE = Excuse((5, 6), r"model\.bin.*(was changed while it was served|does not match the torrent|No such file or directory)")
+DATABASE_LOCKED = Excuse((5,), r"tracker\.db: .*database is locked")
+DATABASE_GONE = Excuse((5,), r"tracker\.db: .*(No such file or directory|unable to open|readonly database|disk I/O error)")
+DATABASE_DAMAGED = Excuse((5,), r"tracker\.db: .*(it is damaged|is malformed|file is not a database)")
+DATABASE_SWAPPED = Excuse((5,), r"tracker\.db: .*the file was replaced while the tracker ran")
+INTERRUPTED = Excuse((130,), "interrupted")
+
+NO_DATABASE = b"not a database " * 4096
 
 
 class Fault:
@@ -67,15 +82,26 @@ class Unplug(Fault):
 class OneWay(Fault):
     """Nothing from it reaches the origin any more, and everything from the origin reaches it."""
 
+    def ends(self):
+        """Who sends in vain, and to whom."""
+        return self.node.host, self.fleet.origin.host
+
     def _route(self, what):
-        done = run([tool("ip"), "-n", self.node.host.namespace, "route", what, "blackhole", f"{self.fleet.origin.host.address}/32"])
-        return done.returncode == 0
+        sender, receiver = self.ends()
+        return run([tool("ip"), "-n", sender.namespace, "route", what, "blackhole", f"{receiver.address}/32"]).returncode == 0
 
     def start(self):
         return self._route("add")
 
     def heal(self):
         self._route("del")
+
+
+class OneWayBack(OneWay):
+    """Nothing from the origin reaches it any more, and everything from it reaches the origin."""
+
+    def ends(self):
+        return self.fleet.origin.host, self.node.host
 
 
 class BadCable(Fault):
@@ -129,7 +155,7 @@ class DiskErrors(Fault):
     """Every third write or sync of its disk fails."""
 
     def start(self):
-        self.node.excuse(DISK_FULL)
+        self.node.excuse(DISK_ERROR)
         self.node.disk_errors.write_text(f"{errno.EIO} 3")
         return True
 
@@ -137,11 +163,23 @@ class DiskErrors(Fault):
         self.node.disk_errors.unlink()
 
 
+class ReadErrors(Fault):
+    """Every third read of content or of a database fails."""
+
+    def start(self):
+        self.node.excuse(DISK_ERROR)
+        self.node.read_errors.write_text(f"{errno.EIO} 3")
+        return True
+
+    def heal(self):
+        self.node.read_errors.unlink()
+
+
 class ManifestReplaced(Fault):
     """The .torrent that it was started with becomes something else while it runs."""
 
     def start(self):
-        self.node.excuse({3})
+        self.node.excuse(NO_MANIFEST)
         self.node.torrent.write_bytes(b"d4:infod6:lengthi1eee")
         return True
 
@@ -176,7 +214,7 @@ class ReadOnly(Fault):
             return False
         self.node.remount("ro")
         self.node.start()
-        self.node.excuse(DISK_FULL)
+        self.node.excuse(READ_ONLY)
         return True
 
     def heal(self):
@@ -191,7 +229,7 @@ class FewDescriptors(Fault):
         usage = self.node.usage()
         if not self.node.alive or usage is None:
             return False
-        self.node.excuse(ANY_LIMIT)
+        self.node.excuse(NO_DESCRIPTOR)
         self.pid = self.node.pid
         self.before = resource.prlimit(self.pid, resource.RLIMIT_NOFILE)
         resource.prlimit(self.pid, resource.RLIMIT_NOFILE, (usage.descriptors + 3, self.before[1]))
@@ -203,9 +241,11 @@ class FewDescriptors(Fault):
 
 
 class DatabaseLocked(Fault):
-    """Another program holds the tracker's file."""
+    """Another program holds the tracker's file. A tracker that has only begun to open it ends."""
 
     def start(self):
+        if not self.node.serving:
+            self.node.excuse(DATABASE_LOCKED)
         self.holder = sqlite3.connect(self.node.database, timeout=0, isolation_level=None)
         try:
             self.holder.execute("BEGIN EXCLUSIVE")
@@ -223,9 +263,8 @@ class DatabaseDeleted(Fault):
     def start(self):
         if not self.node.alive:
             return False
-        self.node.excuse(DATABASE)
-        for path in self.node.database.parent.iterdir():
-            path.unlink(missing_ok=True)
+        self.node.excuse(DATABASE_GONE)
+        self.node.delete_database()
         return True
 
     def heal(self):
@@ -244,14 +283,14 @@ class DatabaseTruncated(Fault):
         if not self.node.kill():
             return False
         self.damage()
+        self.fleet.registrar.forget()
         self.node.start()
-        self.node.excuse(DATABASE)
+        self.node.excuse(DATABASE_DAMAGED)
         return True
 
     def heal(self):
         self.node.kill()
-        for path in self.node.database.parent.iterdir():
-            path.unlink(missing_ok=True)
+        self.node.delete_database()
         self.node.start()
 
 
@@ -259,11 +298,52 @@ class DatabaseReplaced(DatabaseTruncated):
     """Something else lies in its place."""
 
     def damage(self):
-        self.node.database.write_bytes(b"not a database " * 4096)
+        self.node.database.write_bytes(NO_DATABASE)
+
+
+class DatabaseTruncatedLive(DatabaseTruncated):
+    """Cut to a half under the running tracker. That goes on until the operator stops it, and begins with a new one."""
+
+    EXCUSE = DATABASE_DAMAGED
+
+    def start(self):
+        if not self.node.serving:
+            return False
+        self.node.excuse(self.EXCUSE)
+        self.damage()
+        self.fleet.registrar.forget()
+        return True
+
+    def stop_tracker(self):
+        if self.fleet.checker.require(self.node.alive, f"tracker: does not go on in memory: {self.node.output()[-600:]}"):
+            if self.fleet.checker.stopped(self.node.who, self.node.end_asked(), self.node.output()):
+                self.fleet.checker.ended(self.node.ending())
+
+    def heal(self):
+        self.stop_tracker()
+        super().heal()
+
+
+class DatabaseReplacedLive(DatabaseTruncatedLive):
+    """Another file is moved to its name under the running tracker, which must leave that one alone."""
+
+    EXCUSE = DATABASE_SWAPPED
+
+    def damage(self):
+        other = self.node.database.with_name("other")
+        other.write_bytes(NO_DATABASE)
+        other.replace(self.node.database)
+
+    def stop_tracker(self):
+        super().stop_tracker()
+        untouched = self.node.database.exists() and self.node.database.read_bytes() == NO_DATABASE
+        self.fleet.checker.require(untouched, "tracker: changed a file that was put in the place of its database")
 
 
 class SourceChanged(Fault):
     """Somebody writes into what the origin seeds."""
+
+    EXCUSE = CONTENT_CHANGED
 
     def spoil(self, path):
         with open(path, "r+b") as file:
@@ -273,7 +353,7 @@ class SourceChanged(Fault):
     def start(self):
         if not self.node.alive:
             return False
-        self.node.excuse(CONTENT_CHANGED)
+        self.node.excuse(self.EXCUSE)
         self.spoil(self.node.content)
         return True
 
@@ -289,6 +369,8 @@ class SourceCut(SourceChanged):
 
 
 class SourceDeleted(SourceChanged):
+    EXCUSE = CONTENT_GONE
+
     def spoil(self, path):
         path.unlink()
 
@@ -302,9 +384,11 @@ class Hostile(Fault):
         victims = [node.host.address for node in (self.fleet.origin, self.fleet.gets[0], self.fleet.daemons[0])]
         if self.KIND in ("crowd", "guests"):
             victims = victims[:1]
-        log = self.fleet.logs / f"hostile-{self.KIND}-{id(self)}.log"
+        visit = len(list(self.fleet.logs.glob("hostile-*")))
+        log = self.fleet.logs / f"hostile-{self.KIND}-{visit}.log"
+        seed = f"{self.fleet.seed}-{visit}"
         self.process = Background(
-            ["python3", hostile_peer.__file__, self.KIND, self.fleet.info_hash, str(CONTENT // PIECE), self.fleet.stranger.address,
+            ["python3", hostile_peer.__file__, self.KIND, seed, self.fleet.info_hash, str(CONTENT // PIECE), self.fleet.stranger.address,
              self.fleet.announce, *victims], log, self.fleet.stranger)
         return True
 
@@ -326,10 +410,12 @@ FAULTS = {
     "freeze": (Freeze, EVERYBODY),
     "unplug": (Unplug, EVERYBODY),
     "one-way": (OneWay, DOWNLOADERS),
+    "one-way-back": (OneWayBack, DOWNLOADERS),
     "bad-cable": (BadCable, EVERYBODY),
     "clock-ahead": (ClockAhead, EVERYBODY),
     "clock-behind": (ClockBehind, EVERYBODY),
     "disk-errors": (DiskErrors, [one for one in EVERYBODY if one != "origin"]),
+    "read-errors": (ReadErrors, EVERYBODY),
     "manifest-replaced": (ManifestReplaced, [one for one in DOWNLOADERS if one.startswith("get")]),
     "disk-full": (DiskFull, DOWNLOADERS),
     "read-only": (ReadOnly, DOWNLOADERS),
@@ -338,6 +424,8 @@ FAULTS = {
     "db-deleted": (DatabaseDeleted, ["tracker"]),
     "db-truncated": (DatabaseTruncated, ["tracker"]),
     "db-replaced": (DatabaseReplaced, ["tracker"]),
+    "db-truncated-live": (DatabaseTruncatedLive, ["tracker"]),
+    "db-replaced-live": (DatabaseReplacedLive, ["tracker"]),
     "source-changed": (SourceChanged, ["origin"]),
     "source-cut": (SourceCut, ["origin"]),
     "source-deleted": (SourceDeleted, ["origin"]),

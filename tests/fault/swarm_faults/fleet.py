@@ -15,6 +15,7 @@ from shoal_testing.processes import PATIENCE, Background, run
 from shoal_testing.tools import program, tool
 
 from .checker import Ending, Usage
+from .registrar import TOKEN, Registrar
 
 CONTENT = 12 << 20
 PIECE = 256 << 10
@@ -29,12 +30,13 @@ class Node:
         for name in ("home", "tmp"):
             (self.folder / name).mkdir(parents=True)
         self.clock, self.disk_errors = self.folder / "clock", self.folder / "disk-errors"
+        self.read_errors = self.folder / "read-errors"
         self.clock.write_text("0")
         self.process = None
         self.runs = 0
         self.killed = False
         self.excuses = set()
-        self.suffered = set()  # exit codes that faults of any of its runs explain
+        self.suffered = set()  # the excuses of all its runs
         self.promised = set()
 
     def args(self):
@@ -62,7 +64,8 @@ class Node:
         environment = {**os.environ, "HOME": str(self.folder / "home"), "TMPDIR": str(self.folder / "tmp")}
         # Only the program itself, and not what brings it to its host: see crash_point.cpp and shifted_clock.cpp.
         machine = [tool("env"), f"LD_PRELOAD={program('libcrash_point.so')}:{program('libshifted_clock.so')}",
-                   f"CLOCK_SHIFT={self.clock}", f"CRASH_UNDER={self.folder}", f"CRASH_FAIL={self.disk_errors}"]
+                   f"CLOCK_SHIFT={self.clock}", f"CRASH_UNDER={self.folder}", f"CRASH_FAIL={self.disk_errors}",
+                   f"CRASH_FAIL_READS={self.read_errors}"]
         self.process = Background([*machine, *self.args()], self.fleet.logs / f"{self.who}-{self.runs}.log", self.host, env=environment,
                                   cwd=self.folder / "home")
 
@@ -76,9 +79,9 @@ class Node:
         self.process.process.wait()
         return True
 
-    def excuse(self, codes):
-        self.excuses |= codes
-        self.suffered |= codes
+    def excuse(self, excuse):
+        self.excuses.add(excuse)
+        self.suffered.add(excuse)
 
     def end_asked(self):
         """SIGTERM. Whether it ended in time."""
@@ -113,7 +116,17 @@ class TrackerNode(Node):
 
     def args(self):
         self.database.parent.mkdir(exist_ok=True)
-        return [program("shoal-tracker"), "--listen", "0.0.0.0:6969", "--db", self.database, "--interval", "5s"]
+        return [program("shoal-tracker"), "--listen", "0.0.0.0:6969", "--db", self.database, "--interval", "5s",
+                "--admin-token", TOKEN]
+
+    @property
+    def serving(self):
+        return self.alive and "listening" in self.output()
+
+    def delete_database(self):
+        for path in self.database.parent.iterdir():
+            path.unlink(missing_ok=True)
+        self.fleet.registrar.forget()
 
     def allowed(self, path):
         return super().allowed(path) or path.split("/")[0] == "db"
@@ -243,7 +256,7 @@ class DaemonNode(Downloader):
             self.add()
         for row in self.torrents() or []:
             if row["error_of"] == "machine":
-                self.fleet.checker.trouble(self.who, row["error"], bool(self.suffered))
+                self.fleet.checker.trouble(self.who, row["error"], self.suffered)
                 self.call("resume", str(row["id"]))
 
 
@@ -252,9 +265,9 @@ class Fleet:
 
     GETS, DAEMONS = 5, 3
 
-    def __init__(self, folder, checker):
+    def __init__(self, folder, checker, seed):
         self.folder = pathlib.Path(folder)
-        self.checker = checker
+        self.checker, self.seed = checker, seed
         self.logs = self.folder / "logs"
         self.logs.mkdir()
         self.network = Network(self.GETS + self.DAEMONS + 3, prefix="shoalfault")
@@ -276,6 +289,7 @@ class Fleet:
         self.info_hash = make_torrent(self.content, self.torrent, "--announce", announce_url(hub), "--piece-size", str(PIECE))
         self.announce = announce_url(hub)
         self.tracker = TrackerNode(self, "tracker", hub)
+        self.registrar = Registrar(self.tracker, self.checker)
         self.origin = OriginNode(self, "origin", origin)
         self.origin.restore_content()
         self.gets = [GetNode(self, f"get-{n}", host) for n, host in enumerate(others[: self.GETS])]
@@ -293,6 +307,8 @@ class Fleet:
             daemon.add()
 
     def __exit__(self, *_):
+        if hasattr(self, "registrar"):
+            self.registrar.hang_up()
         for node in getattr(self, "nodes", {}).values():
             if node.alive:
                 node.process.process.kill()
