@@ -51,6 +51,7 @@ class Get : public DownloadListener {
             if (hook_) hook_->terminate();
         }
         download_->tick(std::chrono::steady_clock::now());  // an event may have had content read
+        if (download_->over()) report_.left(content_);
         if (download_->over() && download_->error()) fail(*download_->error());
         if (!hook_) return;
         if (const auto code = hook_->exit_code()) {
@@ -59,6 +60,11 @@ class Get : public DownloadListener {
                 fail(Error(ExitCode::kFailed, "--on-done", fmt::format("the command ended with {}", *code)));
             }
         }
+    }
+    /// A small blob is done before it tells of its progress, so the sum of all has to ask.
+    void tell_sum(std::chrono::steady_clock::time_point now) {
+        if (progress_) return;
+        if (const auto status = download_->status(now)) report_.under_way(content_, *status);
     }
     [[nodiscard]] bool over() const { return download_->over() && !hook_; }
     /// In its place, or never to be: what comes now is seeding.
@@ -198,6 +204,10 @@ class GetQueue {
         }
     }
     void drive(const std::vector<Event>& events) {
+        if (const auto now = std::chrono::steady_clock::now(); report_.sums_up() && now >= next_sum_) {
+            next_sum_ = now + 1s;
+            for (const auto& get : gets_) get->tell_sum(now);
+        }
         for (const auto& get : gets_) get->drive(events);
         std::erase_if(gets_, [this](const auto& get) {
             if (get->over() && get->error())
@@ -274,6 +284,7 @@ class GetQueue {
     std::unordered_map<std::string, std::string> by_name_;  // of the content: the torrent that was first
     std::vector<std::unique_ptr<Get>> gets_;                // begun, and not over
     std::vector<Error> errors_;
+    std::chrono::steady_clock::time_point next_sum_;
 };
 
 }  // namespace

@@ -81,30 +81,44 @@ std::string progress_text(const ContentFacts& content, const DownloadProgress& p
     return text + "  " + content.name;
 }
 
+Json progress_event(const ContentFacts& content, const DownloadProgress& p) {
+    const TorrentStatus& s = p.status;
+    Json object = event(p.done ? "seeding" : "progress", content);
+    if (!p.done) object["state"] = state_name(p);
+    object["percent"] = percent(p.done ? s.bytes : s.bytes_have, s.bytes);
+    if (!p.done && s.bytes == 0) object["percent"] = 0;  // a magnet before its metadata
+    object["pieces_done"] = s.pieces_have;
+    object["pieces"] = s.pieces;
+    object["bytes_done"] = s.bytes_have;
+    object["bytes"] = s.bytes;
+    object["downloaded"] = s.downloaded;
+    object["uploaded"] = s.uploaded;
+    object["rate_down"] = static_cast<std::uint64_t>(p.rate_down);
+    object["rate_up"] = static_cast<std::uint64_t>(p.rate_up);
+    object["peers"] = s.peers;
+    object["seeds"] = s.seeds;
+    object["leechers"] = s.leechers;
+    if (!p.done) object["elapsed"] = in_seconds(p.elapsed);
+    if (p.time_left) object["eta"] = in_seconds(*p.time_left);
+    if (!p.stalled.empty()) object["stalled"] = p.stalled;
+    if (p.slow) {
+        object["slow"] = name_of(p.slow->cause);
+        object["slow_why"] = p.slow->why;
+    }
+    return object;
+}
+
 }  // namespace
 
 Report::Report(bool json, bool quiet, std::size_t torrents)
-    : json_(json), quiet_(quiet), torrents_(torrents), line_(!json && !quiet) {}
+    : json_(json),
+      quiet_(quiet),
+      torrents_(torrents),
+      sum_(torrents, std::chrono::steady_clock::now()),
+      line_(!json && !quiet) {}
 
-void Report::sum_up(const ContentFacts& content, const Share& now) {
-    Share& before = latest_[content.info_hash];
-    sum_.bytes += now.bytes - before.bytes;
-    sum_.bytes_have += now.bytes_have - before.bytes_have;
-    sum_.rate_down += now.rate_down - before.rate_down;
-    sum_.rate_up += now.rate_up - before.rate_up;
-    sum_.peers += now.peers - before.peers;
-    sum_.done += now.done - before.done;
-    before = now;
-}
-
-std::string Report::summary() const {
-    // Of torrents that have not begun nobody knows the size: their number tells how far it is.
-    const bool all_begun = latest_.size() == torrents_;
-    const double share = all_begun ? percent(sum_.bytes_have, sum_.bytes) : percent(sum_.done, torrents_);
-    const std::string up = sum_.rate_up >= 1 ? "  up " + format_rate(sum_.rate_up) : std::string();
-    return fmt::format("{} {:3.0f}%  {} of {} done  {}{}  {}", progress_bar(share / 100, kBarWidth), share,
-                       sum_.done, torrents_, format_rate(std::max(0.0, sum_.rate_down)), up,
-                       peer_count(sum_.peers));
+void Report::draw_sum() {
+    line_.draw(sum_.line(std::chrono::steady_clock::now()));
 }
 
 void Report::metadata(const ContentFacts& content) {
@@ -145,40 +159,26 @@ void Report::resumed(const ContentFacts& content, std::uint32_t pieces_have) {
     }
 }
 
-void Report::progress(const ContentFacts& content, const DownloadProgress& p) {
-    if (!json_) {
-        if (torrents_ > 1) {
-            sum_up(content, {p.status.bytes, p.status.bytes_have, p.done ? 0 : p.rate_down, p.rate_up,
-                             p.status.peers, p.done ? std::size_t{1} : 0});
-            line_.draw(summary());
-        } else {
-            line_.draw(progress_text(content, p));
-        }
-        return;
-    }
-    const TorrentStatus& s = p.status;
-    Json object = event(p.done ? "seeding" : "progress", content);
-    if (!p.done) object["state"] = state_name(p);
-    object["percent"] = percent(p.done ? s.bytes : s.bytes_have, s.bytes);
-    if (!p.done && s.bytes == 0) object["percent"] = 0;  // a magnet before its metadata
-    object["pieces_done"] = s.pieces_have;
-    object["pieces"] = s.pieces;
-    object["bytes_done"] = s.bytes_have;
-    object["bytes"] = s.bytes;
-    object["downloaded"] = s.downloaded;
-    object["uploaded"] = s.uploaded;
-    object["rate_down"] = static_cast<std::uint64_t>(p.rate_down);
-    object["rate_up"] = static_cast<std::uint64_t>(p.rate_up);
-    object["peers"] = s.peers;
-    object["seeds"] = s.seeds;
-    object["leechers"] = s.leechers;
-    if (!p.done) object["elapsed"] = in_seconds(p.elapsed);
-    if (p.time_left) object["eta"] = in_seconds(*p.time_left);
-    if (!p.stalled.empty()) object["stalled"] = p.stalled;
-    if (p.slow) {
-        object["slow"] = name_of(p.slow->cause);
-        object["slow_why"] = p.slow->why;
-    }
+void Report::progress(const ContentFacts& content, const DownloadProgress& progress) {
+    if (json_) return print(progress_event(content, progress));
+    if (torrents_ > 1) return under_way(content, progress.status);
+    line_.draw(progress_text(content, progress));
+}
+
+void Report::under_way(const ContentFacts& content, const TorrentStatus& status) {
+    if (!sums_up()) return;
+    sum_.seen(content.info_hash, status);
+    draw_sum();
+}
+
+void Report::left(const ContentFacts& content) {
+    sum_.left(content.info_hash);
+}
+
+void Report::seeding_all(const ContentFacts& all, const DownloadProgress& sum, std::size_t torrents) {
+    if (!json_) return line_.draw(progress_text(all, sum));
+    Json object = progress_event(all, sum);
+    object["torrents"] = torrents;
     print(object);
 }
 
@@ -196,7 +196,6 @@ void Report::done(const ContentFacts& content, const DownloadResult& result) {
         print(object);
         return;
     }
-    if (torrents_ > 1) sum_up(content, {result.bytes, result.bytes, 0, 0, 0, 1});
     line_.clear();
     if (quiet_) return;
     if (result.already_complete) {
@@ -206,6 +205,9 @@ void Report::done(const ContentFacts& content, const DownloadResult& result) {
         say(fmt::format("{}: {} verified, in {} ({})\n", printable(result.path.string()),
                         format_size(result.bytes), format_duration(result.elapsed), format_rate(rate)));
     }
+    if (!sums_up()) return;
+    sum_.done(content.info_hash, result);
+    draw_sum();
 }
 
 void Report::listening(const std::string& address) {

@@ -7,9 +7,9 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "client/download/download_types.hpp"
+#include "client/download/progress_sum.hpp"
 #include "common/error.hpp"
 #include "common/progress_line.hpp"
 
@@ -26,6 +26,14 @@ class Report {
     void checking(const ContentFacts& content, std::uint64_t bytes_done, std::uint64_t bytes_total);
     void resumed(const ContentFacts& content, std::uint32_t pieces_have);
     void progress(const ContentFacts& content, const DownloadProgress& progress);
+    /// Whether a progress line of several torrents is drawn.
+    [[nodiscard]] bool sums_up() const { return torrents_ > 1 && line_.enabled(); }
+    /// For that line alone: one of them that has had no progress() yet.
+    void under_way(const ContentFacts& content, const TorrentStatus& status);
+    /// For that line alone: one of them has left its swarm.
+    void left(const ContentFacts& content);
+    /// In place of progress() for each of so many torrents that are served.
+    void seeding_all(const ContentFacts& all, const DownloadProgress& sum, std::size_t torrents);
     void done(const ContentFacts& content, const DownloadResult& result);
     void listening(const std::string& address);
     void warning(const ContentFacts& content, const std::string& message);
@@ -33,7 +41,7 @@ class Report {
     void web_seed_failed(const ContentFacts& content, const std::string& url,
                          const webseed::Finding& finding);
     void failed(const ContentFacts& content, const Error& error);
-    /// Beside the error that ends the program.
+    /// Beside the error that ends the program, or before it.
     void also_failed(const Error& error);
     /// For `share`: what others need to join.
     void shared(const ContentFacts& content, const std::filesystem::path& torrent, const std::string& magnet);
@@ -46,25 +54,14 @@ class Report {
     void stopped(const ContentFacts& content, std::uint64_t uploaded);
 
   private:
-    /// What the progress line sums up.
-    struct Share {
-        std::uint64_t bytes = 0;
-        std::uint64_t bytes_have = 0;
-        double rate_down = 0;
-        double rate_up = 0;
-        int peers = 0;
-        std::size_t done = 0;
-    };
     void print_shared(const ContentFacts& content, const std::filesystem::path& torrent,
                       const std::string& magnet) const;
-    void sum_up(const ContentFacts& content, const Share& now);
-    [[nodiscard]] std::string summary() const;
+    void draw_sum();
 
     bool json_;
     bool quiet_;
     std::size_t torrents_;
-    std::unordered_map<std::string, Share> latest_;  // by info-hash, where there are several
-    Share sum_;
+    ProgressSum sum_;
     ProgressLine line_;
     std::chrono::steady_clock::time_point last_check_{};
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstddef>
 #include <deque>
@@ -15,11 +16,15 @@
 #include "client/commands/seeding.hpp"
 #include "client/commands/served_content.hpp"
 #include "client/commands/session_events.hpp"
+#include "client/content/existing_content.hpp"
 #include "client/download/tracker_health.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/open_files.hpp"
+#include "common/rate_meter.hpp"
 #include "common/stop_signal.hpp"
+#include "common/units.hpp"
 #include "torrentgen/each/create_each.hpp"
 #include "torrentgen/manifest/manifest.hpp"
 
@@ -36,6 +41,8 @@ struct Share {
     SeedingOptions seeding;
     std::optional<ServedContent> content;  ///< nothing: it failed, and is not served any more
     std::uint64_t uploaded = 0;
+    int peers = 0;
+    int seeds = 0;
 };
 
 class Shares {
@@ -62,8 +69,7 @@ class Shares {
                                        return !stop_.requested();
                                    },
                                    [this](const std::string& warning) { report_.warning(all_, warning); }});
-        if (shares_.empty() && errors_.empty())
-            throw Error(ExitCode::kFileSystem, folder_.string(), "holds nothing to share");
+        if (found_ == 0) throw Error(ExitCode::kFileSystem, folder_.string(), "holds nothing to share");
         report_.shared_folder(manifests_, shares_.size());
     }
 
@@ -86,24 +92,26 @@ class Shares {
             next_look = now + 1s;
             swarm.request_activity();
             look_at_some(swarm);
+            show_sum(now);
             // All of them have the same trackers: one warning is enough.
             if (const auto warning = trackers_.warning(now)) report_.warning(all_, *warning);
         }
-        std::uint64_t uploaded = 0;
-        for (const Share& share : shares_) uploaded += share.uploaded;
-        report_.stopped(all_, uploaded);
+        report_.stopped(all_, uploaded_);
     }
 
     void judge() const {
-        if (!errors_.empty()) throw Error(errors_.front());
+        if (failures_ == 0) return;
+        throw Error(first_failure_, fmt::format("{} of {}", failures_, count_of(found_, "torrent")),
+                    "could not be shared", "see above");
     }
 
   private:
     void take(const each::BlobResult& result) {
         ContentFacts named;
         named.name = result.name;
-        if (result.error) return fail(named, *result.error);
         if (result.outcome == each::Outcome::kGone) return;
+        ++found_;
+        if (result.error) return fail(named, *result.error);
         Share& share = shares_.emplace_back();
         share.facts = named;
         try {
@@ -139,26 +147,37 @@ class Shares {
         } else if (const auto* failure = std::get_if<TorrentFailed>(&event)) {
             guarded(swarm, failure->torrent, [&](Share& share) { share.content->failed(swarm, *failure); });
         } else if (const auto* changed = std::get_if<ActivityChanged>(&event)) {
-            for (const TorrentActivity& activity : changed->torrents) show(activity);
+            for (const TorrentActivity& activity : changed->torrents) note(activity);
         }
     }
 
-    void show(const TorrentActivity& activity) {
+    void note(const TorrentActivity& activity) {
         const auto found = serving_.find(activity.torrent);
         if (found == serving_.end()) return;
         Share& share = *found->second;
-        share.uploaded = activity.uploaded;
-        DownloadProgress progress;
-        progress.done = true;
-        progress.rate_up = static_cast<double>(activity.rate_up);
-        progress.status.state = TorrentStatus::State::kSeeding;
-        progress.status.pieces = progress.status.pieces_have = share.facts.pieces;
-        progress.status.bytes = progress.status.bytes_have = share.facts.bytes;
-        progress.status.uploaded = activity.uploaded;
-        progress.status.peers = activity.peers;
-        progress.status.seeds = activity.seeds;
-        progress.status.leechers = std::max(0, activity.peers - activity.seeds);
-        report_.progress(share.facts, progress);
+        uploaded_ += activity.uploaded - std::exchange(share.uploaded, activity.uploaded);
+        share.peers = activity.peers;
+        share.seeds = activity.seeds;
+    }
+
+    /// One report for all: one for each of thousands would bury the errors.
+    void show_sum(Clock::time_point now) {
+        up_.add(now, uploaded_);
+        DownloadProgress sum;
+        sum.done = true;
+        sum.rate_up = up_.rate();
+        TorrentStatus& status = sum.status;
+        for (const auto& [torrent, share] : serving_) {
+            status.pieces += share->facts.pieces;
+            status.bytes += share->facts.bytes;
+            status.peers += share->peers;
+            status.seeds += share->seeds;
+        }
+        status.pieces_have = status.pieces;
+        status.bytes_have = status.bytes;
+        status.uploaded = uploaded_;
+        status.leechers = std::max(0, status.peers - status.seeds);
+        report_.seeding_all(all_, sum, serving_.size());
     }
 
     void look_at_some(Swarm& swarm) {
@@ -185,10 +204,11 @@ class Shares {
         }
     }
 
+    /// Says it at once: the command's end may be days away.
     void fail(const ContentFacts& share, const Error& error) {
         report_.failed(share, error);
-        if (!errors_.empty()) report_.also_failed(error);
-        errors_.push_back(error);
+        report_.also_failed(error);
+        if (failures_++ == 0) first_failure_ = error.code();
     }
 
     const ShareOptions& options_;
@@ -202,18 +222,29 @@ class Shares {
     std::vector<TorrentId> order_;
     std::size_t next_ = 0;
     TrackerHealth trackers_;
-    std::vector<Error> errors_;
+    std::uint64_t uploaded_ = 0;
+    RateMeter up_;
+    std::size_t found_ = 0;  // files and folders, the bad ones too
+    std::size_t failures_ = 0;
+    ExitCode first_failure_ = ExitCode::kFailed;
 };
 
 }  // namespace
 
 void run_share_each(const ShareOptions& options) {
+    allow_many_open_files(kManyOpenFiles);
     const StopSignal stop;
     Report report(options.common.json, options.common.quiet, 2);
-    Shares shares(options, report, stop);
-    shares.make_manifests();
-    shares.serve();
-    shares.judge();
+    try {
+        if (!is_there(options.content)) throw file_error(options.content.string(), ENOENT);
+        Shares shares(options, report, stop);
+        shares.make_manifests();
+        shares.serve();
+        shares.judge();
+    } catch (const Error& error) {
+        report.failed({}, error);
+        throw;
+    }
 }
 
 }  // namespace shoal::client

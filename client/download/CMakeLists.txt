@@ -4,6 +4,7 @@ add_library(shoal_download STATIC
   download_health.cpp
   linger_rule.cpp
   lingering.cpp
+  progress_sum.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
   PUBLIC shoal_content shoal_swarm shoal_webseed shoal_source shoal_manifest shoal_common

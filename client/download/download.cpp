@@ -123,6 +123,12 @@ std::uint64_t Download::missing_space() const {
     return grows ? content_.missing_space() : 0;
 }
 
+std::optional<TorrentStatus> Download::status(TimePoint now) {
+    std::optional<TorrentStatus> found;
+    if (phase_ == Phase::kDownloading && torrent_) guarded(now, [&] { found = swarm_.status(*torrent_); });
+    return found;
+}
+
 void Download::start(TimePoint now) {
     started_ = last_report_ = last_save_ = now;
     health_.begin(now);

@@ -98,6 +98,7 @@ shoal_unit_test(client_tests
     download/download_test.cpp
     download/linger_rule_test.cpp
     download/lingering_test.cpp
+    download/progress_sum_test.cpp
     download/tracker_health_test.cpp
     idle_torrents_test.cpp
     magnet_test.cpp
