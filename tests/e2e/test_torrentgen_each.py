@@ -51,7 +51,7 @@ class Each(TorrentgenCase):
         shown = self.out("show", "manifests")
         self.assertRegex(shown, r"(?m)^[0-9a-f]{40} +97.66 KiB  deep$")
         self.assertRegex(shown, r"(?m)^3 manifests, 292.97 KiB$")
-        self.assertRegex(shown, r"(?m)^unusual +3 manifests: ")
+        self.assertRegex(shown, r"(?m)^unusual +3 manifests: .*\n +a.bin.torrent, b.bin.torrent, deep.torrent$")
         self.assertEqual([line["name"] for line in self.lines("show", "manifests", "--json")], ["a.bin", "b.bin", "deep"])
         self.assertEqual(self.out("verify", "manifests", "blobs"), "manifests: the content of 3 of 3 manifests matches\n")
         (self.folder / "blobs/a.bin").unlink()
@@ -59,6 +59,12 @@ class Each(TorrentgenCase):
         self.assertEqual(failed.returncode, 6)
         self.assertIn("missing     a.bin", failed.stdout.decode())
         self.assertIn("torrentgen: 1 of 3 manifests: ", failed.stderr.decode())
+
+    def test_show_names_a_few_of_many_that_are_unusual(self):
+        for number in range(4):
+            self.write(f"blobs/more-{number}", noise(10, str(number)))
+        self.each("-a", "http://127.0.0.1:1/announce")
+        self.assertRegex(self.out("show", "manifests"), r"(?m)^unusual +7 manifests: .*\n +a.bin.torrent, .*, more-1.torrent and 2 more: ")
 
     def test_says_what_does_not_go_with_it(self):
         self.assertIn("name the folder for them with -o", self.err("create", "--each", "blobs", code=2))

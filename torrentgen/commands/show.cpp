@@ -150,15 +150,29 @@ std::string one_line(const json& document) {
     return document.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-/// What is unusual about a folder's manifests, with the number of them; the most frequent first.
-void print_unusual(const std::map<std::string, std::size_t>& counts) {
+/// The file names of manifests, by what is unusual about them.
+using Unusual = std::map<std::string, std::vector<std::string>>;
+
+/// The first few: what is unusual about thousands must not fill the screen.
+std::string some_of(const std::vector<std::string>& names) {
+    constexpr std::size_t kMost = 5;
+    std::string text;
+    for (std::size_t n = 0; n < std::min(names.size(), kMost); ++n) text += (n > 0 ? ", " : "") + names[n];
+    if (names.size() > kMost) text += fmt::format(" and {} more: --json has them", names.size() - kMost);
+    return text;
+}
+
+/// What is unusual about a folder's manifests, and about which; the most frequent first.
+void print_unusual(const Unusual& unusual) {
     constexpr std::size_t kMost = 10;
     std::vector<std::pair<std::size_t, std::string>> sorted;
-    for (const auto& [what, count] : counts) sorted.emplace_back(count, what);
+    for (const auto& [what, names] : unusual) sorted.emplace_back(names.size(), what);
     std::sort(sorted.rbegin(), sorted.rend());
-    for (std::size_t n = 0; n < std::min(sorted.size(), kMost); ++n)
-        print_field("unusual",
-                    fmt::format("{}: {}", count_of(sorted[n].first, "manifest"), sorted[n].second));
+    for (std::size_t n = 0; n < std::min(sorted.size(), kMost); ++n) {
+        const auto& [count, what] = sorted[n];
+        print_field("unusual", fmt::format("{}: {}", count_of(count, "manifest"), what));
+        print_field("", some_of(unusual.at(what)));
+    }
     if (sorted.size() > kMost)
         print_field("unusual", fmt::format("{} things more: --json has them", sorted.size() - kMost));
 }
@@ -170,7 +184,7 @@ void show_folder(const ShowOptions& options) {
     const auto paths = manifest::find_manifests(options.torrent);
     Failures failures;
     std::uint64_t bytes = 0;
-    std::map<std::string, std::size_t> unusual;
+    Unusual unusual;
     for (const auto& path : paths) {
         try {
             const manifest::Manifest manifest = manifest::load_manifest(path.string());
@@ -183,7 +197,8 @@ void show_folder(const ShowOptions& options) {
             }
             fmt::print("{}  {:>11}  {}\n", manifest.info_hash(), format_size(manifest.total_size),
                        printable(manifest.name));
-            for (const std::string& oddity : manifest::lint(manifest)) ++unusual[oddity];
+            for (const std::string& oddity : manifest::lint(manifest))
+                unusual[oddity].push_back(path.filename().string());
         } catch (const Error& error) {
             failures.add(error);
         }
