@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import Background, run
+from shoal_testing.processes import PATIENCE, Background, run
 from shoal_testing.tools import program
 
 COUNT = 40
@@ -133,6 +133,125 @@ class ManyTorrents(DaemonTest):
         for number in range(COUNT):
             self.assertRegex(refused, rf"blob-{number:02}\.torrent: /proc/nowhere")
 
+    def other_daemon(self, downloads, *options):
+        """One beside the origin."""
+        self.state, self.downloads = self.folder / "other-state", downloads
+        return self.daemon(*options, log="other.log")
+
+    def wait_for_all_blobs(self, daemon):
+        wait_until(lambda: [row["state"] for row in self.rows(daemon) if row["name"].startswith("blob-")] == ["seeding"] * COUNT,
+                   "all blobs here too")
+
+    def test_a_list_comes_from_standard_input(self):
+        origin = self.origin()
+        names = f"# two of them\n{self.manifests}/blob-03.torrent\n\n{self.manifests}/blob-05.torrent\n"
+
+        def piped(*args):
+            done = subprocess.run([program("shoal"), *args, "--from-list", "-"], input=names, capture_output=True, text=True, timeout=PATIENCE)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+        target = self.folder / "got"
+        piped("get", "-o", target, "--seed-for", "0", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
+        self.assert_copied(target, 2)
+        self.assertEqual(origin.stop(), 0)
+        daemon = self.other_daemon(self.folder / "copies", "--add-paused")
+        piped("add", "--rpc", f"127.0.0.1:{daemon.port}")
+        self.assertEqual([row["name"] for row in self.rows(daemon)], ["blob-03", "blob-05"])
+
+    def test_list_sorts_and_turns_pages(self):
+        daemon = self.daemon("--add-paused")
+        _, large = self.torrent(1 << 20, "a-large")
+        self.shoal(daemon, "add", self.manifests, large)
+
+        def names(*options):
+            return [row["name"] for row in json.loads(self.shoal(daemon, "list", "--json", *options))]
+
+        self.assertEqual(names("--limit", "2"), ["blob-00", "blob-01"])
+        self.assertEqual(names("--from", str(COUNT)), [f"blob-{COUNT - 1}", "a-large"])
+        self.assertEqual(names("--sort", "size", "--limit", "2"), ["a-large", "blob-00"])
+        self.assertEqual(names("--sort", "name", "--from", "3", "--limit", "2"), ["blob-01", "blob-02"])
+        self.assertEqual(names("--from", "1000"), [])
+        page = self.shoal(daemon, "list", "--from", "11", "--limit", "10").splitlines()
+        self.assertEqual([line.split()[-1] for line in page[1:-1]], [f"blob-{number}" for number in range(10, 20)])
+        self.assertEqual(page[-1], f"11 to 20 of {COUNT + 1}")
+        self.assertIn("--sort", self.shoal(daemon, "list", "--sort", "colour", expect=2))
+        self.assertIn("--limit", self.shoal(daemon, "list", "--limit", "0", expect=2))
+
+    def test_a_daemon_refuses_the_second_of_one_name_and_goes_on(self):
+        self.origin()
+        self.twin("blob-07")
+        daemon = self.other_daemon(self.folder / "copies")
+        # In the middle, so that there are some to go on with.
+        (self.manifests / "twin.torrent").rename(self.manifests / "blob-07.twin.torrent")
+        refused = self.shoal(daemon, "add", self.manifests, expect=1)
+        self.assertRegex(refused, r"blob-07\.twin\.torrent: .*blob-07: another torrent of that name is on its way there")
+        self.assertIn(f"1 of {COUNT + 1} torrents: could not be added", refused)
+        self.wait_for_all_blobs(daemon)
+        wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
+        self.assert_copied(self.downloads)
+
+    def wait_for_full_disk(self, daemon, name):
+        row = wait_until(lambda: [row for row in self.rows(daemon) if (row["name"], row["state"]) == (name, "error")], "the full disk")[0]
+        self.assertIn("No space left on device", row["error"])
+
+    def test_a_daemon_names_the_blob_whose_disk_is_full_and_finishes_the_others(self):
+        self.origin()
+        content, large = self.torrent(8 << 20, "large")
+        self.seed(large, content)
+        daemon = self.other_daemon(self.folder / "copies")
+        self.shoal(daemon, "add", large, "--dir", self.small_disk("disk", "4m"))
+        self.shoal(daemon, "add", self.manifests)
+        self.wait_for_full_disk(daemon, "large")
+        self.wait_for_all_blobs(daemon)
+        self.assertRegex(self.shoal(daemon, "list", "--state", "error"), r"^.*\n.* large .*No space left on device.*\n$")
+        wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
+        self.assert_copied(self.downloads)
+
+    def share_each(self, *options):
+        share = Background([program("shoal"), "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker",
+                            f"http://127.0.0.1:{self.tracker_port}/announce", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
+                           self.folder / "share.log")
+        self.addCleanup(share.stop)
+        return share
+
+    def test_share_each_names_a_bad_blob_at_once_and_serves_the_rest(self):
+        (self.blobs / "empty").touch()
+        share = self.share_each()
+        share.wait_for("listening on")
+        self.assertRegex(share.output(), r"shoal: .*empty: there is nothing in it to share")
+        self.assertIn(f"{COUNT} torrents in ", share.output())
+        got = self.get(self.folder / "shared", target=self.folder / "got")
+        self.assertEqual(got.returncode, 0, got.stderr)
+        self.assert_copied(self.folder / "got")
+        self.assertEqual(share.stop(), 5)
+        self.assertIn(f"shoal: 1 of {COUNT + 1} torrents: could not be shared", share.output().splitlines()[-1])
+
+    def test_share_each_tells_of_all_in_one_json_line(self):
+        share = self.share_each("--json")
+        share.wait_for('"event":"listening"')
+        self.assertEqual(self.get(self.folder / "shared", target=self.folder / "got").returncode, 0)
+        share.wait_for(r'"uploaded":[1-9]')
+        self.assertEqual(share.stop(), 0)
+        events = [json.loads(line) for line in share.output().splitlines()]
+        self.assertEqual(sorted(event["name"] for event in events if event["event"] == "shared"), sorted(os.listdir(self.blobs)))
+        self.assertEqual({(event["name"], event["torrents"], event["bytes"]) for event in events if event["event"] == "seeding"},
+                         {("blobs", COUNT, COUNT * 20_000)})
+        self.assertEqual(events[-1]["event"], "stopped")
+
+    def test_share_each_drops_a_blob_that_is_changed_while_it_is_served(self):
+        share = self.share_each("--json")
+        share.wait_for(f'"torrents":{COUNT}')
+        with open(self.blobs / "blob-11", "ab") as blob:
+            blob.write(b"more")
+        share.wait_for(r'"event":"error","name":"blob-11".*"code":6')
+        share.wait_for(f'"torrents":{COUNT - 1}')
+        self.assertEqual(share.stop(), 6)
+
+    def test_share_each_of_a_folder_that_is_not_there(self):
+        failed = run([program("shoal"), "share", "--each", self.folder / "nowhere", "--json"])
+        self.assertEqual(failed.returncode, 5, failed.stderr)
+        self.assertIn("nowhere: No such file", json.loads(failed.stdout)["message"])
+
     def test_get_fills_a_small_disk_with_whole_blobs(self):
         self.origin()
         disk = self.small_disk("disk", "400k")
@@ -227,6 +346,22 @@ class MoreThanAreUnderWay(DaemonTest):
         wait_until(lambda: {row["name"]: row["state"] for row in self.rows(daemon)}["urgent"] == "no peers", "the urgent one under way")
         wait_until(lambda: {row["state"] for row in self.rows(daemon)} == {"no peers"}, "the others too")
         self.assertEqual(len(self.rows(daemon)), 260)
+
+    def test_all_come_through_a_watch_folder(self):
+        watch = self.folder / "watch"
+        watch.mkdir()
+        (self.manifests / "blob-200.broken.torrent").write_text("no manifest")
+        manifests = sorted(self.manifests.glob("*.torrent"))
+        # Some wait for the daemon, the others come while it runs.
+        for manifest in manifests[:100]:
+            manifest.rename(watch / manifest.name)
+        daemon = self.daemon("--watch-dir", watch)
+        for manifest in manifests[100:]:
+            manifest.rename(watch / manifest.name)
+        wait_until(lambda: not list(watch.glob("*.torrent")), "all are put away")
+        self.assertEqual(sorted(row["name"] for row in self.rows(daemon)), sorted(os.listdir(self.blobs)))
+        self.assertEqual(len(os.listdir(watch / "added")), 260)
+        self.assertEqual([path.name for path in (watch / "refused").glob("*.torrent")], ["blob-200.broken.torrent"])
 
 
 if __name__ == "__main__":
