@@ -1,7 +1,9 @@
 #include "client/commands/channel_file.hpp"
 
 #include <fmt/format.h>
+#include <sys/prctl.h>
 
+#include <cerrno>
 #include <ctime>
 
 #include "channel/bencode_reader.hpp"
@@ -89,7 +91,13 @@ void keep_earlier_root(const fs::path& file, const channel::SignedRoot& root) {
     write_file_atomically(earlier_path(file), bytes, Overwrite::kYes);
 }
 
+void refuse_core_files() {
+    // Not RLIMIT_CORE: the kernel ignores that where it hands cores to a program, and children inherit it.
+    if (::prctl(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) != 0) throw file_error("refusing core files", errno);
+}
+
 channel::SecretKey load_secret_key(const fs::path& path) {
+    refuse_core_files();
     return channel::read_secret_key(read_file(path, kMostKeyBytes), path.string());
 }
 

@@ -38,6 +38,9 @@ struct DraftFile {
 };
 DraftFile load_draft(const std::string& name_or_path);
 
+/// From now on no core file is written of this process, and only root may read its memory. Throws Error.
+void refuse_core_files();
+/// Refuses core files first.
 channel::SecretKey load_secret_key(const std::filesystem::path& path);
 channel::PublicKey load_public_key(const std::filesystem::path& path);
 

@@ -12,6 +12,7 @@
 
 #include "channel/minisign.hpp"
 #include "client/commands/channel.hpp"
+#include "client/commands/channel_file.hpp"
 #include "client/content/existing_content.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
@@ -30,6 +31,7 @@ struct KeyOptions {
 
 /// Neither file takes the place of another one: a lost key cannot be made again.
 void make_key(const KeyOptions& options) {
+    refuse_core_files();
     const fs::path secret = options.name + ".key";
     const fs::path open = options.name + ".pub";
     for (const fs::path& path : {secret, open}) {
