@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <set>
+#include <string>
 #include <utility>
 
 namespace shoal::tracker {
@@ -50,6 +52,15 @@ void follow(Changes& waiting, const Changes& news) {
     append(waiting, news);
 }
 
+void keep_last_of_each(std::vector<HostRecord>& reports) {
+    std::set<std::pair<std::string, std::string>> seen;
+    std::vector<HostRecord> kept;
+    for (auto report = reports.rbegin(); report != reports.rend(); ++report)
+        if (seen.emplace(report->channel, report->host).second) kept.push_back(std::move(*report));
+    std::reverse(kept.begin(), kept.end());
+    reports = std::move(kept);
+}
+
 template <class Records, class Same>
 void leave_out(Records& news, const Records& heard, const Same& same) {
     std::erase_if(news, [&](const auto& one) {
@@ -79,6 +90,11 @@ void ChannelFeed::look(const Changes* heard) {
     channels_.log.take_changes(news);
     if (news.empty()) return;
     follow(for_database_, news);
+    // While the database cannot be written nobody takes these, and anybody may report again and again.
+    if (for_database_.hosts.size() > 2 * hosts_waiting_) {
+        keep_last_of_each(for_database_.hosts);
+        hosts_waiting_ = for_database_.hosts.size();
+    }
     if (!shares_) return;
     if (heard != nullptr) leave_out(news, *heard);
     follow(for_others_, news);
@@ -89,6 +105,7 @@ void ChannelFeed::take_changes(Changes& changes) {
     const Lock lock(mutex_);
     look();
     append(changes, std::exchange(for_database_, {}));
+    hosts_waiting_ = 0;
 }
 
 void ChannelFeed::ForTrackers::take_changes(Changes& changes) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <string>
 #include <vector>
@@ -52,6 +53,8 @@ class ChannelFeed final : public ChangeSource {
     // Not taken yet.
     Changes for_database_ SHOAL_GUARDED_BY(mutex_);
     Changes for_others_ SHOAL_GUARDED_BY(mutex_);
+    /// Different hosts in `for_database_` at the last count. It holds at most twice as many reports.
+    std::size_t hosts_waiting_ SHOAL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::tracker

@@ -113,6 +113,23 @@ TEST_F(ChannelFeedTest, TheLaterReportOfAHostCounts) {
     EXPECT_EQ(two.channels.hosts.of(kName).front().seen_at, 701) << "it is still there, which is news too";
 }
 
+TEST_F(ChannelFeedTest, ReportsDoNotPileUpWhileTheDatabaseTakesNone) {
+    exchange();
+    one.channels.hosts.report({kName, "quiet", "node1", "", "healthy", "", 1, 1, 1, 0, 100});
+    HostRecord host{kName, "loud", "node2", "", "fetching", "", 0, 1, 1, 0, 100};
+    for (host.sequence = 1; host.sequence <= 100; ++host.sequence) {
+        one.channels.hosts.report(host);
+        exchange();
+    }
+    for (Side* side : {&one, &two}) {
+        Changes waiting;
+        side->feed.take_changes(waiting);
+        ASSERT_THAT(waiting.hosts, testing::SizeIs(testing::AllOf(testing::Ge(2u), testing::Le(4u))));
+        EXPECT_THAT(waiting.hosts, testing::Contains(testing::Field(&HostRecord::host, "quiet")));
+        EXPECT_EQ(waiting.hosts.back().sequence, 100);
+    }
+}
+
 TEST_F(ChannelFeedTest, AnEventIsWrittenDownOnceAndInOrder) {
     exchange();
     two.channels.log.add({kName, 102, "10.0.0.2", "later"});

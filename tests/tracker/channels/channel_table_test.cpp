@@ -7,6 +7,7 @@
 
 #include "tests/channel/channel_fixture.hpp"
 #include "tests/tracker/channels/publications.hpp"
+#include "tracker/channels/channel_log.hpp"
 #include "tracker/channels/host_table.hpp"
 
 namespace shoal::tracker {
@@ -323,6 +324,14 @@ TEST(HostTable, KnowsWhatEachHostSaidLast) {
     EXPECT_TRUE(table.of("camera").empty());
     table.take_changes(changes);
     EXPECT_EQ(changes.removed_hosts.size(), 2u);
+}
+
+TEST(ChannelLog, ForgetsTheOldestEntries) {
+    ChannelLog log;
+    for (std::size_t entry = 0; entry <= ChannelLog::kMost; ++entry)
+        log.add({"camera", 100, "10.0.0.1", std::to_string(entry)});
+    EXPECT_EQ(log.of("camera").size(), ChannelLog::kMost);
+    EXPECT_EQ(log.of("camera").front().what, "1");
 }
 
 TEST(ChannelTable, TellsEachChangeOnce) {
