@@ -1,11 +1,14 @@
 """What listens and what is written at the programs' defaults, beside the tables of docs/security.md."""
 
+import json
 import os
 import pathlib
 import re
+import signal
 import tempfile
 import unittest
 
+from channel_support import ChannelCase
 from shoal_testing.clients import announce_url
 from shoal_testing.content import large_file
 from shoal_testing.network import Network
@@ -54,6 +57,7 @@ def written(root, name):
 
 _UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
 _TRACKER_CODE, _CLIENT_CODE, _SESSION = "tracker/web/api.cpp", "client/daemon/control_server.cpp", "client/swarm/session_settings.cpp"
+_REPORT = "tracker/web/host_report.cpp"
 
 # Where each figure of "What a stranger can make grow" comes from: an option's default, or a constant of a source.
 _LIMITS = {
@@ -65,6 +69,14 @@ _LIMITS = {
     "swarms": "--max-swarms",
     "peers of all swarms": "--max-total-peers",
     "addresses whose requests are counted": ("tracker/access/rate_limiter.hpp", "kBuckets"),
+    "events that wait for a listener": ("common/http/connection.cpp", "kMostFrames"),
+    "hosts that report, of all channels": ("tracker/channels/host_table.hpp", "most"),
+    "bytes of a host's id": (_REPORT, "kMostHost"),
+    "bytes of a host's name": (_REPORT, "kMostName"),
+    "bytes of a host's reason": (_REPORT, "kMostWhy"),
+    "labels of a host": ("channel/wave.hpp", "kMostLabels"),
+    "entries in a channel's log": ("tracker/channels/channel_log.hpp", "kMost"),
+    "changes of channels that wait for Redis": ("tracker/channels/channel_feed.cpp", "kMostWaiting"),
     "connections of all torrents": "--max-peers",
     "connections of one torrent in the daemon": "--max-peers-per-torrent",
     "known peers of a torrent": (_SESSION, "max_peerlist_size"),
@@ -87,9 +99,9 @@ def amount(text):
 
 
 def constant(source, name):
-    """The value of `name = VALUE;`, or of libtorrent's setting `pack::name, VALUE)`."""
+    """The value of `name = VALUE;`, of a constructor's `name = VALUE) :`, or of libtorrent's setting `pack::name, VALUE)`."""
     text = (DOCUMENT.parents[1] / source).read_text()
-    found = re.search(rf"\b(?:pack::{name},|{name} =) ([^;]*?)\)?;", text)
+    found = re.search(rf"\b(?:pack::{name},|{name} =) ([^;]*?)(?:\)?;|\) :)", text)
     value = re.sub(r"std::size_t\{(\d+)\}", r"\1", found.group(1)).replace("'", "").replace("kMiB", str(1 << 20))
     value = re.sub(r"(\d)u\b", r"\1", value)
     product = re.fullmatch(r"\(?(\d+)\)?(?: (\*|<<) (\d+))?", value)
@@ -114,6 +126,44 @@ class Limits(unittest.TestCase):
                 self.assertIn(source, beyond)
 
 
+class Channels(ChannelCase):
+    def setUp(self):
+        super().setUp()
+        self.channel()
+
+    def test_a_report_is_no_larger_than_told(self):
+        most = {row[1]: amount(row[2]) for row in table("What a stranger can make grow")}
+        report = {"host": "1", "name": "", "state": "waiting", "why": "", "labels": [], "current": 0, "newest": 0, "sequence": 0}
+        for what, field, one in (("bytes of a host's id", "host", "x"), ("bytes of a host's name", "name", "x"),
+                                 ("bytes of a host's reason", "why", "x"), ("labels of a host", "labels", ["x"])):
+            with self.subTest(what):
+                answers = [self.call("PUT", "?host", json.dumps({**report, field: one * count}).encode())[0]
+                           for count in (most[what], most[what] + 1)]
+                self.assertEqual(answers, [200, 400])
+
+    def test_a_stranger_adds_nothing_to_the_log(self):
+        self.publish()
+        log = self.call("GET", "?log")
+        self.assertEqual(self.call("PUT", "", self.call("GET")[1])[0], 200, "what was published, once more")
+        self.assertEqual(self.call("PUT", "?head", self.call("GET", "?part=head")[1])[0], 200)
+        for query in ("", "?head", "?release", "?host"):
+            self.assertIn(self.call("PUT", query, b"de")[0], (400, 403))
+        self.assertEqual(self.call("GET", "?log"), log)
+
+    def dumpable(self, *words, wait_for):
+        """Whether the kernel would write a core of this command, wherever the machine puts them. It gives the files in /proc/PID of a process
+        that refuses it to root's group, so the command runs in another one."""
+        group = 65534
+        with Background([program("shoal"), *words, "--seed-for", "1h", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"],
+                        self.folder / f"{words[0]}.log", cwd=self.folder, group=group) as process:
+            process.wait_for(wait_for)
+            return os.stat(f"/proc/{process.process.pid}/status").st_gid == group
+
+    def test_who_holds_a_secret_key_leaves_no_core(self):
+        self.assertTrue(self.dumpable("share", self.content, wait_for="listening on"))
+        self.assertFalse(self.dumpable("publish", "camera/latest", self.content, "--key", "camera.key", wait_for="published: "))
+
+
 class Defaults(unittest.TestCase):
     """Every program on a host of its own, in a folder of its own, as root; /var/lib is one for this test."""
 
@@ -122,7 +172,7 @@ class Defaults(unittest.TestCase):
         temporary = tempfile.TemporaryDirectory(prefix="shoal-security-")
         cls.addClassCleanup(temporary.cleanup)
         cls.folder = pathlib.Path(temporary.name)
-        network = Network(5, prefix="shoalsec").__enter__()
+        network = Network(6, prefix="shoalsec").__enter__()
         cls.addClassCleanup(network.__exit__)
         cls.hub, *cls.hosts = network.hosts
         before = os.umask(0o022)
@@ -167,6 +217,10 @@ class Defaults(unittest.TestCase):
         daemon.wait_for("control port address=")
         node, _ = self.start(self.hosts[3], "dht-node", program("shoal"), "dht-node")
         node.wait_for("listening on")
+        shared = self.folder / "shared"
+        shared.mkdir()
+        share, of_share = self.start(self.hosts[4], "share", program("shoal"), "share", large_file(shared / "m.bin", 1 << 20))
+        share.wait_for("listening on")
         added = run([program("shoal"), "add", torrent], host=self.hosts[2])
         self.assertEqual(added.returncode, 0, added.stderr)
         state = pathlib.Path(f"/proc/{daemon.process.pid}/root{ROOT_FOLDER}/shoal")
@@ -176,12 +230,28 @@ class Defaults(unittest.TestCase):
         wait_until(lambda: (of_tracker / "shoal-tracker.db-wal").exists(), "the tracker's file")
 
         for name, process in [("shoal-tracker", tracker), ("shoal seed", seed), ("shoal get", get), ("shoal daemon", daemon),
-                              ("shoal dht-node", node)]:
+                              ("shoal dht-node", node), ("shoal share", share)]:
             self.check_sockets(name, process)
         get.stop()
         mode = f"{state.stat().st_mode & 0o7777:04o}"
         self.check_files([["/var/lib/shoal", mode], *written(state, "/var/lib/shoal"), *written(of_tracker, "."), *written(made, "."),
-                          *written(of_get, ".")])
+                          *written(of_get, "."), *written(of_share, ".")])
         for empty in (of_seed, of_daemon, self.folder / "home"):
             self.assertEqual(list(empty.iterdir()), [])
-        self.assertEqual([path.name for path in source.iterdir()], ["m.bin"])
+        for folder in (source, shared):
+            self.assertEqual([path.name for path in folder.iterdir()], ["m.bin"])
+
+    def test_torrentgen_while_it_hashes(self):
+        endless = self.folder / "endless"
+        endless.touch()
+        os.truncate(endless, 1 << 40)  # takes no room, and longer to hash than the test to look
+        process, folder = self.start(self.hub, "torrentgen", program("torrentgen"), "create", endless, "-a", announce_url(self.hub))
+        wait_until(lambda: len(os.listdir(f"/proc/{process.process.pid}/task")) > 1 or process.process.poll() is not None, "it hashes")
+        process.process.send_signal(signal.SIGSTOP)  # its descriptors stay as they are while they are read
+        try:
+            self.assertIsNone(process.process.poll(), process.output())
+            self.check_sockets("torrentgen", process)
+        finally:
+            process.process.send_signal(signal.SIGCONT)
+        process.stop()
+        self.assertEqual(list(folder.iterdir()), [])
