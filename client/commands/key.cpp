@@ -1,6 +1,7 @@
 #include "client/commands/key.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -8,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
 #include "channel/minisign.hpp"
@@ -29,26 +31,54 @@ struct KeyOptions {
     bool json = false;
 };
 
+/// The key of a call that was cut off between its two files. A secret key that lies alone for another reason
+/// is none: whoever asks for a new key must not get an old one, or one that another user has put there.
+std::optional<channel::SecretKey> unfinished_key(const fs::path& secret, const fs::path& note) {
+    constexpr std::size_t kMostNoteBytes = 4096;
+    struct stat status {};
+    if (!is_there(note) || ::lstat(secret.c_str(), &status) != 0 || status.st_uid != ::geteuid())
+        return std::nullopt;
+    const channel::SecretKey key = load_secret_key(secret);
+    if (read_file(note, kMostNoteBytes) != write_public_key(key.public_key())) return std::nullopt;
+    return key;
+}
+
 /// Neither file takes the place of another one: a lost key cannot be made again.
+channel::PublicKey write_key(const fs::path& secret, const fs::path& open) {
+    // Holds the public key until both files are there, so that the same command again can end the work.
+    const fs::path note = open.parent_path() / fmt::format(".{}.unfinished", open.filename().string());
+    const auto begun = is_there(open) ? std::nullopt : unfinished_key(secret, note);
+    for (const fs::path& path : {secret, open}) {
+        if (!begun && is_there(path))
+            throw Error(ExitCode::kFileSystem, path.string(), "is there already",
+                        "choose another name: a key that is replaced is lost");
+    }
+    const channel::SecretKey key = begun ? *begun : channel::SecretKey::random();
+    const std::string open_text = write_public_key(key.public_key());
+    constexpr unsigned kOwnerOnly = 0600;
+    bool made_secret = false;
+    try {
+        if (!begun) {
+            write_file_atomically(note, open_text, Overwrite::kYes);
+            write_file_atomically(secret, write_secret_key(key), Overwrite::kNo, kOwnerOnly);
+            made_secret = true;
+        }
+        write_file_atomically(open, open_text, Overwrite::kNo);
+    } catch (const Error&) {
+        if (made_secret) ::unlink(secret.c_str());  // nobody has used it yet
+        if (!begun) ::unlink(note.c_str());
+        throw;
+    }
+    ::unlink(note.c_str());
+    sync_folder(open.has_parent_path() ? open.parent_path() : fs::path("."));
+    return key.public_key();
+}
+
 void make_key(const KeyOptions& options) {
     refuse_core_files();
     const fs::path secret = options.name + ".key";
     const fs::path open = options.name + ".pub";
-    for (const fs::path& path : {secret, open}) {
-        if (is_there(path))
-            throw Error(ExitCode::kFileSystem, path.string(), "is there already",
-                        "choose another name: a key that is replaced is lost");
-    }
-    const channel::SecretKey key = channel::SecretKey::random();
-    constexpr unsigned kOwnerOnly = 0600;
-    write_file_atomically(secret, write_secret_key(key), Overwrite::kNo, kOwnerOnly);
-    try {
-        write_file_atomically(open, write_public_key(key.public_key()), Overwrite::kNo);
-    } catch (const Error&) {
-        ::unlink(secret.c_str());  // nobody has used it yet
-        throw;
-    }
-    const std::string id = channel::key_name(key.public_key().id);
+    const std::string id = channel::key_name(write_key(secret, open).id);
     if (options.json) {
         nlohmann::ordered_json out{{"key", id}, {"secret", secret.string()}, {"public", open.string()}};
         fmt::print("{}\n", out.dump(2));

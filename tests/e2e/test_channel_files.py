@@ -62,6 +62,14 @@ class Keys(ChannelCase):
         self.assertIn("root.pub: is there already", self.shoal("key", "new", "root", code=5))
         self.assertFalse(secret.exists())
 
+    def test_an_old_secret_key_is_never_handed_out_as_a_new_one(self):
+        self.keys("root", "other")
+        (self.folder / "root.pub").unlink()
+        self.assertIn("root.key: is there already", self.shoal("key", "new", "root", code=5))
+        (self.folder / "other.pub").rename(self.folder / ".root.pub.unfinished")
+        self.assertIn("root.key: is there already", self.shoal("key", "new", "root", code=5))
+        self.assertFalse((self.folder / "root.pub").exists())
+
     def test_says_what_it_made(self):
         told = json.loads(self.shoal("key", "new", "root", "--json"))
         self.assertEqual((told["secret"], told["public"]), ("root.key", "root.pub"))
