@@ -26,6 +26,13 @@ std::string reuse_name(const std::string& name) {
     return fs::path(name).stem().string() + ".reuse";
 }
 
+void write_reason(const fs::path& folder, const std::string& name, const std::string& reason) {
+    std::error_code error;
+    fs::create_directories(folder, error);
+    if (error) throw file_error((folder / name).string(), error.value());
+    write_file_atomically(folder / (name + ".reason.txt"), reason + "\n", Overwrite::kYes);
+}
+
 }  // namespace
 
 WatchFolder::WatchFolder(fs::path folder) : folder_(std::move(folder)) {
@@ -100,15 +107,13 @@ WatchResult WatchFolder::take_one(const std::string& name, const Take& take) {
     }
     try {
         const char* const where = result.refused.empty() ? "added" : "refused";
+        // The reason first: nobody looks at a file again once it is put away, also not after a kill.
+        if (!result.refused.empty()) write_reason(folder_ / where, name, result.refused);
         const std::string reuse = reuse_name(name);
         std::error_code ignored;
         if (fs::symlink_status(folder_ / reuse, ignored).type() == fs::file_type::regular)
             put_away(reuse, where);
         put_away(name, where);
-        if (!result.refused.empty()) {
-            write_file_atomically(folder_ / "refused" / (name + ".reason.txt"), result.refused + "\n",
-                                  Overwrite::kYes);
-        }
     } catch (const Error& error) {
         result.not_moved = error.what();
         std::error_code ignored;
