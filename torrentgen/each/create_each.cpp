@@ -40,6 +40,7 @@ class Run {
           maker_(options_, folder_, [this](const std::string& manifest) { return is_ours(manifest); }) {}
 
     void run() {
+        take_notes();
         BlobList list = find_blobs(options_.create, options_.manifests, nanoseconds_now());
         for (const std::string& warning : list.warnings) reports_.warning(warning);
         progress_.blobs_total = list.blobs.size();
@@ -71,6 +72,19 @@ class Run {
         return made != ours_.end() && folder_.look(manifest) == made->second;
     }
 
+    /// The manifests that a killed run has given their names are ours. Their content is hashed again.
+    void take_notes() {
+        for (const std::string& note : folder_.read_notes()) {
+            changed_ = true;
+            for (auto& [name, made] : read_record(note, settings_)) {
+                const auto known = record_.find(name);
+                if (known != record_.end() && known->second.manifest == made.manifest) continue;
+                if (folder_.look(name + ".torrent") == made.manifest)
+                    record_.insert_or_assign(name, std::move(made));
+            }
+        }
+    }
+
     /// Tells what is unchanged, and leaves the rest in blobs_ and large_.
     void choose_work(std::vector<Blob> blobs) {
         MadeRecord old = std::move(record_);
@@ -91,7 +105,7 @@ class Run {
             progress_.bytes.bytes_total += blob.size;
             (blob.size < kLargeBlob ? blobs_ : large_).push_back(std::move(blob));
         }
-        changed_ = !blobs_.empty() || !large_.empty();
+        if (!blobs_.empty() || !large_.empty()) changed_ = true;
         tell_gone(std::move(old));
     }
 
@@ -179,9 +193,16 @@ class Run {
     /// Gives the new manifests their names, then tells of them.
     void deliver() {
         std::vector<Staged> staged;
+        MadeRecord coming;
         for (Finished& blob : waiting_) {
-            if (blob.staged) staged.push_back(std::move(*blob.staged));
+            if (!blob.staged) continue;
+            const BlobResult& result = blob.result;
+            coming.emplace(
+                result.name,
+                Made{{}, blob.staged->look, result.size, result.info_hash_v1, result.info_hash_v2});
+            staged.push_back(std::move(*blob.staged));
         }
+        if (!coming.empty()) folder_.write_note(write_record(coming, settings_));
         folder_.deliver(staged);
         auto next = staged.begin();
         for (Finished& blob : waiting_) {

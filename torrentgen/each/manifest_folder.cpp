@@ -146,8 +146,27 @@ std::string ManifestFolder::read_record() const {
     return fs::exists(path, ignored) ? read_file(path, kMaxRecordBytes) : std::string();
 }
 
-void ManifestFolder::write_record(std::string_view text) const {
+void ManifestFolder::write_record(std::string_view text) {
     write_file_atomically(own_ / "made", text, Overwrite::kYes);
+    std::error_code ignored;  // one that stays says nothing wrong
+    // The last one first, so that a kill leaves no gap in their numbers.
+    while (notes_ > 0) fs::remove(note_path(--notes_), ignored);
+}
+
+fs::path ManifestFolder::note_path(unsigned number) const {
+    return own_ / fmt::format("coming-{}", number);
+}
+
+void ManifestFolder::write_note(std::string_view text) {
+    write_file_atomically(note_path(notes_), text, Overwrite::kYes);
+    ++notes_;
+}
+
+std::vector<std::string> ManifestFolder::read_notes() {
+    std::vector<std::string> notes;
+    for (std::error_code ignored; fs::exists(note_path(notes_), ignored); ++notes_)
+        notes.push_back(read_file(note_path(notes_), kMaxRecordBytes));
+    return notes;
 }
 
 }  // namespace shoal::each

@@ -26,6 +26,7 @@ struct Staged {
 ///
 ///     OUT/model-1.bin.torrent ...
 ///     OUT/.torrentgen/made          the record of what was made of which content
+///     OUT/.torrentgen/coming-N      manifests that get their names before that record knows of them
 ///     OUT/.torrentgen/new-K/N       written, and waiting to be on the disk before it gets its name
 ///
 /// So a name never stands for half a manifest, whenever the program or the machine stops, and thousands of
@@ -52,10 +53,16 @@ class ManifestFolder {
 
     /// Empty where there is none.
     [[nodiscard]] std::string read_record() const;
-    void write_record(std::string_view text) const;
+    /// It takes the place of all notes.
+    void write_record(std::string_view text);
+    /// Before deliver(): a run that is killed writes no record, and the next one must know whose these are.
+    void write_note(std::string_view text);
+    /// Those that a killed run has left, the oldest first. Before write_note() and write_record().
+    [[nodiscard]] std::vector<std::string> read_notes();
 
   private:
     void remove_waiting() const;
+    [[nodiscard]] std::filesystem::path note_path(unsigned number) const;
     /// @return its descriptor, or -1 with errno
     [[nodiscard]] int make_file(const std::string& temporary) const;
     /// @return 0 or errno
@@ -67,6 +74,7 @@ class ManifestFolder {
     FileDescriptor files_;       // the folder, open
     FileDescriptor hidden_;      // own_, open and locked
     bool was_empty_ = false;
+    unsigned notes_ = 0;
     std::atomic<unsigned> next_{0};
 };
 
