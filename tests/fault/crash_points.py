@@ -10,24 +10,28 @@ import signal
 import sys
 import tempfile
 
-from crash.daemons import DaemonAdd, DaemonChoose, DaemonMove, DaemonMoveAcross, DaemonOver, DaemonRemove
+from crash.commands import JOBS, Command
+from crash.daemons import DaemonAdd, DaemonChoose, DaemonMove, DaemonMoveAcross, DaemonOver, DaemonRemove, DaemonWatch
 from crash.followers import DaemonExchange, DaemonFollow
 from crash.gets import Create, GetMore, GetNew, GetOver
 from crash.power_loss import LOSSES
 from crash.publishers import Publish
 from crash.scenario import require, shared
-from crash.trackers import TrackerDatabase
+from crash.trackers import TrackerChannels, TrackerDatabase
 
 SCENARIOS = {"get_new": GetNew, "get_over": GetOver, "get_more": GetMore, "create": Create, "daemon_add": DaemonAdd,
              "daemon_over": DaemonOver, "daemon_choose": DaemonChoose, "daemon_move": DaemonMove, "daemon_move_across": DaemonMoveAcross,
-             "daemon_remove": DaemonRemove, "daemon_follow": DaemonFollow, "daemon_exchange": DaemonExchange, "publish": Publish, "tracker": TrackerDatabase}
+             "daemon_remove": DaemonRemove, "daemon_follow": DaemonFollow, "daemon_exchange": DaemonExchange, "publish": Publish, "tracker": TrackerDatabase,
+             "tracker_channels": TrackerChannels, "daemon_watch": DaemonWatch,
+             **{name: functools.partial(Command, job) for name, job in JOBS.items()}}
 
 
 def changes_of(scenario):
     """The changes of a run that is not disturbed, in words."""
     with tempfile.NamedTemporaryFile(mode="r", prefix="shoal-changes-") as log:
         require(not scenario.attempt(0, log=log.name), "killed without a reason")
-        return log.read().splitlines()
+        changes = log.read().splitlines()
+    return changes + [f"{len(changes) + 1} end"] if scenario.CUT_AFTER_END else changes
 
 
 def distinct(changes):

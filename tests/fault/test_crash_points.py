@@ -79,3 +79,33 @@ class CrashPoints(WithPrograms):
 
     def test_tracker(self):
         self.try_some("tracker")
+
+    def test_tracker_channels(self):
+        self.try_some("tracker_channels")
+
+    def test_daemon_watch(self):
+        self.try_some("daemon_watch")
+
+    def test_around_the_refusal_of_a_watched_file(self):
+        scenario = crash_points.SCENARIOS["daemon_watch"](self.shared)
+        # How many writes the database takes differs from run to run.
+        scenario.watched = lambda: [scenario.folder / "watch"]
+        changes = crash_points.changes_of(scenario)
+        moved = next(at for at, change in enumerate(changes, 1) if "rename" in change and change.endswith("/bad.torrent"))
+        for at in (moved, moved + 1):
+            with self.subTest(at=at, change=changes[at - 1]):
+                self.assertTrue(scenario.attempt(at), "killed")
+
+    def test_commands(self):
+        for name in crash_points.JOBS:
+            with self.subTest(name):
+                self.try_some(name)
+
+    def test_between_the_files_of_a_command(self):
+        """Each time just after a file has its name."""
+        for name in ("key_new", "create_each"):
+            scenario, changes = self.scenario(name)
+            for at, change in enumerate(changes, 1):
+                if change.split()[1] in ("link", "rename"):
+                    with self.subTest(name=name, after=change):
+                        self.assertTrue(scenario.attempt(at + 1), "killed")

@@ -163,3 +163,16 @@ class PowerCuts(WithPrograms):
 
     def test_tracker(self):
         self.try_some("tracker")
+
+    def test_tracker_channels(self):
+        self.try_some("tracker_channels")
+
+    def test_daemon_watch(self):
+        self.try_some("daemon_watch")
+
+    def test_what_a_command_has_ended_well_is_on_the_disk(self):
+        """One of the two losses takes the names that were not synced, the other the bytes."""
+        for name in crash_points.JOBS:
+            for loss in ("early", "late"):
+                with self.subTest(name=name, loss=loss):
+                    crash_points.SCENARIOS[name](self.shared).attempt(0, loss=loss)

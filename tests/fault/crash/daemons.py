@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import pathlib
 import shutil
 import signal
@@ -22,6 +23,8 @@ from .scenario import Broken, Scenario, require, tree
 class Daemon(Scenario):
     """`shoal daemon` with a list of steps. What it confirmed before it was killed must hold after the next start."""
 
+    more_options = ()
+
     def watched(self):
         return [self.folder / "state", self.target, self.other, self.folder / "watch"]
 
@@ -38,7 +41,8 @@ class Daemon(Scenario):
 
     def start(self, log, environment=None):
         daemon = Background([*self.rebooted, program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.target,
-                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--on-done", self.hook],
+                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--on-done", self.hook,
+                             *self.more_options],
                             self.folder / log, env=environment)
         return daemon
 
@@ -305,3 +309,47 @@ class DaemonRemove(Daemon):
                 wait_until(lambda: not list(self.target.iterdir()), "the content gone")
             return
         super().check_again(daemon)
+
+
+class DaemonWatch(Daemon):
+    """A torrent and a file that is none in the watch folder: neither is lost, and each ends in its folder, the bad one with its reason."""
+
+    def prepare(self):
+        super().prepare()
+        self.watch = self.folder / "watch"
+        self.watch.mkdir()
+        self.more_options = ("--watch-dir", self.watch)
+        # By where each is to end.
+        self.files = {"added/set.torrent": self.shared.torrent.read_bytes(), "added/set.reuse": bytes(self.shared.old_content),
+                      "refused/bad.torrent": b"no torrent"}
+        for end, content in self.files.items():
+            file = self.watch / pathlib.Path(end).name
+            file.write_bytes(content)
+            os.utime(file, (time.time() - 60,) * 2)  # a fresh one would wait for the next look, ten seconds later
+
+    def all_taken(self):
+        return not any(path.is_file() for path in self.watch.iterdir())
+
+    def steps(self, daemon):
+        self.wait_alive(daemon, self.all_taken, "the files taken")
+        self.confirmed.append("added")
+        self.wait_done(daemon)
+
+    def check_at_once(self):
+        super().check_at_once()
+        for end, content in self.files.items():
+            places = [path for path in (self.watch / end, self.watch / pathlib.Path(end).name) if path.exists()]
+            require([path.read_bytes() for path in places] == [content], f"{end} is in {places}")
+
+    def check_again(self, daemon):
+        wait_until(self.all_taken, "the files taken")
+        require(len(self.torrents(daemon)) == 1, "the file is put away, and the daemon has not its torrent")
+        for end, content in self.files.items():
+            require((self.watch / end).exists() and (self.watch / end).read_bytes() == content, f"{end} is not there")
+        reason = self.watch / "refused" / "bad.torrent.reason.txt"
+        require(reason.exists() and reason.read_text().endswith("\n"), "a file is refused without its reason")
+        super().check_again(daemon)
+
+    def repair(self, daemon):
+        wait_until(self.all_taken, "the files taken")
+        super().repair(daemon)

@@ -1,8 +1,9 @@
 """A daemon that follows a channel, killed while it fetches a release and switches to it."""
 
 import base64
+import urllib.request
 
-from shoal_testing.processes import Background, free_port, run, wait_until
+from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
 from shoal_testing.tools import program
 
 from .daemons import Daemon
@@ -19,13 +20,13 @@ class Channel:
         token.write_text("a-long-admin-token")
         token.chmod(0o600)
         port = free_port()
+        self.announce, self.url = f"http://127.0.0.1:{port}/announce", f"http://127.0.0.1:{port}/api/v1/channels/camera"
         self.processes = [Background([program("shoal-tracker"), "--listen", f"127.0.0.1:{port}", "--db", ":memory:",
                                       "--admin-token-file", token], self.folder / "tracker.log")]
         self.processes[0].wait_for("listening")
         for name in ("root", "camera"):
             self.shoal("key", "new", name)
-        self.shoal("channel", "create", "camera", "--root", "root.key", "--publisher", "camera.pub",
-                   "--tracker", f"http://127.0.0.1:{port}/announce")
+        self.shoal("channel", "create", "camera", "--root", "root.key", "--publisher", "camera.pub", "--tracker", self.announce)
         self.shoal("channel", "register", "camera", "--admin-token-file", "token")
         for number, content in enumerate((shared.old_content, shared.content), 1):
             publisher = Background([program("shoal"), "publish", "camera.channel", content, "--key", "camera.key", "--seed-for", "1h", "--no-dht", "--no-lsd",
@@ -37,6 +38,11 @@ class Channel:
     def shoal(self, *words):
         done = run([program("shoal"), *words], cwd=self.folder)
         require(done.returncode == 0, done.stderr)
+
+    def ask(self, query, put=None):
+        request = urllib.request.Request(f"{self.url}?{query}", data=put, method="PUT" if put else "GET")
+        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
+            return answer.read()
 
     def point(self, release):
         self.shoal("rollback", "camera", "--key", "camera.key", "--release", release)

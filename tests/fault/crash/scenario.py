@@ -52,6 +52,7 @@ class Scenario:
 
     BEGUN = "begun"  # made by step_begins()
     begin = None  # changes count once this is there, below `folder`
+    CUT_AFTER_END = False  # one moment more, when it has ended well: only there does a missing last sync show
 
     def __init__(self, shared):
         self.shared = shared  # seeds and content that no run changes
@@ -109,10 +110,10 @@ class Scenario:
         """Ends what go_on() has started."""
 
     @staticmethod
-    def once(args, environment):
+    def once(args, environment, folder=None):
         """Runs it to its end. Whether it was killed by us; any other end but a good one is a defect."""
         done = subprocess.run([str(a) for a in args], env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=PATIENCE, check=False)
+                              cwd=folder, timeout=PATIENCE, check=False)
         if done.returncode == -signal.SIGKILL:
             return True
         require(done.returncode == 0, f"exit code {done.returncode}: {done.stderr}")
@@ -146,7 +147,7 @@ class Shared:
         return root
 
     def close(self):
-        for name in ("channel", "publishing"):  # made by the first scenario that needs it
+        for name in ("channel", "publishing", "commanded"):  # made by the first scenario that needs it
             if hasattr(self, name):
                 getattr(self, name).close()
         self.seed.stop()
