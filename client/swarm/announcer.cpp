@@ -15,6 +15,8 @@ constexpr std::chrono::milliseconds kPatience = 30s;
 constexpr std::chrono::seconds kFirstRetry = 5s;
 constexpr std::chrono::seconds kLongestRetry = 30min;
 constexpr std::chrono::seconds kUsualInterval = 30min;
+/// Whatever a tracker says. A number of centuries would overflow the clock.
+constexpr std::chrono::seconds kLongestInterval = 24h;
 constexpr long kFound = 200;
 
 std::chrono::seconds retry_after(int fails) {
@@ -197,7 +199,9 @@ void Announcer::answered(const Request& request, TrackerAnswer answer, Clock::ti
     const std::string& url = (*entry.list)[request.tracker].url;
     if (answer.why.empty()) {
         if (tracker.fails > 0) events_.emplace_back(TrackerAnswered{id, url, 0});
-        const auto interval = answer.interval > 0 ? std::chrono::seconds(answer.interval) : kUsualInterval;
+        const auto interval = answer.interval > 0
+                                  ? std::min(std::chrono::seconds(answer.interval), kLongestInterval)
+                                  : kUsualInterval;
         tracker = {now + std::max(interval, options_.shortest_interval),
                    now,
                    {},

@@ -65,6 +65,16 @@ TEST_F(AnnouncerTest, ComesAgainWhenTheTrackerWantsIt) {
     EXPECT_THAT(announcer_.take_events(), IsEmpty());
 }
 
+TEST_F(AnnouncerTest, ComesAgainAfterADayWhereTheTrackerNamesCenturies) {
+    announcer_.add(7, torrent('a', {{"http://t/announce", 0}}), now_);
+    after(0s);
+    answer(1, "d8:intervali9999999999ee");
+    after(24h - 1s);
+    EXPECT_THAT(http_.urls, SizeIs(1));
+    after(1s);
+    EXPECT_THAT(http_.urls, SizeIs(2));
+}
+
 TEST_F(AnnouncerTest, SaysGoodbyeOnlyWhereSomebodyKnowsIt) {
     announcer_.add(1, torrent('a', {{"http://t/announce", 0}}, true), now_);
     announcer_.add(2, torrent('b', {{"http://t/announce", 0}}, true), now_);
