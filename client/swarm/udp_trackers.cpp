@@ -43,6 +43,27 @@ std::uint32_t number_of(AnnounceEvent event) {
 
 }  // namespace
 
+std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet) {
+    constexpr std::size_t kHead = 8;
+    constexpr std::size_t kCounts = 20;
+    if (packet.size() < kHead) return std::nullopt;
+    const auto action = number_at(packet, 0, 4);
+    UdpTrackerPacket said;
+    said.transaction = static_cast<std::uint32_t>(number_at(packet, 4, 4));
+    if (action == kConnect && packet.size() >= 2 * kHead) {
+        said.connection = number_at(packet, kHead, 8);
+    } else if (action == kError) {
+        said.answer.why = packet.size() > kHead ? packet.substr(kHead) : "the tracker refuses";
+    } else if (action == kAnnounce && packet.size() >= kCounts) {
+        said.answer.interval = count_at(packet, 8);
+        said.answer.leechers = count_at(packet, 12);
+        said.answer.seeds = count_at(packet, 16);
+    } else {
+        return std::nullopt;
+    }
+    return said;
+}
+
 UdpTrackers::Id UdpTrackers::announce(const std::string& url, const Announcing& self,
                                       const SeedAnnounce& announce, Clock::time_point now) {
     const auto begin = url.find("://") + 3;
@@ -143,34 +164,22 @@ void UdpTrackers::receive(Clock::time_point now, std::vector<Answer>& answers) {
 
 void UdpTrackers::take(std::string_view packet, const Endpoint& from, Clock::time_point now,
                        std::vector<Answer>& answers) {
-    constexpr std::size_t kHead = 8;
-    constexpr std::size_t kCounts = 20;
-    if (packet.size() < kHead) return;
-    const auto action = number_at(packet, 0, 4);
-    const auto id = static_cast<Id>(number_at(packet, 4, 4));
-    for (auto& [host, tracker] : trackers_) {
-        if (action != kConnect || packet.size() < 2 * kHead || tracker.connecting != id) continue;
-        if (tracker.address != from) continue;
-        tracker.connection = number_at(packet, kHead, 8);
-        tracker.connected_until = now + kConnectionLasts;
-        tracker.connecting = 0;
+    std::optional<UdpTrackerPacket> said = parse_udp_tracker_packet(packet);
+    if (!said) return;
+    if (said->connection) {
+        for (auto& [host, tracker] : trackers_) {
+            if (tracker.connecting != said->transaction || tracker.address != from) continue;
+            tracker.connection = *said->connection;
+            tracker.connected_until = now + kConnectionLasts;
+            tracker.connecting = 0;
+            return;
+        }
         return;
     }
-    const auto request = requests_.find(id);
+    const auto request = requests_.find(said->transaction);
     if (request == requests_.end() || trackers_[request->second.host].address != from) return;
-    TrackerAnswer answer;
-    if (action == kError) {
-        answer.why = std::string(packet.substr(kHead));
-        if (answer.why.empty()) answer.why = "the tracker refuses";
-    } else if (action == kAnnounce && packet.size() >= kCounts) {
-        answer.interval = count_at(packet, 8);
-        answer.leechers = count_at(packet, 12);
-        answer.seeds = count_at(packet, 16);
-    } else {
-        return;
-    }
     requests_.erase(request);
-    answers.push_back({id, std::move(answer)});
+    answers.push_back({said->transaction, std::move(said->answer)});
 }
 
 }  // namespace shoal::client

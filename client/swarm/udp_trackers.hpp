@@ -17,6 +17,16 @@
 
 namespace shoal::client {
 
+/// What a UDP tracker says (BEP 15).
+struct UdpTrackerPacket {
+    std::uint32_t transaction = 0;
+    std::optional<std::uint64_t> connection;  ///< it answers a request for one
+    TrackerAnswer answer;                     ///< else it answers an announce
+};
+
+/// None where the packet is too short, or answers nothing that UdpTrackers asks.
+std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet);
+
 /// Announces to UDP trackers (BEP 15 and 41), to all of them over one socket a family. It has no thread: what
 /// came is read, and what is due is sent, in step(). Only names are looked up in the background.
 class UdpTrackers {

@@ -1,6 +1,10 @@
 #include "client/channels/head_feed.hpp"
 #include "client/channels/rollout_waves.hpp"
 #include "client/remote/torrent_row.hpp"
+#include "client/swarm/announcer.hpp"
+#include "client/swarm/udp_trackers.hpp"
+#include "tests/client/channels/fake_requests.hpp"
+#include "tests/fuzz/bencode_change.hpp"
 #include "tests/fuzz/reader.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/record_bytes.hpp"
@@ -25,6 +29,43 @@ bool read_tracker_answer(std::string_view bytes) {
     constexpr std::int64_t kNow = 1'800'000'000;
     const bool hosts = takes([&] { client::read_hosts(std::string(bytes), kNow); });
     return read_heads(bytes) || hosts;
+}
+
+/// The bytes answer an announce of a dormant torrent, and a scrape.
+bool read_announce_answer(std::string_view bytes) {
+    using namespace std::chrono_literals;
+    client::FakeRequests http;
+    client::Announcer announcer(http, {}, std::string(20, 'p'), 1);
+    const client::Announcer::Clock::time_point now{1h};
+    client::Announcer::Torrent torrent;
+    torrent.hashes.emplace_back().fill('h');
+    torrent.trackers =
+        std::make_shared<const client::TrackerList>(client::TrackerList{{"http://t/announce"}});
+    announcer.listening({IpAddress::v4({10, 0, 0, 1}), 6881});
+    announcer.add(1, torrent, now);
+    announcer.step(now);
+    announcer.find_wanted();
+    fetch::HttpLoop::News news{0, std::string(bytes), true, {}, {}};
+    news.head.status = 200;
+    for (news.id = 1; news.id <= 2; ++news.id) announcer.take(news, now);
+    announcer.step(now);
+    require(!announcer.busy(), "an answer makes it announce again at once");
+    const client::TrackerDetail tracker = announcer.trackers(1, now).at(0);
+    require(std::chrono::seconds(tracker.next_in) <= 24h, "an answer ends its announces for more than a day");
+    require(std::min({tracker.seeds, tracker.leechers, tracker.downloads}) >= -1, "a count below zero");
+    for (const client::TorrentId wanted : announcer.take_wanted())
+        require(wanted == 1, "a torrent that there is not");
+    return tracker.why.empty();
+}
+
+bool read_udp_answer(std::string_view bytes) {
+    const auto said = client::parse_udp_tracker_packet(bytes);
+    if (!said) return false;
+    const client::TrackerAnswer& answer = said->answer;
+    const bool has_counts = answer.seeds >= 0 && answer.leechers >= 0 && answer.interval >= 0;
+    require(int{said->connection.has_value()} + int{!answer.why.empty()} + int{has_counts} == 1,
+            "a packet is not one of connection, refusal and answer");
+    return true;
 }
 
 bool read_daemon_answer(std::string_view bytes) {
@@ -84,6 +125,19 @@ std::vector<Reader> answer_readers() {
              return std::vector<std::string>{
                  R"({"now":1800000000,"hosts":[{"host":"a","name":"n","labels":["x"],"state":"healthy","why":"","newest":1,"sequence":2,"seen_at":3}]})",
                  "event: head\ndata: {\"head\":\"ZGU=\",\"root_version\":1}\n\n"};
+         }},
+        {"announce_answer", read_announce_answer,
+         [] {
+             return std::vector<std::string>{
+                 "d8:completei2e10:downloadedi3e10:incompletei1e8:intervali600e12:min intervali5e5:peers0:e",
+                 "d5:filesd20:hhhhhhhhhhhhhhhhhhhhd8:completei1e10:incompletei1eeee"};
+         },
+         change_bencode},
+        {"udp_answer", read_udp_answer,
+         [] {
+             using namespace std::string_literals;
+             return std::vector<std::string>{"\0\0\0\0trid87654321"s, "\0\0\0\1trid\0\0\1\0\0\0\0\1\0\0\0\2"s,
+                                             "\0\0\0\3tridno"s};
          }},
         {"daemon_answer", read_daemon_answer,
          [] {

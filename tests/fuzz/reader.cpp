@@ -1,16 +1,8 @@
 #include "tests/fuzz/reader.hpp"
 
-#include <cstdio>
-#include <cstdlib>
 #include <utility>
 
 namespace shoal::fuzz {
-
-void require(bool holds, std::string_view promise) {
-    if (holds) return;
-    std::fprintf(stderr, "broken: %.*s\n", static_cast<int>(promise.size()), promise.data());
-    std::abort();
-}
 
 std::vector<Reader> all_readers() {
     std::vector<Reader> all;

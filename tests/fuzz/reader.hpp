@@ -41,6 +41,9 @@ std::vector<Reader> manifest_readers();
 std::vector<Reader> peer_readers();
 std::vector<Reader> torrent_readers();
 std::vector<Reader> tracker_readers();
+/// Those above.
 std::vector<Reader> all_readers();
+/// They talk to a real session over loopback.
+std::vector<Reader> session_readers();
 
 }  // namespace shoal::fuzz

@@ -19,7 +19,7 @@ static void PrintTo(const Reader& reader, std::ostream* out) {
 
 namespace {
 
-constexpr int kChanges = 4000;  // of each reader: a second at most
+constexpr int kChanges = SHOAL_FUZZ_CHANGES;  // of each reader
 constexpr std::size_t kMostBytes = 4096;
 
 std::vector<std::string> known(const Reader& reader) {
@@ -83,7 +83,7 @@ TEST_P(FuzzedReader, KeepsItsPromisesWhateverTheBytes) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(All, FuzzedReader, ::testing::ValuesIn(all_readers()),
+INSTANTIATE_TEST_SUITE_P(All, FuzzedReader, ::testing::ValuesIn(SHOAL_FUZZ_READERS()),
                          [](const auto& one) { return one.param.name; });
 
 }  // namespace
