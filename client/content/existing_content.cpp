@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/error.hpp"
 #include "torrentgen/manifest/verify.hpp"
 
 namespace shoal::client {
@@ -75,6 +76,10 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
     std::size_t count = 0;
     for (const manifest::FileDifference& file : report.files) {
         if (some && (named.count(file.path) == 0 || file.state == manifest::FileState::kUncertain)) continue;
+        // Nobody knows whether it differs, and "other content" would have its owner replace what may be
+        // right.
+        if (file.read_error != 0)
+            throw file_error((manifest.single_file ? path : path / file.path).string(), file.read_error);
         if (++count == 1) first = &file;
     }
     if (first == nullptr) return some ? "" : fmt::format("{} pieces differ", report.bad_pieces.size());

@@ -131,6 +131,10 @@ SQLite::Database open_or_mend(const fs::path& file) {
         try {
             SQLite::Database database = open(file);
             const std::string found = database.execAndGet("PRAGMA quick_check(1)").getString();
+            // The check tells of a read that failed only in its text. The file may be whole then, and to copy
+            // it from a disk that fails would lose torrents.
+            if (found.find(fmt::format("error code={}", SQLITE_IOERR_CORRUPTFS)) != std::string::npos)
+                throw SQLite::Exception(found, SQLITE_IOERR);
             if (found != "ok") throw SQLite::Exception(found, SQLITE_CORRUPT);
             return database;
         } catch (const SQLite::Exception& failure) {

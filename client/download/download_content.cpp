@@ -81,9 +81,19 @@ bool DownloadContent::is_in_place() {
     return true;
 }
 
+std::string DownloadContent::difference_in_place(const manifest::Manifest& wanted) const {
+    try {
+        return difference(manifest_bytes_, wanted, place(), checking());
+    } catch (const Error& failure) {
+        // A new download is the remedy for a file with a bad sector.
+        if (options_.force && failure.error_number() == EIO) return failure.what();
+        throw;
+    }
+}
+
 bool DownloadContent::has_all_in_place() const {
     if (options_.believe_verified && is_noted_verified(manifest_, place())) return true;
-    const std::string differs = difference(manifest_bytes_, manifest_, place(), checking());
+    const std::string differs = difference_in_place(manifest_);
     if (!differs.empty()) refuse_other_content(differs);
     return differs.empty();
 }
@@ -94,7 +104,7 @@ bool DownloadContent::has_files_in_place() {
         held[i] = held[i] && is_there(file_path(manifest_, manifest_.files[i], place()));
     const FileSelection there = selection_of(manifest_, held);
     if (there.files == 0) return false;
-    const std::string differs = difference(manifest_bytes_, there.restrict(manifest_), place(), checking());
+    const std::string differs = difference_in_place(there.restrict(manifest_));
     if (!differs.empty()) {
         refuse_other_content(differs);
         return false;

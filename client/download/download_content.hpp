@@ -73,6 +73,7 @@ class DownloadContent {
     bool has_all_in_place() const;
     /// Files of an earlier download into the same folder: what is there and right need not come again.
     bool has_files_in_place();
+    [[nodiscard]] std::string difference_in_place(const manifest::Manifest& wanted) const;
     void refuse_other_content(const std::string& differs) const;
     void require_space() const;
     void require_every_name() const;

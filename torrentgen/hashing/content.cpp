@@ -91,6 +91,7 @@ bool ContentReader::read_from_file(std::byte* out, std::size_t size, std::uint64
         }
     }
     if (error != 0 && policy_.on_unreadable == OnUnreadable::kThrow) throw file_error(file.path, error);
+    if (error != 0 && !policy_.errors.empty()) policy_.errors[file_] = error;
     if (size > 0) std::memset(out, 0, size);
     return size == 0;
 }

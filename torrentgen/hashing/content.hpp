@@ -45,6 +45,8 @@ struct ReadPolicy {
     bool drop_behind = false;
     /// Set by the first read that had to wait for a disk.
     std::atomic<bool> cold{false};
+    /// By file: the errno of an open or read that failed, or 0. Empty where nobody asks.
+    std::vector<std::atomic<int>> errors;
 };
 
 /// Reads a Content from any position on. Not for two threads at once.

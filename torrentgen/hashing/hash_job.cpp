@@ -29,6 +29,8 @@ HashJob::HashJob(const Content& content, const HashOptions& options, unsigned th
       threads_(threads),
       piece_count_(static_cast<std::size_t>((content.size() + options.piece_size - 1) / options.piece_size)) {
     policy_.on_unreadable = options.on_unreadable;
+    if (options.on_unreadable == OnUnreadable::kMark)
+        policy_.errors = std::vector<std::atomic<int>>(content.files().size());
     policy_.drop_behind = is_larger_than_half_of_memory(content.size());
     if (options.sha1) result_.sha1.resize(piece_count_);
     if (options.sha256) result_.sha256.resize(piece_count_);
@@ -117,6 +119,7 @@ PieceHashes HashJob::finish() {
     const Lock lock(mutex_);
     if (error_) std::rethrow_exception(error_);
     if (interrupted_) throw Error(ExitCode::kInterrupted, "hashing", "interrupted", "nothing was written");
+    result_.errors.assign(policy_.errors.begin(), policy_.errors.end());
     return std::move(result_);
 }
 

@@ -29,6 +29,7 @@ struct PieceHashes {
     /// wide as its blocks need.
     std::vector<Sha256Digest> sha256;
     std::vector<bool> unreadable;  ///< pieces with bytes that were not there (OnUnreadable::kMark)
+    std::vector<int> errors;       ///< by file: the errno of a failed open or read, or 0 (only with kMark)
 };
 
 /// Called about ten times a second on the calling thread with the bytes hashed so far, padding included;

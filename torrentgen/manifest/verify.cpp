@@ -146,13 +146,20 @@ std::pair<std::size_t, std::size_t> pieces_of(const hashing::Content& content, s
 
 std::vector<FileDifference> find_differences(const Manifest& manifest, const hashing::Content& content,
                                              const std::vector<std::size_t>& entry_of,
-                                             const std::vector<bool>& bad) {
+                                             const std::vector<bool>& bad, const std::vector<int>& errors) {
     std::vector<std::optional<FileDifference>> found(content.files().size());
     std::vector<bool> explained(bad.size());  // pieces that a missing or unfit file makes bad
     for (std::size_t i = 0; i < found.size(); ++i) {
         const hashing::ContentFile& file = content.files()[i];
         if (file.pad) continue;
         found[i] = check_entry(manifest.files[entry_of[i]], file.path);
+        if (!found[i] && errors[i] != 0) {
+            found[i] = FileDifference{manifest.files[entry_of[i]].path,
+                                      FileState::kUnreadable,
+                                      std::generic_category().message(errors[i]),
+                                      {},
+                                      errors[i]};
+        }
         if (!found[i]) continue;
         const auto [begin, end] = pieces_of(content, i, manifest.piece_size);
         for (std::size_t piece = begin; piece < end; ++piece) explained[piece] = true;
@@ -204,7 +211,7 @@ VerifyReport verify_content(std::string_view manifest_bytes, std::string_view so
 
     report.bad_pieces = ranges(bad, 0, bad.size());
     report.pieces_good = static_cast<std::uint32_t>(std::count(bad.begin(), bad.end(), false));
-    report.files = find_differences(manifest, content, entry_of, bad);
+    report.files = find_differences(manifest, content, entry_of, bad, actual.errors);
     return report;
 }
 

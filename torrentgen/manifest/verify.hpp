@@ -32,6 +32,7 @@ struct FileDifference {
     FileState state = FileState::kDiffers;
     std::string detail;              ///< "is 10 bytes, should be 12"; may be empty
     std::vector<PieceRange> pieces;  ///< the bad ones that hold bytes of this file
+    int read_error = 0;              ///< errno where it looks right from outside, and reading it failed
 };
 
 struct VerifyReport {

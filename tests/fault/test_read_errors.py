@@ -1,0 +1,68 @@
+"""A disk that fails to read is told as that: not as other content, and not as damaged state."""
+
+import errno
+import os
+import pathlib
+import shutil
+import tempfile
+import unittest
+
+from shoal_testing.clients import make_torrent
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.tools import program
+
+ALONE = ["--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"]
+
+
+class ReadErrors(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-reads-")))
+        self.content, self.torrent = self.folder / "model.bin", self.folder / "model.torrent"
+        self.content.write_bytes(os.urandom(1 << 20))
+        make_torrent(self.content, self.torrent)
+
+    def failing(self, path, every=1):
+        orders = self.folder / "orders"
+        orders.write_text(f"{errno.EIO} {every}")
+        return {**os.environ, "LD_PRELOAD": str(program("libcrash_point.so")), "CRASH_UNDER": str(path), "CRASH_FAIL_READS": str(orders)}
+
+    def test_seed_and_get_name_the_error(self):
+        for words in (["seed", self.torrent, self.content], ["get", self.torrent, "-o", self.folder]):
+            done = run([program("shoal"), *words, *ALONE, "--seed-for", "1s"], env=self.failing(self.content))
+            self.assertEqual(done.returncode, 5, done.stderr)
+            self.assertIn("model.bin: Input/output error", done.stderr)
+
+    def test_verify_names_the_error(self):
+        done = run([program("torrentgen"), "verify", self.torrent, self.content], env=self.failing(self.content))
+        self.assertEqual(done.returncode, 6, done.stderr)
+        self.assertIn("Input/output error", done.stdout + done.stderr)
+
+    def test_force_replaces_what_cannot_be_read(self):
+        seed = self.enterContext(Background([program("shoal"), "seed", self.torrent, self.content, *ALONE], self.folder / "log"))
+        peer = seed.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
+        copy = self.folder / "copy" / "model.bin"
+        copy.parent.mkdir()
+        copy.write_bytes(bytes(1 << 20))
+        done = run([program("shoal"), "get", self.torrent, "-o", copy.parent, "--force", "--peer", peer, *ALONE, "--seed-for", "0"],
+                   env=self.failing(copy))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(copy.read_bytes(), self.content.read_bytes())
+
+    def test_a_daemon_leaves_its_state_where_it_is(self):
+        state, saved = self.folder / "state", self.folder / "saved"
+        args = [program("shoal"), "daemon", "--state-dir", state, "--download-dir", self.folder, *ALONE, "--rpc-listen", "127.0.0.1:0"]
+        with Background(args, self.folder / "log") as daemon:
+            added = run([program("shoal"), "add", self.torrent, "--rpc", daemon.wait_for(r"control port address=(\S+)").group(1)])
+            self.assertEqual(added.returncode, 0, added.stderr)
+        state.rename(saved)
+        for every in range(1, 100):  # each read of its start in turn is the first that fails
+            shutil.copytree(saved, state)
+            with Background(args, self.folder / "log", env=self.failing(state, every)) as daemon:
+                wait_until(lambda: daemon.process.poll() is not None or "control port" in daemon.output(), "an end or a start")
+            self.assertNotIn("set aside", daemon.output(), every)
+            if "control port" in daemon.output():
+                break
+            self.assertIn("Input/output error", daemon.output(), every)
+            shutil.rmtree(state)
+        self.assertGreater(every, 1)
+        self.assertIn("torrents loaded count=1", daemon.output())
