@@ -32,7 +32,7 @@ using namespace std::string_literals;
 
 constexpr char kSeparator = '\xfe';
 enum Flags : char { kOfSecondPeer = 1, kWithBlock = 2 };
-constexpr int kBlock = 16384;
+constexpr int kPieceBytes = 16384;
 constexpr int kPieces = 16;  // of one block each, all zeros
 constexpr std::chrono::seconds kPatience = 120s;
 
@@ -47,9 +47,9 @@ std::string joined(const std::vector<std::string>& parts) {
 
 std::string make_manifest() {
     lt::file_storage files;
-    files.add_file("content", std::int64_t{kPieces} * kBlock);
-    lt::create_torrent create(files, kBlock, lt::create_torrent::v1_only);
-    const std::string zeros(kBlock, '\0');
+    files.add_file("content", std::int64_t{kPieces} * kPieceBytes);
+    lt::create_torrent create(files, kPieceBytes, lt::create_torrent::v1_only);
+    const std::string zeros(kPieceBytes, '\0');
     for (const lt::piece_index_t piece : files.piece_range())
         create.set_hash(piece, lt::hasher(zeros).final());
     std::string bytes;
@@ -80,14 +80,14 @@ class Peer {
     }
     void say(std::string_view part) const {
         std::string message(part.substr(1));
-        if ((part[0] & kWithBlock) != 0) message.append(kBlock, '\0');
+        if ((part[0] & kWithBlock) != 0) message.append(kPieceBytes, '\0');
         const boost::endian::big_uint32_buf_t length(static_cast<std::uint32_t>(message.size()));
         send(std::string(length.data(), length.data() + sizeof length) + message);
     }
     /// Returns when the session has hung up too. By then it has read all that it cared for.
     void hang_up() const {
         ::shutdown(socket_.get(), SHUT_WR);
-        std::array<char, kBlock> answer;
+        std::array<char, kPieceBytes> answer;
         ssize_t got = 1;
         while (got > 0 || (got < 0 && errno == EINTR))
             got = ::recv(socket_.get(), answer.data(), answer.size(), 0);
@@ -108,7 +108,8 @@ class Host {
   public:
     Host() {
         std::filesystem::create_directory(folder_ / "origin");
-        std::ofstream(folder_ / "origin/content", std::ios::binary) << std::string(kPieces * kBlock, '\0');
+        std::ofstream(folder_ / "origin/content", std::ios::binary)
+            << std::string(kPieces * kPieceBytes, '\0');
         address_ = wait_for<client::Listening>().endpoint;
     }
 
@@ -158,7 +159,7 @@ class Host {
         return *wanted;
     }
 
-    const test::TemporaryFolder folder_;
+    const shoal::test::TemporaryFolder folder_;
     const std::string manifest_ = make_manifest();
     const lt::sha1_hash hash_ = lt::torrent_info(manifest_, lt::from_span).info_hashes().v1;
     const std::unique_ptr<client::Swarm> swarm_ = client::open_swarm(profile());
