@@ -71,6 +71,16 @@ bool complete(const lt::add_torrent_params& params) {
     return !params.have_pieces.empty() && params.have_pieces.all_set();
 }
 
+/// Has an error stopped it with a piece whose blocks are all there? Where that piece could not be read back,
+/// libtorrent neither hashes it again nor asks for it.
+bool has_unverified_piece(const lt::torrent_handle& torrent) {
+    if (!torrent.status({}).errc) return false;
+    const std::vector<lt::partial_piece_info> pieces = torrent.get_download_queue();
+    return std::any_of(pieces.begin(), pieces.end(), [](const lt::partial_piece_info& piece) {
+        return piece.finished + piece.writing == piece.blocks_in_piece;
+    });
+}
+
 /// A Swarm on a session of libtorrent.
 class TorrentSession final : public Swarm {
   public:
@@ -144,10 +154,12 @@ class TorrentSession final : public Swarm {
 
     void retry(TorrentId id) override {
         if (torrents_.pause_dormant(id, false)) return;
+        const bool unverified = has_unverified_piece(at(id));
         at(id).clear_error();
         // A full disk turns it on, and nothing but this turns it off again.
         if (unapproved_.count(id) == 0) at(id).unset_flags(lt::torrent_flags::upload_mode);
         at(id).resume();
+        if (unverified) at(id).force_recheck();
     }
 
     void remove(TorrentId id, bool delete_content) override {

@@ -1,6 +1,7 @@
 """A disk that fails to read is told as that: not as other content, and not as damaged state."""
 
 import errno
+import json
 import os
 import pathlib
 import shutil
@@ -47,6 +48,21 @@ class ReadErrors(unittest.TestCase):
                    env=self.failing(copy))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(copy.read_bytes(), self.content.read_bytes())
+
+    def test_a_daemon_goes_on_with_a_piece_that_it_could_not_read_back(self):
+        seed = self.enterContext(Background([program("shoal"), "seed", self.torrent, self.content, *ALONE], self.folder / "seed.log"))
+        peer = seed.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
+        target = self.folder / "copy"
+        args = [program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", target, *ALONE, "--rpc-listen", "127.0.0.1:0"]
+        daemon = self.enterContext(Background(args, self.folder / "log", env=self.failing(target)))
+        rpc = ["--rpc", daemon.wait_for(r"control port address=(\S+)").group(1)]
+        magnet = json.loads(run([program("torrentgen"), "show", self.torrent, "--json"]).stdout)["magnet"]
+        self.assertEqual(run([program("shoal"), "add", f"{magnet}&x.pe={peer}", *rpc]).returncode, 0)
+        daemon.wait_for("torrent stopped.*Input/output error")
+        (self.folder / "orders").unlink()
+        self.assertEqual(run([program("shoal"), "resume", "1", *rpc]).returncode, 0)
+        daemon.wait_for("torrent done")
+        self.assertEqual((target / "model.bin").read_bytes(), self.content.read_bytes())
 
     def test_a_daemon_leaves_its_state_where_it_is(self):
         state, saved = self.folder / "state", self.folder / "saved"
