@@ -154,25 +154,26 @@ class ClockBehind(ClockJump):
 class DiskErrors(Fault):
     """Every third write or sync of its disk fails."""
 
+    @property
+    def orders(self):
+        """The file that tells crash_point.cpp to fail these calls."""
+        return self.node.disk_errors
+
     def start(self):
         self.node.excuse(DISK_ERROR)
-        self.node.disk_errors.write_text(f"{errno.EIO} 3")
+        self.orders.write_text(f"{errno.EIO} 3")
         return True
 
     def heal(self):
-        self.node.disk_errors.unlink()
+        self.orders.unlink()
 
 
-class ReadErrors(Fault):
+class ReadErrors(DiskErrors):
     """Every third read of content or of a database fails."""
 
-    def start(self):
-        self.node.excuse(DISK_ERROR)
-        self.node.read_errors.write_text(f"{errno.EIO} 3")
-        return True
-
-    def heal(self):
-        self.node.read_errors.unlink()
+    @property
+    def orders(self):
+        return self.node.read_errors
 
 
 class ManifestReplaced(Fault):
