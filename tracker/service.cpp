@@ -19,6 +19,7 @@
 #include "common/service_notifier.hpp"
 #include "common/stop_signal.hpp"
 #include "tracker/access/access_control.hpp"
+#include "tracker/bind_servers.hpp"
 #include "tracker/certificate_watch.hpp"
 #include "tracker/channels/channel_feed.hpp"
 #include "tracker/channels/channels.hpp"
@@ -253,17 +254,19 @@ void run_service(const Config& config) {
     server_options.on_refusal = [&api](const http::Request& request, http::Response& response) {
         api.refuse(request, response);
     };
-    http::Server server(std::move(server_options),
-                        [&routes](const http::Request& request, http::Response& response) {
-                            routes.handle(request, response);
-                        });
-    parts.server = &server;
     UdpResponder responder(desk, now, {random_bits(), random_bits()});
     parts.responder = &responder;
-    UdpServer udp(config.no_udp ? std::vector<Endpoint>{} : server.addresses(), threads_of(config),
-                  [&responder](std::string_view datagram, const Endpoint& from, std::string& answer) {
-                      responder.respond(datagram, from, answer);
-                  });
+    const Servers servers = bind_servers(
+        config, server_options,
+        [&routes](const http::Request& request, http::Response& response) {
+            routes.handle(request, response);
+        },
+        [&responder](std::string_view datagram, const Endpoint& from, std::string& answer) {
+            responder.respond(datagram, from, answer);
+        });
+    http::Server& server = *servers.http;
+    UdpServer& udp = *servers.udp;
+    parts.server = &server;
 
     std::unique_ptr<SqliteStore> store;
     std::unique_ptr<Journal> journal;

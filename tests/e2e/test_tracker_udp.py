@@ -1,8 +1,11 @@
+import pathlib
 import socket
 import struct
 import tempfile
 import unittest
 
+from shoal_testing.namespaces import inside
+from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE
 from tracker_program import Tracker, peer_id, peers
 
@@ -148,6 +151,17 @@ class Udp(unittest.TestCase):
         tracker = self.enterContext(Tracker(listen=("0.0.0.0:0",)))
         for address in ("127.0.0.1", "127.0.0.2", "127.3.2.1"):
             Client(self, tracker.port, address).connect()
+
+    def test_the_kernels_port_is_one_that_is_free_for_udp_too(self):
+        network = self.enterContext(Network(1))
+        self.enterContext(inside(network.hosts[0].namespace))
+        pathlib.Path("/proc/sys/net/ipv4/ip_local_port_range").write_text("40000 40007")
+        # The kernel prefers the odd ports of the lower half.
+        for port in (40000, 40001, 40002, 40004, 40005, 40006, 40007):
+            self.enterContext(socket.socket(type=socket.SOCK_DGRAM)).bind(("127.0.0.1", port))
+        for _ in range(10):
+            with Tracker() as tracker:
+                self.assertEqual(tracker.port, 40003)
 
     def test_it_can_be_turned_off(self):
         tracker = self.enterContext(Tracker("--no-udp"))

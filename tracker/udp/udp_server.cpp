@@ -30,7 +30,7 @@ constexpr timeval kStopCheck{0, 200'000};  // how long a silent socket keeps sto
 [[noreturn]] void fail(const Endpoint& endpoint, int error_number) {
     throw Error(ExitCode::kFailed, fmt::format("cannot listen on UDP {}", endpoint.to_string()),
                 std::generic_category().message(error_number),
-                "stop the program that uses it, choose another port, or pass --no-udp");
+                "stop the program that uses it, choose another port, or pass --no-udp", error_number);
 }
 
 template <class Value>
