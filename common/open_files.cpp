@@ -1,8 +1,11 @@
 #include "common/open_files.hpp"
 
+#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <algorithm>
+
+#include "common/error.hpp"
 
 namespace shoal {
 
@@ -12,6 +15,12 @@ void allow_many_open_files(std::size_t most) {
     limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, most));
     // Refused (in a sandbox), the limit stays what it was, and whoever meets it says so.
     ::setrlimit(RLIMIT_NOFILE, &limit);
+    // Below this a start fails somewhere, and SQLite tells that as a file which may not be opened.
+    constexpr std::size_t kLeast = 64;
+    if (const std::size_t allowed = open_files_allowed(); allowed < kLeast)
+        throw Error(ExitCode::kFailed, "too few open files are allowed",
+                    fmt::format("{}, and it needs {} or more", allowed, kLeast),
+                    "raise the limit (ulimit -n, or LimitNOFILE= of a service)");
 }
 
 std::size_t open_files_allowed() {

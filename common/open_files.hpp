@@ -6,7 +6,7 @@
 namespace shoal {
 
 /// Raises this process's soft limit of open files (often 1,024, which a thousand connections exceed) to its
-/// hard limit, or to `most` where that is more.
+/// hard limit, or to `most` where that is more. Throws Error (kFailed) where it stays too low for a start.
 void allow_many_open_files(std::size_t most = SIZE_MAX);
 
 /// For programs that start others: some of those close every number that they could have.

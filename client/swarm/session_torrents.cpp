@@ -1,6 +1,7 @@
 #include "client/swarm/session_torrents.hpp"
 
 #include <malloc.h>
+#include <poll.h>
 
 #include <algorithm>
 #include <exception>
@@ -10,7 +11,6 @@
 #include <utility>
 
 #include "common/log.hpp"
-#include "common/wake_event.hpp"
 
 namespace shoal::client {
 namespace {
@@ -63,11 +63,13 @@ SessionTorrents::SessionTorrents(const lt::session_handle& session, const Networ
 SessionTorrents::~SessionTorrents() {
     for (const auto& [id, entry] : torrents_)
         if (!entry.handle.is_valid()) announcer_.remove(id, true);
-    const WakeEvent never;
     const Clock::time_point end = Clock::now() + goodbye_;
     for (auto now = Clock::now(); announcer_.busy() && now < end; now = Clock::now()) {
         announcer_.step(now);
-        never.wait_for(std::chrono::ceil<std::chrono::milliseconds>(end - now), http_.file_descriptor());
+        // The process may be out of descriptors, and a destructor must not throw: this opens none.
+        pollfd answers{http_.file_descriptor(), POLLIN, 0};
+        ::poll(&answers, 1,
+               static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(end - now).count()));
         for (const auto& news : http_.take()) announcer_.take(news, now);
     }
 }

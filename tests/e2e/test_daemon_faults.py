@@ -3,6 +3,7 @@
 import datetime
 import http.client
 import random
+import resource
 import signal
 import threading
 import unittest
@@ -200,6 +201,24 @@ class DamagedState(DaemonTest):
         self.assertIn("another daemon uses this state folder", second.stderr)
 
 
+class FewDescriptors(DaemonTest):
+    def test_at_the_start_are_named(self):
+        daemon = [program("shoal"), "daemon", "--state-dir", self.state, "--download-dir", self.downloads]
+        tracker = [program("shoal-tracker"), "--db", self.folder / "tracker.db"]
+        for command in (daemon, tracker):
+            done = run([*command, "--listen", "127.0.0.1:0"], preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (18, 18)))
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertIn("too few open files are allowed: 18, and it needs 64 or more: raise the limit", done.stderr)
+
+    def test_at_the_end_lose_no_torrent(self):
+        content, torrent = self.torrent(1 << 16)
+        daemon = self.daemon("--add-paused")
+        self.shoal(daemon, "add", torrent)
+        resource.prlimit(daemon.process.pid, resource.RLIMIT_NOFILE, (3, 3))
+        self.assertEqual(daemon.stop(), 0)
+        self.assertEqual([row["name"] for row in self.rows(self.daemon(log="again.log"))], [content.name])
+
+
 class WatchFolder(DaemonTest):
     def test_refuses_with_a_reason(self):
         _, torrent = self.torrent(1 << 16)
@@ -214,13 +233,12 @@ class WatchFolder(DaemonTest):
         wait_until((watch / "added" / "one.torrent").exists, "the good one")
         (watch / "twice.torrent").write_bytes(torrent.read_bytes())
         for name, words in [("empty.torrent", "not a valid torrent"), ("bad.magnet", "magnet"), ("twice.torrent", "has this torrent already")]:
-            reason = watch / "refused" / f"{name}.reason.txt"
-            wait_until(reason.exists, f"{reason.name}")
-            self.assertIn(words, reason.read_text())
-            self.assertTrue((watch / "refused" / name).exists())
+            # The daemon writes the reason first, and moves the file then.
+            wait_until((watch / "refused" / name).exists, name)
+            self.assertIn(words, (watch / "refused" / f"{name}.reason.txt").read_text())
         self.assertEqual(sorted(p.name for p in watch.iterdir()), ["added", "link.torrent", "notes.txt", "refused"])
         self.assertEqual([row["name"] for row in self.rows(daemon)], ["content.bin"])
-        self.assertIn('shoal_watch_files_total{result="refused"} 3\n', self.page(daemon, "/metrics")[1])
+        wait_until(lambda: 'shoal_watch_files_total{result="refused"} 3\n' in self.page(daemon, "/metrics")[1], "the count")
 
     def test_takes_what_lay_there_before_it_started(self):
         _, torrent = self.torrent(1 << 16)
