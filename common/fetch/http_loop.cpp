@@ -16,7 +16,8 @@
 namespace shoal::fetch {
 namespace {
 
-constexpr int kLongestWait = 60'000;  // ms; a command ends it
+constexpr int kLongestWait = 60'000;     // ms; a command ends it
+constexpr int kWaitWithoutWakeUp = 100;  // ms
 constexpr long kFound = 200;
 
 }  // namespace
@@ -170,6 +171,9 @@ class HttpLoop::Worker {
     }
 
     void run() {
+        // libcurl starts without its means to be woken where no descriptor is free, and never makes them
+        // later.
+        const int wait = curl_multi_wakeup(multi_.get()) == CURLM_OK ? kLongestWait : kWaitWithoutWakeUp;
         while (take_orders()) {
             int count = 0;
             curl_multi_perform(multi_.get(), &count);
@@ -178,7 +182,7 @@ class HttpLoop::Worker {
                 curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &running);
                 end(*running, message->data.result);
             }
-            curl_multi_poll(multi_.get(), nullptr, 0, kLongestWait, nullptr);
+            curl_multi_poll(multi_.get(), nullptr, 0, wait, nullptr);
         }
         while (!running_.empty()) forget(running_.begin()->first);
     }
