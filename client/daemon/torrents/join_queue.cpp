@@ -20,13 +20,18 @@ bool JoinQueue::has_room(std::size_t line) const {
     const std::size_t urgent = line == 0 ? kUrgent : 0;
     if (under_way_.size() < kFewest + urgent) return true;
     if (under_way_.size() >= kUnderWay + urgent) return false;
-    std::uint64_t bytes = 0;
-    for (const auto& [number, one] : under_way_) bytes += one.bytes;
-    return bytes < kBytes;
+    return bytes_ < kBytes;
 }
 
 void JoinQueue::joined(const Torrent& torrent, std::int64_t tick) {
-    under_way_[torrent.number()] = {tick, torrent.record.done_at == 0 ? torrent.size : 0};
+    over(torrent);
+    const std::uint64_t bytes = torrent.record.done_at == 0 ? torrent.size : 0;
+    under_way_[torrent.number()] = {tick, bytes};
+    bytes_ += bytes;
+}
+
+void JoinQueue::over(const Torrent& torrent) {
+    if (const auto gone = under_way_.extract(torrent.number())) bytes_ -= gone.mapped().bytes;
 }
 
 bool JoinQueue::full(const Torrent& torrent) const {
@@ -66,6 +71,8 @@ void JoinQueue::tick(std::int64_t now) {
         const std::int64_t patience = torrent->activity.seeds > 0 ? kPatienceWithASeed : kPatience;
         return now - std::max(fed_at, entry.second.joined) >= patience;
     });
+    bytes_ = 0;
+    for (const auto& [number, one] : under_way_) bytes_ += one.bytes;
 }
 
 std::vector<TorrentNumber> JoinQueue::under_way() const {

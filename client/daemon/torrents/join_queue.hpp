@@ -40,7 +40,7 @@ class JoinQueue {
     /// Again after its priority was changed.
     void wait(const Torrent& torrent);
     void joined(const Torrent& torrent, std::int64_t tick);
-    void over(const Torrent& torrent) { under_way_.erase(torrent.number()); }
+    void over(const Torrent& torrent);
     /// The one whose turn it is.
     Torrent* next();
     /// Once a second.
@@ -59,6 +59,7 @@ class JoinQueue {
     TorrentTable& torrents_;
     std::array<std::deque<TorrentNumber>, 3> waiting_;  ///< by priority, the highest first
     std::map<TorrentNumber, UnderWay> under_way_;
+    std::uint64_t bytes_ = 0;  ///< of all that are under way
 };
 
 }  // namespace shoal::daemon
