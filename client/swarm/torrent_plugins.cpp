@@ -4,6 +4,7 @@
 #include <libtorrent/torrent_info.hpp>
 
 #include "client/swarm/plugin/first_dial.hpp"
+#include "client/swarm/plugin/known_supplier.hpp"
 #include "client/swarm/plugin/no_delay.hpp"
 #include "client/swarm/plugin/passive_close.hpp"
 #include "client/swarm/plugin/plain_handshake.hpp"
@@ -33,6 +34,10 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
     if (network.short_trips) {
         session.add_extension([others = std::make_shared<TinyTorrents>()](Torrent torrent, Data) {
             return FirstDial::of(torrent, others);
+        });
+        // Before PlainHandshake, which would dial a wrong guess a second time.
+        session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
+            return KnownSupplier::of(torrent, others);
         });
     }
     if (encryption != Encryption::kAllowed) return;

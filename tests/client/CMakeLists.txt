@@ -23,6 +23,7 @@ add_executable(policy_plugin_tests
   added_places_test.cpp
   fading_rates_test.cpp
   first_dial_test.cpp
+  known_supplier_test.cpp
   leecher_peer_test.cpp
   no_delay_test.cpp
   one_piece_peer_test.cpp

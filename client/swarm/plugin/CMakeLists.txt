@@ -10,6 +10,7 @@ add_library(shoal_swarm_plugin STATIC
   first_dial.cpp
   have_batches.cpp
   item_talk.cpp
+  known_supplier.cpp
   leecher_peer.cpp
   no_delay.cpp
   one_piece_peer.cpp

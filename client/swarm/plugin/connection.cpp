@@ -1,5 +1,7 @@
 #include "client/swarm/plugin/connection.hpp"
 
+#include <libtorrent/peer_connection.hpp>
+
 #include "client/swarm/plugin/wire.hpp"
 
 namespace shoal::client {
@@ -30,6 +32,19 @@ void hang_up(const lt::peer_connection_handle& on, lt::errors::error_code_enum w
     auto copy = on;
     if (copy.native_handle() == nullptr || copy.is_disconnecting()) return;
     copy.disconnect(why, lt::operation_t::bittorrent);
+}
+
+lt::torrent_peer* forget_dial(const lt::peer_connection_handle& ended) {
+    const auto native = ended.native_handle();
+    lt::torrent_peer* const peer = native == nullptr ? nullptr : native->peer_info_struct();
+    if (peer == nullptr || peer->connection == nullptr) return nullptr;
+    // libtorrent is about to note a failed dial, after which it waits. It does so only for a peer that has
+    // its connection still.
+    peer->connection = nullptr;
+    peer->connectable = false;
+    peer->last_connected = 0;
+    peer->fast_reconnects = 0;
+    return peer;
 }
 
 }  // namespace shoal::client

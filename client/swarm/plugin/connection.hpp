@@ -4,6 +4,7 @@
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/error_code.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
+#include <libtorrent/torrent_peer.hpp>
 #include <string>
 #include <string_view>
 
@@ -20,5 +21,9 @@ void send(const libtorrent::peer_connection_handle& to, const std::string& messa
 /// others for.
 void unchoke(const libtorrent::peer_connection_handle& peer);
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
+/// From on_disconnect: as if the peer had never been dialled, and nobody knew where it listens. It is dialled
+/// again as soon as somebody names it.
+/// @return null: it was forgotten already
+libtorrent::torrent_peer* forget_dial(const libtorrent::peer_connection_handle& ended);
 
 }  // namespace shoal::client

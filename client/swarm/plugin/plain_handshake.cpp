@@ -8,6 +8,8 @@
 #include <libtorrent/torrent_peer.hpp>
 #include <utility>
 
+#include "client/swarm/plugin/connection.hpp"
+
 namespace shoal::client {
 namespace lt = libtorrent;
 namespace {
@@ -33,17 +35,10 @@ class PlainDial : public lt::peer_plugin {
     }
 
   private:
-    /// libtorrent is about to note a failed dial, after which it waits. It does so only for a peer that has
-    /// its connection still. So that is taken away here, and connect_peer() makes the peer one to be dialled
-    /// again.
     void dial_encrypted() {
-        const auto native = connection_.native_handle();
-        lt::torrent_peer* const peer = native == nullptr ? nullptr : native->peer_info_struct();
         const lt::torrent_handle torrent = connection_.associated_torrent();
-        if (peer == nullptr || !torrent.is_valid()) return;
-        peer->connection = nullptr;
-        peer->connectable = false;
-        peer->last_connected = 0;
+        lt::torrent_peer* const peer = torrent.is_valid() ? forget_dial(connection_) : nullptr;
+        if (peer == nullptr) return;
         peer->fast_reconnects = kBothWereTried;
         torrent.connect_peer(connection_.remote(), peer->peer_source(), {});
     }
