@@ -377,7 +377,9 @@ void Download::look(TimePoint now) {
     }
     if (done) return look_as_seed(status, now);
     const auto waited = health_.without_progress(now);
-    if (options_.timeout && waited >= *options_.timeout) time_out(status);
+    // An origin sends older torrents first. Waiting behind those of the same command is no failure.
+    if (options_.timeout && std::min(waited, now - status.origins_at_work) >= *options_.timeout)
+        time_out(status);
     const bool unanswered = !health_.trackers().failure().empty();
     if (phase_ != Phase::kFlushing &&
         reannounce_.should_announce(duration_cast<milliseconds>(waited), unanswered))

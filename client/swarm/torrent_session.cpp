@@ -205,6 +205,8 @@ class TorrentSession final : public Swarm {
         TorrentStatus status = status_of(torrents_.at(torrent));
         status.rationing_origins = rationing_origins(torrent);
         status.seeds += status.rationing_origins;
+        if (status.rationing_origins > 0)
+            status.origins_at_work = fan_out_.origins_at_work(torrents_.at(torrent).info_hashes());
         status.limits_down.session = profile_.limit_down;
         status.limits_up.session = profile_.limit_up;
         return status;

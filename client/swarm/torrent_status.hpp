@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 
@@ -35,6 +36,8 @@ struct TorrentStatus {
     int peers_served = 0;               ///< of those, the ones that may ask for it
     int sending_waits_for_limit = 0;
     int sending_waits_for_disk = 0;  ///< until it has read what is to be sent
+    /// When a piece last came of any torrent that one of the rationing origins serves; at first: never.
+    std::chrono::steady_clock::time_point origins_at_work{};
     TransferLimits limits_down;
     TransferLimits limits_up;
     int peers_known = 0;                  ///< addresses learned, connected or not

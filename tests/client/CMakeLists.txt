@@ -8,6 +8,7 @@ shoal_unit_test(policy_tests
     policy_rack_imports_test.cpp
     policy_rack_test.cpp
     policy_rarest_first_test.cpp
+    policy_link_window_test.cpp
     policy_ration_peers_test.cpp
     policy_ration_test.cpp
     policy_request_depth_test.cpp

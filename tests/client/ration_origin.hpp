@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <memory>
 #include <set>
 
 #include "client/swarm/policy/ration.hpp"
@@ -17,6 +18,9 @@ class Origin {
   public:
     explicit Origin(std::uint32_t pieces, std::uint32_t window = 4, OriginId self = 1)
         : layout{pieces, kPieceSize, 0}, ration(layout, self, self, options(window)) {}
+    /// One of several torrents on a link. A peer's number is that of its host too.
+    Origin(std::uint32_t pieces, const std::shared_ptr<LinkWindow>& link)
+        : layout{pieces, kPieceSize, 0}, ration(layout, 1, 1, options(4), link, [this] { settle(); }) {}
 
     static RationOptions options(std::uint32_t window) {
         RationOptions result;
@@ -25,7 +29,7 @@ class Origin {
     }
 
     void join(PeerId peer, Ration::Kind kind = Ration::Kind::kShoal, std::uint32_t group = 0) {
-        ration.peer_joined(peer, kind, group, now);
+        ration.peer_joined(peer, kind, group, now, peer);
         settle();
     }
     void leave(PeerId peer) {

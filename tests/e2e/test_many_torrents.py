@@ -93,6 +93,36 @@ class ManyTorrents(DaemonTest):
             self.assertEqual([event["code"] for event in events if event["event"] == "error"], [3])
             self.assert_copied(target)
 
+    def test_torrents_of_several_pieces_share_the_origin(self):
+        for blob in self.blobs.iterdir():
+            blob.write_bytes(os.urandom(100_000))
+        made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
+                    f"http://127.0.0.1:{self.tracker_port}/announce"])
+        self.assertEqual(made.returncode, 0, made.stderr)
+        self.origin()
+        hosts = {}
+        for name in ("one", "two", "three"):
+            self.state, self.downloads = self.folder / f"{name}-state", self.folder / name
+            hosts[self.downloads] = self.daemon(log=f"{name}.log")
+        for host in hosts.values():
+            self.shoal(host, "add", self.manifests)
+        for folder, host in hosts.items():
+            wait_until(lambda: [row["state"] for row in self.rows(host)] == ["seeding"] * COUNT, f"all of them in {folder}")
+            wait_until(lambda: not list(folder.glob(".shoal-*")), "the hidden folders are gone")
+            self.assert_copied(folder)
+
+    def test_the_next_blob_comes_from_the_last_supplier_while_the_tracker_is_down(self):
+        self.origin()
+        self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
+        daemon = self.daemon(log="other.log")
+        self.shoal(daemon, "add", self.manifests / "blob-00.torrent")
+        wait_until((self.downloads / "blob-00").exists, "the first blob")
+        self.tracker.process.kill()
+        self.tracker.process.wait()
+        self.shoal(daemon, "add", self.manifests / "blob-01.torrent")
+        wait_until((self.downloads / "blob-01").exists, "the second blob")
+        self.assertEqual((self.downloads / "blob-01").read_bytes(), (self.blobs / "blob-01").read_bytes())
+
     def get(self, *args, target, **options):
         """The ended command, on whatever finds the tracker alone."""
         return run([program("shoal"), "get", *args, "-o", target, "--seed-for", "0", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"],

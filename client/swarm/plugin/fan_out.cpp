@@ -110,6 +110,8 @@ void FanOut::Session::on_tick() {
     chooses_ = std::exchange(uplink_->chooses, false);
     set_slots();
     uplink_->queue->serve();
+    std::erase_if(uplink_->origins_at_work,
+                  [now](const auto& origin) { return now - origin.second > policy::OriginLink::kPatience; });
     if (options_->max_failcount) keep_neighbours(*options_->max_failcount);
 }
 
@@ -151,6 +153,13 @@ int FanOut::rationing_origins(const lt::info_hash_t& torrent) const {
     if (view == nullptr) return 0;
     const Lock lock(view->mutex);
     return view->rationing_origins;
+}
+
+policy::TimePoint FanOut::origins_at_work(const lt::info_hash_t& torrent) const {
+    const auto view = session_->view(torrent);
+    if (view == nullptr) return {};
+    const Lock lock(view->mutex);
+    return view->origins_at_work;
 }
 
 }  // namespace shoal::client

@@ -58,6 +58,9 @@ class FanOut {
     /// Connected origins that decide what this torrent gets next. To libtorrent they seem to lack what they
     /// hide. From any thread.
     [[nodiscard]] int rationing_origins(const libtorrent::info_hash_t& torrent) const;
+    /// When a piece last came of any torrent that one of these origins rations. While that goes on, this
+    /// torrent only waits for its turn (see policy::LinkWindow). Up to a second behind; from any thread.
+    [[nodiscard]] policy::TimePoint origins_at_work(const libtorrent::info_hash_t& torrent) const;
 
   private:
     class Session;

@@ -195,7 +195,7 @@ void LeecherPeer::tick() {
         torrent->reconnect_as_standard(connection_);
         return;
     }
-    if (link_->distrust(TorrentPolicy::now(), torrent->idle_since()))
+    if (link_->distrust(TorrentPolicy::now(), torrent->idle_since(connection_.remote().address())))
         torrent->reconnect_as_standard(connection_);
 }
 

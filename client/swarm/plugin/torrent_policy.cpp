@@ -26,6 +26,10 @@ policy::Layout layout_of(const lt::torrent_info& info) {
             static_cast<std::uint32_t>(info.piece_size(last))};
 }
 
+policy::HostId host_of(const lt::peer_connection_handle& peer) {
+    return std::hash<std::string>()(peer.remote().address().to_string());
+}
+
 /// Whom so many hosts serve gets as much as the others: of a hundred hosts those with fewer were last.
 constexpr int kEnoughNeighbours = 22;
 /// Less is over before more neighbours are found.
@@ -73,7 +77,8 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     if (rations_) {
         if (ration_ == nullptr) {
             const auto info = torrent_.torrent_file();
-            ration_ = std::make_unique<policy::Ration>(layout_of(*info), self_, seed_, options_->rationing);
+            ration_ = std::make_unique<policy::Ration>(layout_of(*info), self_, seed_, options_->rationing,
+                                                       uplink_->window, [this] { send_decisions(); });
             publish();
         }
         return std::make_shared<OriginPeer>(connection, weak_from_this());
@@ -114,7 +119,7 @@ policy::PeerId TorrentPolicy::add_peer(const Connection& connection, policy::Rat
                                        std::uint8_t dont_have_id, std::string_view rack) {
     const policy::PeerId id = next_peer_++;
     peers_.emplace(id, Peer{connection, told, dont_have_id});
-    ration_->peer_joined(id, kind, group_of(rack), now());
+    ration_->peer_joined(id, kind, group_of(rack), now(), host_of(connection));
     act();
     return id;
 }
@@ -133,6 +138,11 @@ void TorrentPolicy::remove_peer(policy::PeerId peer) {
 }
 
 void TorrentPolicy::act() {
+    send_decisions();
+    uplink_->window->tell();
+}
+
+void TorrentPolicy::send_decisions() {
     using What = policy::Ration::Action::What;
     for (const auto& action : ration_->take_actions()) {
         const auto found = peers_.find(action.peer);
@@ -166,6 +176,7 @@ void TorrentPolicy::act() {
 
 void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
     idle_since_ = now();
+    for (const Origin& origin : origins_) uplink_->origins_at_work[origin.address] = idle_since_;
     if (slots_ != nullptr) slots_->verified(from_libtorrent(piece));
     const auto info = torrent_.torrent_file();
     if (!first_block_ || !on_first_piece_ || info == nullptr || one_piece_ != nullptr) return;
@@ -227,8 +238,13 @@ void TorrentPolicy::origin_is(const Connection& connection, std::uint8_t message
     origins_.erase(std::remove_if(origins_.begin(), origins_.end(),
                                   [&](const Origin& o) { return o.connection == connection; }),
                    origins_.end());
-    if (origin) origins_.push_back({connection, message_id, *origin});
+    if (origin) origins_.push_back({connection, connection.remote().address(), message_id, *origin});
     tell_origins();
+}
+
+policy::TimePoint TorrentPolicy::idle_since(const lt::address& origin) const {
+    const auto other = uplink_->origins_at_work.find(origin);
+    return other == uplink_->origins_at_work.end() ? idle_since_ : std::max(idle_since_, other->second);
 }
 
 bool TorrentPolicy::wants_everything() const {
@@ -271,6 +287,8 @@ void TorrentPolicy::publish(double pieces_sent) {
         if (!view_->ration->released) uplink_->choose();
     }
     view_->rationing_origins = static_cast<int>(origins_.size());
+    for (const Origin& origin : origins_)
+        view_->origins_at_work = std::max(view_->origins_at_work, idle_since(origin.address));
 }
 
 }  // namespace shoal::client

@@ -31,13 +31,17 @@ namespace shoal::client {
 struct FanOutView {
     Mutex mutex;
     std::optional<policy::Ration::Status> ration SHOAL_GUARDED_BY(mutex);
-    int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;  ///< connected; they hide what they have
+    int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;            ///< connected; they hide what they have
+    policy::TimePoint origins_at_work SHOAL_GUARDED_BY(mutex){};  ///< see FanOut::origins_at_work
 };
 
 /// What the torrents of a session do with its uplink. On libtorrent's network thread alone. Torrents report
 /// here, so that thousands of idle ones cost the session nothing.
 struct Uplink {
     std::shared_ptr<UploadQueue> queue = std::make_shared<UploadQueue>();
+    std::shared_ptr<policy::LinkWindow> window = std::make_shared<policy::LinkWindow>();
+    /// When a piece last came of any torrent that the origin at this address rations.
+    std::map<libtorrent::address, policy::TimePoint> origins_at_work;
     bool chooses = false;             ///< one of them chose itself whom it serves, since the session looked
     std::function<void()> on_choice;  ///< called when that becomes so
     double pieces_sent = 0;           ///< since the session looked
@@ -80,8 +84,8 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     policy::PeerId add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
                             std::uint8_t dont_have_id, std::string_view rack);
     void remove_peer(policy::PeerId peer);
-    /// Sends what the ration decided. Not from within libtorrent's sending of a block: a choke there would
-    /// change the queue that it walks.
+    /// Sends what the ration decided, and what others did in its event. Not from within libtorrent's sending
+    /// of a block: a choke there would change the queue that it walks.
     void act();
 
     // The leecher's side, called by LeecherPeer.
@@ -95,7 +99,8 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
                    std::optional<policy::OriginId> origin);
     /// An origin would show pieces that are never fetched to a leecher of some files only.
     [[nodiscard]] bool wants_everything() const;
-    [[nodiscard]] policy::TimePoint idle_since() const { return idle_since_; }
+    /// Since when this torrent got nothing, nor another one that this origin serves first.
+    [[nodiscard]] policy::TimePoint idle_since(const libtorrent::address& origin) const;
     void reconnect_as_standard(const Connection& connection);
 
     /// Null where hosts are served as libtorrent has it.
@@ -118,12 +123,14 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     };
     struct Origin {
         Connection connection;
+        libtorrent::address address;
         std::uint8_t message_id;
         policy::OriginId id;
     };
 
     /// It downloads nothing, and had no peer since the last tick.
     [[nodiscard]] bool idles();
+    void send_decisions();
     void use_equal_slots(const Connection& connection);
     /// Once the manifest is here, and what of the content.
     void begin_slots();

@@ -1,6 +1,7 @@
 # Pure: no libtorrent, no clock, no sockets. The plugin and the simulator in bench/fanout drive the same code.
 add_library(shoal_swarm_policy STATIC
   leecher.cpp
+  link_window.cpp
   origin_set.cpp
   piece_book.cpp
   places.cpp

@@ -10,6 +10,8 @@ namespace shoal::policy {
 /// A leecher's side of one connection to a peer that may ration (see Ration).
 class OriginLink {
   public:
+    static constexpr Duration kPatience = std::chrono::seconds(45);
+
     /// @param rations  the peer said so in its extended handshake
     OriginLink(bool rations, TimePoint now) : rationed_(rations), heard_(now) {}
 
@@ -27,8 +29,7 @@ class OriginLink {
     /// whom an origin treats as any seed does. So a liar in an origin's clothes costs `patience`, not the
     /// download.
     /// @param idle_since  when the torrent last received anything
-    [[nodiscard]] bool distrust(TimePoint now, TimePoint idle_since,
-                                Duration patience = std::chrono::seconds(45)) const;
+    [[nodiscard]] bool distrust(TimePoint now, TimePoint idle_since, Duration patience = kPatience) const;
 
   private:
     bool rationed_;

@@ -12,13 +12,14 @@ constexpr std::uint64_t kMostTimesSent = 2;
 
 }  // namespace
 
-void Ration::State::join(PeerId id, Kind kind, std::uint32_t group, TimePoint now) {
+void Ration::State::join(PeerId id, Kind kind, std::uint32_t group, HostId host, TimePoint now) {
     const bool standard = kind == Kind::kStandard;
-    roster_.add(id, standard, group, layout_.pieces);
+    roster_.add(id, standard, group, layout_.pieces).host = host;
     if (standard) {
         share_.joined(id, now);
     } else {
         ++shoal_;
+        link_->peer_joined(host);
     }
     if (released && !standard) actions.push_back({Action::What::kRelease, id});
     go_on(now);
@@ -34,6 +35,7 @@ void Ration::State::leave(PeerId id, TimePoint now) {
         share_.left(id, now);
     } else {
         --shoal_;
+        link_->peer_left(peer->host);
     }
     if (origins_.forget(id)) book_.divide([this](PieceIndex piece) { return origins_.owns(piece); });
     roster_.remove(id);
@@ -104,12 +106,15 @@ void Ration::State::sent(PeerId id, PieceIndex piece, std::uint32_t bytes, TimeP
     out->bytes_sent += bytes;
     progressed(*peer, now);
     if (peer->standard) return;
-    if (was_waiting && out->bytes_sent >= size) --waiting_;
+    if (was_waiting && out->bytes_sent >= size) {
+        --waiting_;
+        link_->sent_whole({id_, id, piece});
+    }
     if (out->bytes_sent > kMostTimesSent * size) {
         take_back(*peer, piece, now);
         go_on(now);
     } else if (waiting_ == 0) {
-        release_when_done();
+        release_when_done(now);
     }
 }
 
@@ -126,11 +131,14 @@ Ration::Status Ration::State::status() const {
 }
 
 Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options)
-    : state_(std::make_unique<State>(layout, self, seed, options)) {}
+    : Ration(layout, self, seed, options, std::make_shared<LinkWindow>(), nullptr) {}
+Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+               std::shared_ptr<LinkWindow> link, std::function<void()> on_turn)
+    : state_(std::make_unique<State>(layout, self, seed, options, std::move(link), std::move(on_turn))) {}
 Ration::~Ration() = default;
 
-void Ration::peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now) {
-    state_->join(peer, kind, group, now);
+void Ration::peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host) {
+    state_->join(peer, kind, group, host, now);
 }
 void Ration::peer_left(PeerId peer, TimePoint now) {
     state_->leave(peer, now);

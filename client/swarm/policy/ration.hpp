@@ -1,11 +1,12 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <span>
 #include <vector>
 
+#include "client/swarm/policy/link_window.hpp"
 #include "client/swarm/policy/types.hpp"
-#include "client/swarm/policy/window.hpp"
 
 namespace shoal::policy {
 
@@ -21,6 +22,9 @@ struct RationOptions {
     /// fast, as above.
     Duration shortest_silence = std::chrono::seconds(10);
     Duration give_up = std::chrono::minutes(2);  ///< rationing ends when no peer finished a piece for so long
+    /// Of a torrent that the swarm has whole, while other torrents wait for the link; on top of eight usual
+    /// completion times. Its peers may be unable to reach each other.
+    Duration longest_hold = std::chrono::seconds(10);
     std::uint32_t window = 0;       ///< pieces handed out and not yet sent whole; 0 adapts (see Window)
     std::uint32_t open_window = 0;  ///< where it adapts: see Window::Options
 };
@@ -41,6 +45,7 @@ struct RationOptions {
 /// - Standard peers know nothing of this and see a seed. Until the release they get their share by head
 /// count, and the
 ///   piece they ask for counts as handed out.
+/// - The torrents of one origin share the window: see LinkWindow.
 ///
 /// Driven by one thread. Costs O(log peers) an event, one bit a peer and piece.
 class Ration {
@@ -77,12 +82,16 @@ class Ration {
 
     /// @param seed  orders the pieces; different at each origin
     Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options = {});
+    /// One of several on a link.
+    /// @param on_turn  from LinkWindow::tell, where there may be actions that no event of this one caused
+    Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+           std::shared_ptr<LinkWindow> link, std::function<void()> on_turn);
     Ration(const Ration&) = delete;
     Ration& operator=(const Ration&) = delete;
     ~Ration();
 
     /// @param group  peers that share an uplink; 0 for all where racks are not known
-    void peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now);
+    void peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host = 0);
     void peer_left(PeerId peer, TimePoint now);
     void peer_has(PeerId peer, PieceIndex piece, TimePoint now);
     /// All of one message: a bitfield says no more about the peer's pace than a HAVE does.

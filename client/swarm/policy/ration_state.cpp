@@ -31,6 +31,18 @@ void smooth(double& average, double sample) {
 
 }  // namespace
 
+Window::Options Ration::State::window_options(const RationOptions& options) {
+    if (options.window == 0) return {.open = options.open_window};
+    return {.first = options.window, .open = options.window, .maximum = options.window};
+}
+
+Ration::State::~State() {
+    for (const auto& [id, peer] : roster_.all()) {
+        if (!peer.standard) link_->peer_left(peer.host);
+    }
+    link_->leave(id_);
+}
+
 void Ration::State::heard_have(Peer& peer, TimePoint now) {
     if (peer.standard) return;
     peer.pulse.beat(now, ++haves_);
@@ -112,7 +124,8 @@ void Ration::State::finish(Peer& peer, const HandOut& out, TimePoint now) {
     std::sort(recent.begin(), recent.end(), std::greater<>());
     usual_seconds_ = recent[static_cast<std::size_t>(count / 2)];
     peer.slow = peer.finished >= 2 && peer.usual_seconds > kSlow * usual_seconds_;
-    window_.completed(now, layout_.size_of(out.piece), now - out.at, full() && book_.any_left());
+    const bool limited = full(now) && (book_.any_left() || link_->crowded(id_));
+    link_->completed(now, layout_.size_of(out.piece), now - out.at, limited);
 }
 
 void Ration::State::drop(Peer& peer, PieceIndex piece) {
@@ -124,6 +137,7 @@ void Ration::State::drop(Peer& peer, PieceIndex piece) {
     } else {
         --handed_out_;
         if (out->bytes_sent < layout_.size_of(piece)) --waiting_;
+        link_->ended({id_, peer.id, piece});
     }
     peer.hand_outs.erase(out);
     book_.taken_back(piece);
@@ -155,6 +169,7 @@ void Ration::State::hand_out(Peer& peer, PieceIndex piece, TimePoint now) {
     }
     ++handed_out_;
     ++waiting_;
+    link_->handed_out({id_, peer.id, piece}, peer.host, layout_.size_of(piece), now);
     share_.limit(now);
     roster_.served(peer);
     actions.push_back({Action::What::kOffer, peer.id, piece});
@@ -212,11 +227,12 @@ void Ration::State::tick(TimePoint now) {
     if (released) return;
     sweep(now);
     hand_out_more(now);
+    link_->tick(now);
     repeat_overdue(now);
     if (handed_out_ == 0) share_.unlimit();
     share_.tick(now);
     tell_standard();
-    release_when_done();
+    release_when_done(now);
     give_up_when_stuck(now);
 }
 
@@ -227,23 +243,30 @@ void Ration::State::go_on(TimePoint now) {
     hand_out_more(now);
     repeat_overdue(now);
     tell_standard();
-    release_when_done();
+    release_when_done(now);
 }
 
 void Ration::State::hand_out_more(TimePoint now) {
+    link_->set_wanting(id_, book_.any_left() && roster_.eligible() > 0, now);
+    link_->serve(now);
+}
+
+bool Ration::State::hand_out_one(Hosts hosts, TimePoint now) {
     std::set<PeerId> refused;
     const auto peers = static_cast<std::uint32_t>(std::max<std::size_t>(roster_.eligible(), 1));
     const std::uint32_t most = std::max(2U, (window() + peers - 1) / peers);
-    while (!full() && book_.any_left() && refused.size() < kMostRefusals) {
+    while (book_.any_left() && refused.size() < kMostRefusals) {
         Peer* const peer = roster_.next(most, refused);
-        if (peer == nullptr) return;
+        if (peer == nullptr) return false;
+        refused.insert(peer->id);
+        if (hosts == Hosts::kBelowTheirPart && !link_->below_its_part(peer->host)) continue;
         const auto piece = book_.next([&](PieceIndex p) { return bool{peer->has[p]}; });
-        if (piece) {
-            hand_out(*peer, *piece, now);
-        } else {
-            refused.insert(peer->id);
-        }
+        if (!piece) continue;
+        hand_out(*peer, *piece, now);
+        link_->set_wanting(id_, book_.any_left(), now);
+        return true;
     }
+    return false;
 }
 
 void Ration::State::repeat_overdue(TimePoint now) {
@@ -258,20 +281,29 @@ void Ration::State::repeat_overdue(TimePoint now) {
         }
     }
     for (const PieceIndex piece : overdue) {
-        Peer* const peer = full() ? nullptr : roster_.next(1);
+        Peer* const peer = full(now) ? nullptr : roster_.next(1);
         if (peer == nullptr) return;
         if (!peer->has[piece] && peer->find(piece) == nullptr) hand_out(*peer, piece, now);
     }
 }
 
-void Ration::State::release_when_done() {
+bool Ration::State::holds(TimePoint now) {
+    if (!link_->crowded(id_) || roster_.eligible() == 0) return false;
+    if (!held_since_) held_since_ = now;
+    if (now - *held_since_ >= options_.longest_hold + 8 * to_duration(usual_seconds_)) return false;
+    link_->hold(id_);
+    return true;
+}
+
+void Ration::State::release_when_done(TimePoint now) {
     if (released) return;
-    if (book_.all_safe()) return release();
-    if (book_.any_left() || taken_ != 0 || book_.safe_count() + handed_out_ < layout_.pieces) return;
+    const bool all_out =
+        !book_.any_left() && taken_ == 0 && book_.safe_count() + handed_out_ >= layout_.pieces;
+    if (!(all_out || book_.all_safe()) || holds(now)) return;
     // What is on the last stretch to its peer is as good as there; waiting for the word would idle the link.
-    if (waiting_ == 0) return release();
+    if (book_.all_safe() || waiting_ == 0) return release(now);
     // The last pieces leave as fast as their peers take them, and that idles half of it too.
-    if (!full()) release_to_some();
+    if (!full(now)) release_to_some();
 }
 
 void Ration::State::release_to_some() {
@@ -291,20 +323,25 @@ void Ration::State::release_to_some() {
 
 void Ration::State::give_up_when_stuck(TimePoint now) {
     if (released) return;
-    if (shoal_ == 0 || finished_ != finished_at_last_tick_ || !stuck_since_) {
+    const bool waits_in_line = handed_out_ == 0 && link_->crowded(id_);
+    if (shoal_ == 0 || waits_in_line || finished_ != finished_at_last_tick_ || !stuck_since_) {
         finished_at_last_tick_ = finished_;
         stuck_since_ = now;
     }
-    if (now - *stuck_since_ >= options_.give_up + 8 * to_duration(usual_seconds_)) release();
+    if (now - *stuck_since_ >= options_.give_up + 8 * to_duration(usual_seconds_)) release(now);
 }
 
-void Ration::State::release() {
+void Ration::State::release(TimePoint now) {
     released = true;
+    link_->set_wanting(id_, false, now);
     for (auto& [id, peer] : roster_.all()) {
+        // From now on no HAVE is looked at.
+        for (const HandOut& out : peer.hand_outs) link_->ended({id_, id, out.piece});
         if (!peer.standard && !peer.shown_all) actions.push_back({Action::What::kRelease, id});
     }
     share_.unlimit();
     tell_standard();
+    link_->serve(now);
 }
 
 }  // namespace shoal::policy

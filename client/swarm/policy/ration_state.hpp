@@ -2,33 +2,41 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 
+#include "client/swarm/policy/link_window.hpp"
 #include "client/swarm/policy/origin_set.hpp"
 #include "client/swarm/policy/piece_book.hpp"
 #include "client/swarm/policy/ration.hpp"
 #include "client/swarm/policy/roster.hpp"
 #include "client/swarm/policy/standard_share.hpp"
-#include "client/swarm/policy/window.hpp"
 
 namespace shoal::policy {
 
 /// What Ration keeps to itself: a function for each event of Ration, and the counts that their answers follow
 /// from. What can be decided without all of these counts is in the classes that it has as members.
-class Ration::State {
+class Ration::State final : private LinkWindow::Torrent {
   public:
     using Peer = Roster::Peer;
 
-    State(Layout layout, OriginId self, std::uint64_t seed, RationOptions options)
+    State(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+          std::shared_ptr<LinkWindow> link, std::function<void()> on_turn)
         : layout_(layout),
           options_(options),
           book_(layout.pieces, seed),
-          window_(layout.pieces, {.open = options.open_window}),
+          link_(std::move(link)),
+          id_(link_->join(*this, Window(layout.pieces, window_options(options)))),
+          on_turn_(std::move(on_turn)),
           origins_(self),
           share_(layout.piece_size) {}
+    State(const State&) = delete;
+    State& operator=(const State&) = delete;
+    ~State();
 
-    void join(PeerId id, Kind kind, std::uint32_t group, TimePoint now);
+    void join(PeerId id, Kind kind, std::uint32_t group, HostId host, TimePoint now);
     void leave(PeerId id, TimePoint now);
     void has(PeerId id, std::span<const PieceIndex> pieces, TimePoint now);
     void has_all(PeerId id, TimePoint now);
@@ -43,6 +51,7 @@ class Ration::State {
     bool released = false;
 
   private:
+    [[nodiscard]] static Window::Options window_options(const RationOptions& options);
     void heard_have(Peer& peer, TimePoint now);
     void heard(Peer& peer, TimePoint now);
     void end_silence(Peer& peer);
@@ -67,20 +76,27 @@ class Ration::State {
     /// use the link meanwhile.
     [[nodiscard]] bool is_late(const Peer& peer, const HandOut& out, TimePoint now) const;
     void hand_out_more(TimePoint now);
+    bool hand_out_one(Hosts hosts, TimePoint now) override;
+    void end_hold(TimePoint now) override { release_when_done(now); }
+    void had_a_turn() override {
+        if (on_turn_) on_turn_();
+    }
+    /// Whether it stays hidden for the sake of other torrents, although it could be released.
+    [[nodiscard]] bool holds(TimePoint now);
     void repeat_overdue(TimePoint now);
-    void release_when_done();
+    void release_when_done(TimePoint now);
     void release_to_some();
     [[nodiscard]] bool stalled(const Peer& peer, const HandOut& out, TimePoint now) const;
-    [[nodiscard]] std::uint32_t window() const {
-        return options_.window != 0 ? options_.window : window_.size();
-    }
+    [[nodiscard]] std::uint32_t window() const { return link_->size(); }
     void give_up_when_stuck(TimePoint now);
-    void release();
+    void release(TimePoint now);
     /// A piece that is sent whole leaves its place: on slow links its HAVE comes seconds later, behind much
     /// else, and the link would idle until then. But peers that never claim anything get no more.
-    [[nodiscard]] bool full() const {
+    [[nodiscard]] bool full(TimePoint now) const override {
         const std::uint32_t spare = options_.window == 0 ? late_ : 0;  // a window that was chosen stays
-        return waiting_ >= window() + spare || handed_out_ >= kMostUnclaimed * window();
+        const LinkWindow::Load others = link_->others(id_, now);
+        return waiting_ + others.unsent >= window() + spare ||
+               handed_out_ + others.pieces >= kMostUnclaimed * window();
     }
     static constexpr std::uint32_t kMostUnclaimed = 3;
     /// What the share decided, as actions.
@@ -90,7 +106,9 @@ class Ration::State {
     RationOptions options_;
     PieceBook book_;
     Roster roster_;
-    Window window_;
+    std::shared_ptr<LinkWindow> link_;
+    LinkWindow::TorrentId id_;
+    std::function<void()> on_turn_;
     OriginSet origins_;
     StandardShare share_;
     std::uint32_t handed_out_ = 0;  ///< to shoal peers
@@ -108,6 +126,7 @@ class Ration::State {
     std::uint64_t finished_at_last_tick_ = 0;
     TimePoint swept_{};
     std::optional<TimePoint> stuck_since_;
+    std::optional<TimePoint> held_since_;
 };
 
 }  // namespace shoal::policy

@@ -28,6 +28,7 @@ class Roster {
         PeerId id = 0;
         bool standard = false;
         std::uint32_t group = 0;
+        HostId host = 0;
         std::vector<bool> has;
         std::uint32_t has_count = 0;
         std::vector<bool> proven;  ///< of what it has: sent to it whole

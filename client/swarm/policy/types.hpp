@@ -13,6 +13,8 @@ using Duration = std::chrono::steady_clock::duration;
 
 /// Chosen by the caller, one a connection, never used again for another.
 using PeerId = std::uint32_t;
+/// The same for all connections of one machine, whatever their torrents.
+using HostId = std::uint64_t;
 using PieceIndex = std::uint32_t;
 /// A random number that an origin draws when it starts.
 using OriginId = std::uint64_t;

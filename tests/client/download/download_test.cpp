@@ -303,6 +303,22 @@ TEST_F(DownloadSteps, GiveUpWhereNothingComesForTooLong) {
     EXPECT_EQ(failure(), ExitCode::kNoPeer);
 }
 
+TEST_F(DownloadSteps, WaitWhileTheOriginSendsOlderTorrents) {
+    options_.timeout = 30s;
+    start();
+    torrent().status.state = TorrentStatus::State::kDownloading;
+    wait(20s);
+    torrent().status.origins_at_work = now_;
+    wait(29s);
+    say(Flushed{id()});
+    say(ResumeDataReady{id(), {false, false}, ""});
+    EXPECT_FALSE(download_->over());
+    wait(1s);
+    say(Flushed{id()});
+    say(ResumeDataReady{id(), {false, false}, ""});
+    EXPECT_EQ(failure(), ExitCode::kNoPeer);
+}
+
 TEST_F(DownloadSteps, KeepWhatIsThereWhereTheDiskIsFull) {
     start();
     write(torrent().spec.folder / "show/a", 'a');
