@@ -73,6 +73,7 @@ void TorrentPolicy::on_files_checked() {
 std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection& connection) {
     if (connection.type() != lt::connection_type::bittorrent) return nullptr;
     connections_.push_back(connection);
+    if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
     use_equal_slots(connection);
     if (rations_) {
         if (ration_ == nullptr) {
@@ -89,6 +90,14 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     if (options_->ration)
         Connection(connection).add_extension(std::make_shared<StandardPeer>(connection, weak_from_this()));
     return std::make_shared<LeecherPeer>(connection, weak_from_this());
+}
+
+void TorrentPolicy::ration_beside_large_ones() {
+    // While others ration, libtorrent chokes nobody. The queue of slots would send it to all peers at once.
+    constexpr auto kTwoTicks = std::chrono::seconds(2);
+    if (one_piece_ == nullptr || !complete_from_start_ || now() - uplink_->large_rationed > kTwoTicks) return;
+    one_piece_ = nullptr;
+    rations_ = true;
 }
 
 void TorrentPolicy::use_equal_slots(const Connection& connection) {
@@ -285,6 +294,8 @@ void TorrentPolicy::publish(double pieces_sent) {
     if (ration_ != nullptr) {
         view_->ration = ration_->status();
         if (!view_->ration->released) uplink_->choose();
+        if (!view_->ration->released && torrent_.torrent_file()->num_pieces() > 1)
+            uplink_->large_rationed = now();
     }
     view_->rationing_origins = static_cast<int>(origins_.size());
     for (const Origin& origin : origins_)

@@ -42,6 +42,8 @@ struct Uplink {
     std::shared_ptr<policy::LinkWindow> window = std::make_shared<policy::LinkWindow>();
     /// When a piece last came of any torrent that the origin at this address rations.
     std::map<libtorrent::address, policy::TimePoint> origins_at_work;
+    /// When a torrent of several pieces was last seen to ration; at most a tick ago while one does.
+    policy::TimePoint large_rationed{};
     bool chooses = false;             ///< one of them chose itself whom it serves, since the session looked
     std::function<void()> on_choice;  ///< called when that becomes so
     double pieces_sent = 0;           ///< since the session looked
@@ -130,6 +132,8 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
 
     /// It downloads nothing, and had no peer since the last tick.
     [[nodiscard]] bool idles();
+    /// Before the first connection of a torrent of one piece.
+    void ration_beside_large_ones();
     void send_decisions();
     void use_equal_slots(const Connection& connection);
     /// Once the manifest is here, and what of the content.
@@ -157,6 +161,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     bool complete_from_start_ = false;
     bool checked_ = false;
     bool rations_ = false;
+    bool was_connected_ = false;
     bool downloads_ = false;
     /// From the first connection on: most torrents of a daemon idle.
     std::unique_ptr<policy::Ration> ration_;
