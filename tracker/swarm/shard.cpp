@@ -65,15 +65,15 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
                                        UnixSeconds now, Random random, AnnounceAnswer& answer) {
     answer.peers.clear();
     answer.counts = {};
-    const auto known = by_hash_.find(request.info_hash);
-    const bool is_known = known != by_hash_.end();
+    const auto* const known = by_hash_.find(request.info_hash);
+    const bool is_known = known != nullptr;
     answer.interval = jittered(
-        interval_for(request, contact, is_known ? swarms_[known->second].get() : nullptr, now), random);
+        interval_for(request, contact, is_known ? swarms_[known->index].get() : nullptr, now), random);
     answer.min_interval = std::max<UnixSeconds>(options_.interval / 2, 1);
     if (request.event == Event::kStopped) {
         if (!is_known) return std::nullopt;
-        Swarm& swarm = *swarms_[known->second];
-        const std::uint32_t place = directory_.find({known->second, request.key, contact});
+        Swarm& swarm = *swarms_[known->index];
+        const std::uint32_t place = directory_.find({known->index, request.key, contact});
         if (place != PeerPool::kNone) {
             if (completed_unheard(pool_[place], request)) count_completion(place);
             pool_[place].last_seen = now;
@@ -84,7 +84,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
     }
     if (!is_known && options_.max_swarms != 0 && context_.swarm_count >= options_.max_swarms)
         return Failure{"this tracker has as many swarms as it takes", kRetryMinutes};
-    const std::uint32_t swarm_index = is_known ? known->second : add_swarm(request.info_hash, now);
+    const std::uint32_t swarm_index = is_known ? known->index : add_swarm(request.info_hash, now);
     Swarm& swarm = *swarms_[swarm_index];
     const PeerName name{swarm_index, request.key, contact};
     std::uint32_t place = directory_.find(name);
@@ -150,8 +150,8 @@ UnixSeconds Shard::longest_interval(const PeerContact& contact) const {
 }
 
 void Shard::register_torrent(const SwarmRecord& torrent, UnixSeconds now) {
-    const auto known = by_hash_.find(torrent.info_hash);
-    const std::uint32_t index = known == by_hash_.end() ? add_swarm(torrent.info_hash, now) : known->second;
+    const auto* const known = by_hash_.find(torrent.info_hash);
+    const std::uint32_t index = known == nullptr ? add_swarm(torrent.info_hash, now) : known->index;
     Swarm& swarm = *swarms_[index];
     swarm.registered = true;
     swarm.registered_at = std::max(now, swarm.registered_at + 1);  // later also within the same second
@@ -162,14 +162,14 @@ void Shard::register_torrent(const SwarmRecord& torrent, UnixSeconds now) {
 }
 
 std::vector<InfoHash> Shard::unregister_torrent(const InfoHash& info_hash, UnixSeconds now) {
-    const auto known = by_hash_.find(info_hash);
-    if (known == by_hash_.end() || !swarms_[known->second]->registered) return {};
-    Swarm& swarm = *swarms_[known->second];
+    const auto* const known = by_hash_.find(info_hash);
+    if (known == nullptr || !swarms_[known->index]->registered) return {};
+    Swarm& swarm = *swarms_[known->index];
     swarm.registered = false;
     swarm.registered_at = std::max(now, swarm.registered_at + 1);
     swarm.name.clear();
     swarm.size = 0;
-    mark_swarm_changed(known->second);
+    mark_swarm_changed(known->index);
     std::vector<InfoHash> info_hashes = std::exchange(swarm.hybrid, {});
     if (info_hashes.empty()) info_hashes.push_back(info_hash);
     return info_hashes;
@@ -229,7 +229,7 @@ std::uint32_t Shard::add_swarm(const InfoHash& info_hash, UnixSeconds now) {
     swarm.number = next_swarm_number_++;
     swarm.created = swarm.last_active = swarm.last_join = now;
     context_.swarm_count.fetch_add(1);
-    by_hash_.emplace(info_hash, index);
+    by_hash_.insert(swarm, index);
     mark_swarm_changed(index);
     return index;
 }
@@ -240,7 +240,7 @@ void Shard::remove_swarm(std::uint32_t index) {
     if (swarms_[index]->changed) std::erase(changed_swarms_, index);
     if (swarms_[index]->unshared) std::erase(unshared_swarms_, index);
     context_.swarm_count.fetch_sub(1);
-    by_hash_.erase(swarms_[index]->info_hash);
+    by_hash_.erase(*swarms_[index]);
     swarms_[index].reset();
     free_swarms_.push_back(index);
 }

@@ -17,6 +17,7 @@
 #include "tracker/swarm/random.hpp"
 #include "tracker/swarm/sites.hpp"
 #include "tracker/swarm/swarm.hpp"
+#include "tracker/swarm/swarm_index.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 
 namespace shoal::tracker {
@@ -154,7 +155,7 @@ class Shard {
     UnixSeconds share_period_ = std::max<UnixSeconds>(options_.interval / 2, 1);
     PeerPool pool_{context_.peer_blocks};
     PeerDirectory directory_{pool_};
-    std::unordered_map<InfoHash, std::uint32_t> by_hash_;
+    SwarmIndex by_hash_;
     std::vector<std::unique_ptr<Swarm>> swarms_;
     std::vector<std::uint32_t> free_swarms_;
     std::uint64_t next_swarm_number_ = 0;

@@ -141,7 +141,8 @@ void Shard::restore(const SwarmRecord& record, std::uint64_t number) {
         swarm->estimate.restore(record.size);
     }
     swarm->last_active = swarm->last_join = record.last_active;
-    if (!by_hash_.emplace(record.info_hash, index).second) return;
+    if (by_hash_.find(record.info_hash) != nullptr) return;
+    by_hash_.insert(*swarm, index);
     swarms_.push_back(std::move(swarm));
     context_.swarm_count.fetch_add(1);
     by_number_.emplace(number, index);

@@ -73,10 +73,10 @@ bool outdoes(const SwarmRecord& news, const Swarm& known) {
 std::optional<bool> Shard::merge(const SwarmRecord& record, std::optional<std::uint64_t> from,
                                  UnixSeconds now) {
     const Merging merging(merging_);
-    const auto known = by_hash_.find(record.info_hash);
-    if (known == by_hash_.end() && options_.max_swarms != 0 && context_.swarm_count >= options_.max_swarms)
+    const auto* const known = by_hash_.find(record.info_hash);
+    if (known == nullptr && options_.max_swarms != 0 && context_.swarm_count >= options_.max_swarms)
         return std::nullopt;
-    const std::uint32_t index = known != by_hash_.end() ? known->second : add_swarm(record.info_hash, now);
+    const std::uint32_t index = known != nullptr ? known->index : add_swarm(record.info_hash, now);
     Swarm& swarm = *swarms_[index];
     swarm.created = std::min(swarm.created, record.created);
     take_counts(swarm, record, from, options_.tracker);
@@ -91,13 +91,13 @@ std::optional<bool> Shard::merge(const SwarmRecord& record, std::optional<std::u
 }
 
 void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
-    const auto known = by_hash_.find(record.info_hash);
-    if (known == by_hash_.end()) return;  // its swarm is over the cap
-    Swarm& swarm = *swarms_[known->second];
+    const auto* const known = by_hash_.find(record.info_hash);
+    if (known == nullptr) return;  // its swarm is over the cap
+    Swarm& swarm = *swarms_[known->index];
     const UnixSeconds last_seen = std::min(record.last_seen, now);
     const UnixSeconds expires = (kept ? now : last_seen) + record.lifetime;
-    std::uint32_t place = directory_.find({known->second, record.key, record.contact});
-    settle_count(known->second, place, record.contact, record.counted_by);
+    std::uint32_t place = directory_.find({known->index, record.key, record.contact});
+    settle_count(known->index, place, record.contact, record.counted_by);
     // What is kept may be old: it tells nothing of a peer that was heard of since, or that is lost since.
     const bool known_better = place != PeerPool::kNone && ((kept && pool_[place].last_seen >= last_seen) ||
                                                            outdoes(pool_[place], record, last_seen));
@@ -111,9 +111,9 @@ void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
     const Merging merging(merging_);
     if (place == PeerPool::kNone) {
         if (expires <= now) return;
-        const PeerContact contact = free_ports(known->second, record.contact, last_seen, now);
-        replace_holders({known->second, record.key, contact}, now);
-        place = add_peer(known->second, contact, record.key, now);
+        const PeerContact contact = free_ports(known->index, record.contact, last_seen, now);
+        replace_holders({known->index, record.key, contact}, now);
+        place = add_peer(known->index, contact, record.key, now);
         Peer& peer = pool_[place];
         peer.first_seen = std::min(record.first_seen, last_seen);
         peer.last_seen = last_seen;
@@ -126,7 +126,7 @@ void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
         PeerContact reachable = peer.contact;
         reachable.peer_id = record.contact.peer_id;
         reachable.take_addresses(record.contact);
-        const PeerContact contact = free_ports(known->second, reachable, last_seen, now);
+        const PeerContact contact = free_ports(known->index, reachable, last_seen, now);
         const std::uint32_t key = record.key != 0 ? record.key : peer.key;
         if (contact != peer.contact || key != peer.key) rename(place, contact, key, now);
     }
@@ -159,10 +159,10 @@ void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
 }
 
 void Shard::merge(const RemovedPeer& removed) {
-    const auto known = by_hash_.find(removed.info_hash);
-    if (known == by_hash_.end()) return;
-    const std::uint32_t place = directory_.find({known->second, 0, removed.contact});
-    settle_count(known->second, place, removed.contact, removed.counted_by);
+    const auto* const known = by_hash_.find(removed.info_hash);
+    if (known == nullptr) return;
+    const std::uint32_t place = directory_.find({known->index, 0, removed.contact});
+    settle_count(known->index, place, removed.contact, removed.counted_by);
     if (place == PeerPool::kNone) return;
     if (pool_[place].last_seen > removed.last_seen) {
         share_peer(place);  // it is here, whatever the other tracker has not heard of

@@ -52,8 +52,8 @@ std::vector<Rank> cut(std::vector<Rank> ranks, std::size_t offset, std::size_t m
 }  // namespace
 
 SwarmCounts Shard::scrape(const InfoHash& info_hash) const {
-    const auto known = by_hash_.find(info_hash);
-    return known == by_hash_.end() ? SwarmCounts{} : swarms_[known->second]->counts();
+    const auto* const known = by_hash_.find(info_hash);
+    return known == nullptr ? SwarmCounts{} : swarms_[known->index]->counts();
 }
 
 void Shard::add_to(SwarmTotals& totals) const {
@@ -78,18 +78,18 @@ void Shard::look_at_all(const std::function<void(const SwarmGlance&)>& look) con
 }
 
 std::optional<SwarmView> Shard::view(const InfoHash& info_hash, UnixSeconds now, std::size_t named) const {
-    const auto known = by_hash_.find(info_hash);
-    if (known == by_hash_.end()) return std::nullopt;
-    SwarmView out = view(*swarms_[known->second]);
-    out.progress = progress(*swarms_[known->second], now, named);
+    const auto* const known = by_hash_.find(info_hash);
+    if (known == nullptr) return std::nullopt;
+    SwarmView out = view(*swarms_[known->index]);
+    out.progress = progress(*swarms_[known->index], now, named);
     return out;
 }
 
 PeerPage Shard::peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const {
     PeerPage page;
-    const auto known = by_hash_.find(info_hash);
-    if (known == by_hash_.end()) return page;
-    const Swarm& swarm = *swarms_[known->second];
+    const auto* const known = by_hash_.find(info_hash);
+    if (known == nullptr) return page;
+    const Swarm& swarm = *swarms_[known->index];
     std::vector<Rank> ranks;
     for (std::uint8_t group = 0; group < kOrder.size(); ++group) {
         const PeerState state = kOrder.at(group);
