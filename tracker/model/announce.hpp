@@ -85,6 +85,8 @@ struct AnnounceAnswer {
     std::uint32_t interval = 0;      ///< seconds
     std::uint32_t min_interval = 0;  ///< seconds
     SwarmCounts counts;
+    /// Only those that can be dialled over the request's family. For a compact request a peer may lack its
+    /// id, and an address whose port is 0.
     std::vector<PeerContact> peers;
     std::optional<IpAddress> external_ip;  ///< BEP 24
     std::string_view tracker_id;           ///< empty: none. The client says it again, as `trackerid`

@@ -59,7 +59,7 @@ struct Peer {
     static constexpr std::uint64_t kMostUploaded = (std::uint64_t{1} << 48) - 1;  ///< 281 TB
     static constexpr std::uint32_t kSwarms = 1u << 29;                            ///< of one shard
 
-    // What an answer reads of each peer that it may hold comes first: mostly one cache line has it all.
+    // What an answer reads where the swarm's list does not suffice comes first: mostly one cache line has it.
     PeerContact contact;
     UnixSeconds expires = 0;
     std::uint64_t left : 54 = 0;      ///< kMostLeft at most: see set_left()

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tracker/swarm/prefetch.hpp"
+
 namespace shoal::tracker {
 namespace {
 
@@ -9,8 +11,7 @@ constexpr std::uint32_t kMostPeers = 256;  // in one answer, whatever the option
 
 // Records are spread over memory: asking for them all before reading the first one overlaps the waits.
 void prefetch(const Peer& peer) {
-    __builtin_prefetch(&peer);
-    __builtin_prefetch(&peer.expires);
+    prefetch_bytes(&peer, sizeof peer.contact + sizeof peer.expires);
 }
 
 struct Split {
@@ -36,8 +37,8 @@ Split split_by_kind(std::uint32_t wanted, Split have) {
     return split(wanted, std::clamp(share, quarter, wanted - quarter), have);
 }
 
-std::uint32_t size_of(const std::vector<PeerLists>& sites, std::uint16_t site, PeerState state) {
-    return site < sites.size() ? static_cast<std::uint32_t>(sites[site][index_of(state)].size()) : 0;
+std::uint32_t size_of(const SiteLists& sites, std::uint16_t site, PeerState state) {
+    return site < sites.size() ? sites[site][index_of(state)].size() : 0;
 }
 
 /// Cuts 0 to size - 1 into equal parts: part i ends at size * (i + 1) / count.
@@ -84,37 +85,39 @@ AddressScope announcer_scope(const PeerContact& contact) {
 
 }  // namespace
 
-void Selection::Candidates::add(const std::vector<std::uint32_t>& list) {
+void Selection::Candidates::add(const PeerList& list) {
     if (list.empty() || count_ == kMostLists) return;
-    if (count_ == 0) first_ = list;
+    if (count_ == 0) first_ = list.peers();
     lists_[count_++] = &list;
-    size_ += static_cast<std::uint32_t>(list.size());
+    size_ += list.size();
 }
 
 void Selection::Candidates::leave_out(std::uint32_t place, std::uint32_t position) {
     std::uint32_t before = 0;
     for (std::size_t i = 0; i < count_; ++i) {
         const auto& list = *lists_[i];
-        if (position < list.size() && list[position] == place) {
+        if (position < list.size() && list.peers()[position].place == place) {
             left_out_ = before + position;
             return;
         }
-        before += static_cast<std::uint32_t>(list.size());
+        before += list.size();
     }
 }
 
-inline std::uint32_t Selection::Candidates::operator[](std::uint32_t i) const {
+inline const ListedPeer& Selection::Candidates::operator[](std::uint32_t i) const {
     if (i >= left_out_) ++i;
     if (i < first_.size()) return first_[i];
     std::size_t list = 0;
-    while (i >= lists_[list]->size()) i -= static_cast<std::uint32_t>(lists_[list++]->size());
-    return (*lists_[list])[i];
+    while (i >= lists_[list]->size()) i -= lists_[list++]->size();
+    return lists_[list]->peers()[i];
 }
 
-void Selection::choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted, AddressFamily family,
-                       UnixSeconds now, Random& random, std::vector<PeerContact>& out) {
+void Selection::choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted,
+                       const AnnounceRequest& request, UnixSeconds now, Random& random,
+                       std::vector<PeerContact>& out) {
     announcer_ = announcer;
-    family_ = family;
+    family_ = request.family;
+    lists_suffice_ = request.compact && family_ != AddressFamily::kIpv6 && now < swarm_.first_expiry;
     scope_ = announcer_scope(pool_[announcer].contact);
     now_ = now;
     random_ = &random;
@@ -174,6 +177,15 @@ bool Selection::reaches(const std::array<std::uint8_t, N>& address) const {
 }
 
 // Inline: it runs for each peer of each answer.
+inline bool Selection::add(const ListedPeer& listed) {
+    if (!suffices(listed)) return add(pool_[listed.place]);
+    if (!reaches(listed.ipv4)) return false;
+    PeerContact& shown = out_->emplace_back();
+    shown.ipv4 = listed.ipv4;
+    shown.port4 = listed.port4;
+    return true;
+}
+
 inline bool Selection::add(const Peer& peer) {
     if (peer.expires <= now_) return false;
     const PeerContact& contact = peer.contact;
@@ -195,17 +207,17 @@ void Selection::sample(const Candidates& candidates, std::uint32_t count) {
     Random random = *random_;  // a copy stays in registers
     const std::uint32_t start = random.below(size);
     const auto peer_at = [&](std::uint32_t i) {
-        return &pool_[candidates[start + i >= size ? start + i - size : start + i]];
+        return &candidates[start + i >= size ? start + i - size : start + i];
     };
     const Parts parts(size, count);
     std::array<std::uint32_t, kMostPeers> chosen;
-    std::array<const Peer*, kMostPeers> peers;
+    std::array<const ListedPeer*, kMostPeers> peers;
     Parts::Part part{};
     for (std::uint32_t i = 0; i < count; ++i) {
         part = parts.after(part);
         chosen[i] = part.begin + random.below(part.end - part.begin);
         peers[i] = peer_at(chosen[i]);
-        prefetch(*peers[i]);
+        if (!suffices(*peers[i])) prefetch(pool_[peers[i]->place]);
     }
     *random_ = random;
     for (std::uint32_t i = 0; i < count; ++i) {

@@ -27,9 +27,10 @@ class Selection {
         : pool_(pool), swarm_(swarm), site_share_(site_share) {}
 
     /// @param wants_seeds  also where the announcer counts as a seed
-    /// @param family       only peers that can be dialled over it
-    void choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted, AddressFamily family,
-                UnixSeconds now, Random& random, std::vector<PeerContact>& out);
+    /// @param request      its `family` and `compact` count: see AnnounceAnswer::peers
+    void choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted,
+                const AnnounceRequest& request, UnixSeconds now, Random& random,
+                std::vector<PeerContact>& out);
 
   private:
     /// Several lists as one, without the announcer: it is left out of the numbering, not skipped, since
@@ -42,15 +43,15 @@ class Selection {
             first_ = {};
             left_out_ = UINT32_MAX;
         }
-        void add(const std::vector<std::uint32_t>& list);
+        void add(const PeerList& list);
         void leave_out(std::uint32_t place, std::uint32_t position);
         [[nodiscard]] std::uint32_t size() const { return size_ - (left_out_ < size_ ? 1 : 0); }
-        [[nodiscard]] std::uint32_t operator[](std::uint32_t i) const;
+        [[nodiscard]] const ListedPeer& operator[](std::uint32_t i) const;
 
       private:
         static constexpr std::size_t kMostLists = 256;
-        std::array<const std::vector<std::uint32_t>*, kMostLists> lists_;
-        std::span<const std::uint32_t> first_;  ///< of lists_: without sites there is only this one
+        std::array<const PeerList*, kMostLists> lists_;
+        std::span<const ListedPeer> first_;  ///< of lists_: without sites there is only this one
         std::size_t count_ = 0;
         std::uint32_t size_ = 0;
         std::uint32_t left_out_ = UINT32_MAX;
@@ -59,7 +60,12 @@ class Selection {
     void choose_from(PeerState state, std::uint32_t count);
     void sample(const Candidates& candidates, std::uint32_t count);
     /// Adds the peer where the announcer can dial it, without an address where it can not.
+    bool add(const ListedPeer& listed);
     bool add(const Peer& peer);
+    /// Whether the list has all that the answer needs of that peer.
+    [[nodiscard]] bool suffices(const ListedPeer& listed) const {
+        return lists_suffice_ && listed.port4 != 0;
+    }
     /// Whether the announcer can dial it.
     template <std::size_t N>
     [[nodiscard]] bool reaches(const std::array<std::uint8_t, N>& address) const;
@@ -71,6 +77,7 @@ class Selection {
     AddressFamily family_ = AddressFamily::kBoth;
     AddressScope scope_ = AddressScope::kAnywhere;  ///< of the announcer
     UnixSeconds now_ = 0;
+    bool lists_suffice_ = false;  ///< the answer needs no peer ids, takes IPv4, and no peer has expired
     Random* random_ = nullptr;
     std::vector<PeerContact>* out_ = nullptr;
 };

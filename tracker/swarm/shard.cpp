@@ -104,7 +104,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
     const std::uint32_t wanted = std::min(request.numwant.value_or(options_.numwant), options_.max_peers);
     if (wanted > 0) {
         Selection(pool_, swarm, options_.site_share)
-            .choose(place, may_lack_metadata(request), wanted, request.family, now, random, answer.peers);
+            .choose(place, may_lack_metadata(request), wanted, request, now, random, answer.peers);
     }
     return std::nullopt;
 }
@@ -177,13 +177,17 @@ std::vector<InfoHash> Shard::unregister_torrent(const InfoHash& info_hash, UnixS
 
 void Shard::sweep(UnixSeconds now) {
     for (const auto& swarm : swarms_) {
-        if (swarm) swarm->stalled = 0;
+        if (!swarm) continue;
+        swarm->stalled = 0;
+        swarm->first_expiry = Swarm::kNever;
     }
     for (std::uint32_t place = 0; place < pool_.end(); ++place) {
         const Peer& peer = pool_[place];
         if (peer.state == PeerState::kFree) continue;
         if (peer.expires > now) {
-            if (stalled(peer, now)) ++swarms_[peer.swarm]->stalled;
+            Swarm& swarm = *swarms_[peer.swarm];
+            swarm.note_expiry(peer.expires);
+            if (stalled(peer, now)) ++swarm.stalled;
         } else if (is_live(peer.state)) {
             move(place, PeerState::kLost, peer.site);
         } else if (peer.expires + options_.keep_lost <= now) {
@@ -310,6 +314,7 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
     const bool pace_is_known = request.event != Event::kStarted && peer.first_seen != now;
     peer.expires = now + std::max({peer_lifetime(interval), lifetime_at_own_pace(peer, request.event, gap),
                                    pace_is_known ? 0 : lifetime_of_newcomer(contact.peer_id)});
+    swarm.note_expiry(peer.expires);
     peer.last_seen = now;
     peer.heard_here = 1;
     swarm.last_active = now;
@@ -389,6 +394,8 @@ void Shard::rename(std::uint32_t place, const PeerContact& contact, std::uint32_
     if (contact.address() != peer.contact.address()) share_removal(peer);
     peer.contact = contact;
     peer.key = key;
+    if (peer.state != PeerState::kFree)
+        swarms_[peer.swarm]->list(peer.site, peer.state).set(peer.position, {place, contact});
     count_address(peer, 1);
     directory_.insert(place);
 }
@@ -408,18 +415,14 @@ void Shard::move(std::uint32_t place, PeerState state, std::uint16_t site) {
     Peer& peer = pool_[place];
     Swarm& swarm = *swarms_[peer.swarm];
     if (peer.state != PeerState::kFree) {
-        auto& from = swarm.list(peer.site, peer.state);
-        from[peer.position] = from.back();
-        pool_[from[peer.position]].position = peer.position;
-        from.pop_back();
+        const std::uint32_t moved = swarm.list(peer.site, peer.state).remove(peer.position);
+        pool_[moved].position = peer.position;
         --swarm.totals[index_of(peer.state)];
     }
     peer.state = state;
     peer.site = site;
     if (state != PeerState::kFree) {
-        auto& to = swarm.list(site, state);
-        peer.position = static_cast<std::uint32_t>(to.size());
-        to.push_back(place);
+        peer.position = swarm.list(site, state).add({place, peer.contact});
         ++swarm.totals[index_of(state)];
     }
     mark_peer_changed(place);

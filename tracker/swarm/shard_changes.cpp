@@ -179,6 +179,7 @@ void Shard::restore(const PeerRecord& record, std::uint64_t swarm_number, std::u
     directory_.insert(place);
     count_address(peer, 1);
     Swarm& swarm = *swarms_[peer.swarm];
+    swarm.note_expiry(peer.expires);
     // What it has left by now is less than the size, which the earlier run may have known.
     peer.claims = peer.left_known && !peer.paused && swarm.estimate.bytes() == 0;
     if (peer.claims != 0) swarm.estimate.add(peer.left);

@@ -152,6 +152,7 @@ void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
     peer.last_seen = last_seen;
     peer.heard_here = 0;
     peer.expires = expires;
+    swarm.note_expiry(expires);
     swarm.last_active = std::max(swarm.last_active, last_seen);
     const std::uint16_t site = context_.sites.size() == 0 ? 0 : context_.sites.of(peer.contact.address());
     const PeerState state = state_of(record);

@@ -96,7 +96,8 @@ PeerPage Shard::peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuer
         if (!fits(state, query.filter)) continue;
         for (std::size_t site = 0; site < swarm.sites.size(); ++site) {
             if (query.site && *query.site != context_.sites.name(static_cast<std::uint16_t>(site))) continue;
-            for (const std::uint32_t place : swarm.sites[site][index_of(state)]) {
+            for (const ListedPeer& listed : swarm.sites[site][index_of(state)].peers()) {
+                const std::uint32_t place = listed.place;
                 if (query.filter == PeerFilter::kStalled && !stalled(pool_[place], now)) continue;
                 ranks.push_back({group, order_of(pool_[place], now), place});
             }
@@ -139,30 +140,30 @@ ProgressView Shard::progress(const Swarm& swarm, UnixSeconds now, std::size_t na
         if (std::all_of(lists.begin(), lists.end(), [](const auto& list) { return list.empty(); })) continue;
         ProgressCount part(swarm.torrent_size());
         for (const PeerState state : {PeerState::kLeecher, PeerState::kPartialSeed}) {
-            const auto& list = lists[index_of(state)];
+            const auto list = lists[index_of(state)].peers();
             const auto looked_at =
                 static_cast<std::size_t>(std::ceil(sample * static_cast<double>(list.size())));
             for (std::size_t i = 0; i < looked_at; ++i) {
-                const Peer& peer = pool_[list[i]];
+                const Peer& peer = pool_[list[i].place];
                 const bool leecher = state == PeerState::kLeecher;
                 part.add_peer(peer.left_known != 0, peer.left, static_cast<double>(peer.rate.value()),
                               leecher, leecher && stalled(peer, now));
-                if (leecher) behind.push_back({0, order_of(peer, now), list[i]});
+                if (leecher) behind.push_back({0, order_of(peer, now), list[i].place});
             }
         }
         part.scale_to(lists[index_of(PeerState::kLeecher)].size() +
                       lists[index_of(PeerState::kPartialSeed)].size());
         part.add_seeds(lists[index_of(PeerState::kSeed)].size());
-        for (const std::uint32_t place : lists[index_of(PeerState::kLost)])
-            lost.push_back({0, order_of(pool_[place], now), place});
+        for (const ListedPeer& listed : lists[index_of(PeerState::kLost)].peers())
+            lost.push_back({0, order_of(pool_[listed.place], now), listed.place});
         all.add(part);
         if (context_.sites.size() == 0) continue;
         SitePart& view = out.sites.emplace_back();
         view.name = context_.sites.name(site);
-        view.seeds = static_cast<std::uint32_t>(lists[index_of(PeerState::kSeed)].size());
-        view.leechers = static_cast<std::uint32_t>(lists[index_of(PeerState::kLeecher)].size());
-        view.partial_seeds = static_cast<std::uint32_t>(lists[index_of(PeerState::kPartialSeed)].size());
-        view.lost = static_cast<std::uint32_t>(lists[index_of(PeerState::kLost)].size());
+        view.seeds = lists[index_of(PeerState::kSeed)].size();
+        view.leechers = lists[index_of(PeerState::kLeecher)].size();
+        view.partial_seeds = lists[index_of(PeerState::kPartialSeed)].size();
+        view.lost = lists[index_of(PeerState::kLost)].size();
         view.stalled = part.stalled();
         view.rate = part.rate();
         if (const auto shares = part.shares()) view.mean = shares->mean;

@@ -1,17 +1,39 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <vector>
 
 #include "tracker/swarm/peer.hpp"
+#include "tracker/swarm/peer_list.hpp"
 #include "tracker/swarm/size_estimate.hpp"
 
 namespace shoal::tracker {
 
-/// Numbers of the peer pool, in no order, by PeerState.
-using PeerLists = std::array<std::vector<std::uint32_t>, kListedStates>;
+/// By PeerState.
+using PeerLists = std::array<PeerList, kListedStates>;
+
+/// A swarm's lists by site; 0: of no site. Those of no site lie in the swarm itself, which saves an announce
+/// one wait for memory.
+class SiteLists {
+  public:
+    [[nodiscard]] std::size_t size() const { return 1 + of_sites_.size(); }
+    [[nodiscard]] const PeerLists& operator[](std::size_t site) const {
+        return site == 0 ? of_no_site_ : of_sites_[site - 1];
+    }
+    /// Makes them where they are not there yet.
+    [[nodiscard]] PeerLists& of(std::size_t site) {
+        if (of_sites_.size() < site) of_sites_.resize(site);
+        return site == 0 ? of_no_site_ : of_sites_[site - 1];
+    }
+
+  private:
+    std::vector<PeerLists> of_sites_;
+    PeerLists of_no_site_;
+};
 
 constexpr std::size_t index_of(PeerState state) {
     return static_cast<std::size_t>(state);
@@ -19,15 +41,23 @@ constexpr std::size_t index_of(PeerState state) {
 
 /// All that a shard knows of one torrent's swarm. A record: the shard keeps its counts and lists in step.
 struct Swarm {
+    static constexpr UnixSeconds kNever = std::numeric_limits<UnixSeconds>::max();
+
+    // What each announce reads comes first, in adjacent cache lines.
     InfoHash info_hash;
+    std::uint32_t completed = 0;  ///< of all trackers
+    UnixSeconds last_active = 0;
+    UnixSeconds last_join = 0;
+    /// No live peer expires earlier. Until then an answer need not look at each peer's own time.
+    UnixSeconds first_expiry = kNever;
+    std::array<std::uint32_t, kListedStates> totals{};
+    SiteLists sites;
+
     std::uint64_t number = 0;
-    std::uint32_t completed = 0;       ///< of all trackers
     std::uint32_t completed_here = 0;  ///< of these, what this tracker counted
     bool counted_here = false;         ///< this tracker ever counted one: also a count of 0 is to be told
     std::vector<TrackerCount> counted_elsewhere;
     UnixSeconds created = 0;
-    UnixSeconds last_active = 0;
-    UnixSeconds last_join = 0;
     std::uint32_t stalled = 0;  ///< leechers, as of the last sweep
     bool changed = false;
     bool unshared = false;  ///< waits in the shard's list of what other trackers do not know yet
@@ -37,9 +67,8 @@ struct Swarm {
     std::uint64_t size = 0;        ///< while it is registered
     std::vector<InfoHash> hybrid;  ///< as in SwarmRecord
     SizeEstimate estimate;         ///< while it is not
-    std::array<std::uint32_t, kListedStates> totals{};
-    std::vector<PeerLists> sites;  ///< by site; 0: of no site
 
+    void note_expiry(UnixSeconds expires) { first_expiry = std::min(first_expiry, expires); }
     void add_up_completed() {
         completed = completed_here;
         for (const TrackerCount& other : counted_elsewhere) completed += other.completed;
@@ -57,9 +86,8 @@ struct Swarm {
         const std::uint32_t leechers = count(PeerState::kLeecher);
         return {count(PeerState::kSeed), leechers + count(PeerState::kPartialSeed), leechers, completed};
     }
-    [[nodiscard]] std::vector<std::uint32_t>& list(std::uint16_t site, PeerState state) {
-        if (sites.size() <= site) sites.resize(site + std::size_t{1});
-        return sites[site][index_of(state)];
+    [[nodiscard]] PeerList& list(std::uint16_t site, PeerState state) {
+        return sites.of(site)[index_of(state)];
     }
 };
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tracker/model/id.hpp"
+#include "tracker/swarm/prefetch.hpp"
 #include "tracker/swarm/swarm.hpp"
 
 namespace shoal::tracker {
@@ -31,7 +32,7 @@ class SwarmIndex {
     }
     /// Asks for the memory that guess() reads.
     void prefetch(const InfoHash& info_hash) const {
-        __builtin_prefetch(&slots_[hash_of(info_hash) & mask()]);
+        prefetch_bytes(&slots_[hash_of(info_hash) & mask()], sizeof(Entry));
     }
 
     /// @param swarm  is not in the index yet, and stays at its address until it is erased
