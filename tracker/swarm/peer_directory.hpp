@@ -25,6 +25,14 @@ class PeerDirectory {
         if (place == PeerPool::kNone) place = by_id6_.find(name);
         return place != PeerPool::kNone ? place : by_key_.find(name);
     }
+    /// Mostly the peer with that id at that address. It reads no peer.
+    [[nodiscard]] std::uint32_t guess(const PeerName& name) const {
+        return name.contact.has_ipv4() ? by_id4_.guess(name) : by_id6_.guess(name);
+    }
+    /// Asks for the memory that guess() reads.
+    void prefetch(const PeerName& name) const {
+        name.contact.has_ipv4() ? by_id4_.prefetch(name) : by_id6_.prefetch(name);
+    }
     /// The peer that can be dialled at that IPv4 endpoint.
     [[nodiscard]] std::uint32_t find_by_endpoint4(const PeerName& name) const {
         return by_endpoint4_.find(name);
