@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <optional>
@@ -55,8 +56,12 @@ struct PeerContact {
     std::uint16_t port6 = 0;
 
     void set(const IpAddress& address, std::uint16_t port);
-    [[nodiscard]] bool has_ipv4() const { return ipv4 != decltype(ipv4){}; }
-    [[nodiscard]] bool has_ipv6() const { return ipv6 != decltype(ipv6){}; }
+    // As numbers: to compare arrays g++ calls memcmp.
+    [[nodiscard]] bool has_ipv4() const { return std::bit_cast<std::uint32_t>(ipv4) != 0; }
+    [[nodiscard]] bool has_ipv6() const {
+        const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(ipv6);
+        return (halves[0] | halves[1]) != 0;
+    }
     /// IPv4 where it has both.
     [[nodiscard]] IpAddress address() const { return has_ipv4() ? IpAddress::v4(ipv4) : IpAddress::v6(ipv6); }
     /// Takes the addresses that `news` has. That of the other family stays: it came with another announce of
@@ -72,6 +77,12 @@ struct PeerContact {
         }
     }
     bool operator==(const PeerContact&) const = default;
+};
+
+/// An announce that is about to be answered.
+struct ExpectedAnnounce {
+    InfoHash info_hash;
+    PeerContact contact;  ///< its ports do not matter
 };
 
 struct SwarmCounts {

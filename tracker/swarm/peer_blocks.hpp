@@ -11,7 +11,7 @@ namespace shoal::tracker {
 
 /// The memory of all shards' peers, in huge pages where the system has them. Any number of threads at once.
 ///
-/// An answer reads fifty peers. Among millions each lies in another page of 4 KiB, and the processor takes
+/// An answer may read fifty peers. Among millions each lies in another page of 4 KiB, and the processor takes
 /// longer to look up the pages than to read the peers.
 class PeerBlocks {
   public:

@@ -29,9 +29,9 @@ class PeerDirectory {
     [[nodiscard]] std::uint32_t guess(const PeerName& name) const {
         return name.contact.has_ipv4() ? by_id4_.guess(name) : by_id6_.guess(name);
     }
-    /// Asks for the memory that guess() reads.
-    void prefetch(const PeerName& name) const {
-        name.contact.has_ipv4() ? by_id4_.prefetch(name) : by_id6_.prefetch(name);
+    /// Where guess() begins to read.
+    [[nodiscard]] Memory memory(const PeerName& name) const {
+        return name.contact.has_ipv4() ? by_id4_.memory(name) : by_id6_.memory(name);
     }
     /// The peer that can be dialled at that IPv4 endpoint.
     [[nodiscard]] std::uint32_t find_by_endpoint4(const PeerName& name) const {

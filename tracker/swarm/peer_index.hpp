@@ -35,10 +35,9 @@ class PeerIndex {
     [[nodiscard]] std::uint32_t guess(const PeerName& name) const {
         return search(name, [](std::uint32_t) { return true; });
     }
-    /// Asks for the memory that guess() reads.
-    void prefetch(const PeerName& name) const {
-        if (!slots_.empty() && Rule::applies(name))
-            prefetch_bytes(&slots_[Rule::hash(name) & mask()], sizeof(std::uint32_t));
+    /// Where guess() begins to read.
+    [[nodiscard]] Memory memory(const PeerName& name) const {
+        return slots_.empty() ? Memory{} : memory_of(slots_[Rule::hash(name) & mask()]);
     }
 
     void insert(std::uint32_t place) {

@@ -52,10 +52,10 @@ class PeerList {
         return last.place;
     }
 
-    /// Asks for the memory of a short list. Of a long one an answer reads only a small part.
-    void prefetch() const {
+    /// What is worth a prefetch. That is nothing of a long list, of which an answer reads only a small part.
+    [[nodiscard]] Memory memory() const {
         constexpr std::size_t kLongest = 256;
-        if (!empty() && size() <= kLongest) prefetch_bytes(peers_.data(), peers().size_bytes());
+        return size() <= kLongest ? std::as_bytes(peers()) : Memory{};
     }
 
   private:

@@ -2,16 +2,15 @@
 
 #include <algorithm>
 
-#include "tracker/swarm/prefetch.hpp"
-
 namespace shoal::tracker {
 namespace {
 
 constexpr std::uint32_t kMostPeers = 256;  // in one answer, whatever the options say
 
 // Records are spread over memory: asking for them all before reading the first one overlaps the waits.
-void prefetch(const Peer& peer) {
-    prefetch_bytes(&peer, sizeof peer.contact + sizeof peer.expires);
+void prefetch_contact(const Peer& peer) {
+    __builtin_prefetch(&peer);
+    __builtin_prefetch(&peer.expires);
 }
 
 struct Split {
@@ -217,7 +216,7 @@ void Selection::sample(const Candidates& candidates, std::uint32_t count) {
         part = parts.after(part);
         chosen[i] = part.begin + random.below(part.end - part.begin);
         peers[i] = peer_at(chosen[i]);
-        if (!suffices(*peers[i])) prefetch(pool_[peers[i]->place]);
+        if (!suffices(*peers[i])) prefetch_contact(pool_[peers[i]->place]);
     }
     *random_ = random;
     for (std::uint32_t i = 0; i < count; ++i) {

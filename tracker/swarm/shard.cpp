@@ -65,7 +65,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
                                        UnixSeconds now, Random random, AnnounceAnswer& answer) {
     answer.peers.clear();
     answer.counts = {};
-    const auto* const known = by_hash_.find(request.info_hash);
+    const auto* const known = find_and_prefetch(request.info_hash, contact);
     const bool is_known = known != nullptr;
     answer.interval = jittered(
         interval_for(request, contact, is_known ? swarms_[known->index].get() : nullptr, now), random);

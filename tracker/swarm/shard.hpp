@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <deque>
@@ -14,6 +15,7 @@
 #include "tracker/swarm/host_load.hpp"
 #include "tracker/swarm/peer_directory.hpp"
 #include "tracker/swarm/peer_pool.hpp"
+#include "tracker/swarm/prefetch.hpp"
 #include "tracker/swarm/random.hpp"
 #include "tracker/swarm/sites.hpp"
 #include "tracker/swarm/swarm.hpp"
@@ -30,6 +32,9 @@ struct ShardContext {
     std::atomic<std::uint64_t> peer_count{0};  ///< also of those that are gone and not forgotten
     HostLoad host_load;
     PeerBlocks peer_blocks;
+
+    /// About a megabyte: a processor's own cache holds that, and prefetching would only cost time.
+    [[nodiscard]] bool fits_in_cache() const { return peer_count.load(std::memory_order_relaxed) < 8192; }
 };
 
 /// Who was counted among a swarm's completions.
@@ -48,6 +53,15 @@ class Shard {
     /// others keep the peer until its time is over, and may have counted its completion too.
     static constexpr std::size_t kMostUnsharedRemovals = 16'384;
 
+    /// What an announce reads from memory, in its order. Only what one step has read tells where the next one
+    /// reads.
+    enum class Step : std::uint8_t {
+        kIndex,  ///< the entry of its info-hash
+        kSwarm,  ///< the swarm, and the announcer's entry in the directory
+        kPeers   ///< the announcer's record, and the swarm's lists
+    };
+    using Reads = std::array<Memory, 3>;
+
     explicit Shard(ShardContext& context) : context_(context), options_(context.options) {}
     Shard(const Shard&) = delete;
     Shard& operator=(const Shard&) = delete;
@@ -56,6 +70,9 @@ class Shard {
 
     std::optional<Failure> announce(const AnnounceRequest& request, const PeerContact& contact,
                                     UnixSeconds now, Random random, AnnounceAnswer& answer)
+        SHOAL_REQUIRES(mutex);
+    /// What that step of that peer's announce will most likely read.
+    [[nodiscard]] Reads reads(Step step, const InfoHash& info_hash, const PeerContact& contact) const
         SHOAL_REQUIRES(mutex);
     /// @param torrent  its info_hash, name, size and hybrid count
     void register_torrent(const SwarmRecord& torrent, UnixSeconds now) SHOAL_REQUIRES(mutex);
@@ -88,6 +105,11 @@ class Shard {
     void finish_restore() SHOAL_REQUIRES(mutex);
 
   private:
+    /// Finds the swarm, and asks for all that its announce reads, so that the waits for memory overlap.
+    [[nodiscard]] const SwarmIndex::Entry* find_and_prefetch(const InfoHash& info_hash,
+                                                             const PeerContact& contact) const;
+    [[nodiscard]] Reads swarm_reads(const SwarmIndex::Entry& entry, const PeerContact& contact) const;
+    [[nodiscard]] Reads peer_reads(const SwarmIndex::Entry& entry, const PeerContact& contact) const;
     [[nodiscard]] std::optional<Failure> check_caps(std::uint32_t swarm, const PeerContact& contact) const;
     [[nodiscard]] UnixSeconds interval_for(const AnnounceRequest& request, const PeerContact& contact,
                                            const Swarm* swarm, UnixSeconds now) const;

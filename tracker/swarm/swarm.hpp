@@ -68,6 +68,10 @@ struct Swarm {
     std::vector<InfoHash> hybrid;  ///< as in SwarmRecord
     SizeEstimate estimate;         ///< while it is not
 
+    /// From its beginning to the end of the lists of live peers.
+    [[nodiscard]] Memory memory_of_an_announce() const {
+        return {memory_of(*this).data(), memory_of(sites[0][index_of(PeerState::kLost)]).data()};
+    }
     void note_expiry(UnixSeconds expires) { first_expiry = std::min(first_expiry, expires); }
     void add_up_completed() {
         completed = completed_here;

@@ -30,9 +30,9 @@ class SwarmIndex {
     [[nodiscard]] const Entry* guess(const InfoHash& info_hash) const {
         return search(info_hash, [](const Swarm&) { return true; });
     }
-    /// Asks for the memory that guess() reads.
-    void prefetch(const InfoHash& info_hash) const {
-        prefetch_bytes(&slots_[hash_of(info_hash) & mask()], sizeof(Entry));
+    /// Where guess() begins to read.
+    [[nodiscard]] Memory memory(const InfoHash& info_hash) const {
+        return memory_of(slots_[hash_of(info_hash) & mask()]);
     }
 
     /// @param swarm  is not in the index yet, and stays at its address until it is erased

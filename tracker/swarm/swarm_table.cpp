@@ -76,6 +76,27 @@ std::optional<Failure> SwarmTable::announce(const AnnounceRequest& request, cons
     return shard.announce(request, contact, now, random, answer);
 }
 
+void SwarmTable::prefetch(std::span<const ExpectedAnnounce> announces) const {
+    thread_local std::vector<Shard::Reads> reads;
+    for (const Shard::Step step : {Shard::Step::kIndex, Shard::Step::kSwarm, Shard::Step::kPeers}) {
+        reads.clear();
+        for (const ExpectedAnnounce& announce : announces) {
+            const Shard& shard = impl_->shard(announce.info_hash);
+            const Lock lock(shard.mutex);
+            reads.push_back(shard.reads(step, announce.info_hash, announce.contact));
+        }
+        // A prefetch holds the processor up until it has found the page. Only adjacent ones overlap that
+        // wait.
+        for (const Shard::Reads& of_one : reads) {
+            for (const Memory memory : of_one) tracker::prefetch(memory);
+        }
+    }
+}
+
+bool SwarmTable::gains_from_prefetch() const {
+    return !impl_->context.fits_in_cache();
+}
+
 void SwarmTable::register_torrent(const std::vector<InfoHash>& info_hashes, const std::string& name,
                                   std::uint64_t size, UnixSeconds now) {
     SwarmRecord torrent;

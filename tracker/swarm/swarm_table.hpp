@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,11 @@ class SwarmTable final : public ChangeSource {
     /// @return why it was refused: a cap was reached
     std::optional<Failure> announce(const AnnounceRequest& request, const PeerContact& contact,
                                     UnixSeconds now, AnnounceAnswer& answer);
+    /// Brings what these announces will read into the processor's cache. Together they wait for memory hardly
+    /// longer than one of them would. It changes nothing.
+    void prefetch(std::span<const ExpectedAnnounce> announces) const;
+    /// False while the table is so small that the processor's cache holds it.
+    [[nodiscard]] bool gains_from_prefetch() const;
     /// Names a torrent and its size. Its swarm is then kept for ever, also while it is empty.
     /// @param info_hashes  one; of a hybrid two, v1 first
     void register_torrent(const std::vector<InfoHash>& info_hashes, const std::string& name,
