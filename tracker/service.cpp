@@ -261,9 +261,7 @@ void run_service(const Config& config) {
         [&routes](const http::Request& request, http::Response& response) {
             routes.handle(request, response);
         },
-        [&responder](std::string_view datagram, const Endpoint& from, std::string& answer) {
-            responder.respond(datagram, from, answer);
-        });
+        [&responder](std::span<Datagram> batch) { responder.respond(batch); });
     http::Server& server = *servers.http;
     UdpServer& udp = *servers.udp;
     parts.server = &server;

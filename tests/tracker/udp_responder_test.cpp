@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "tests/tracker/samples.hpp"
 #include "tracker/access/access_control.hpp"
@@ -53,6 +54,27 @@ TEST_F(UdpFrontEndTest, TakesANewKeyInEachAnnounce) {
 TEST_F(UdpFrontEndTest, TakesThePausedOfAPartialSeed) {
     EXPECT_EQ(ask(announce(4, 1, 50)).substr(0, 8), be(1, 4) + be(7, 4));
     EXPECT_EQ(swarms.scrape(*InfoHash::from_bytes(std::string(20, 'h'))).downloaders, 0u);
+}
+
+TEST_F(UdpFrontEndTest, AnswersEachDatagramOfABatchInALargeTable) {
+    const auto announce_of = [&](std::uint32_t swarm, std::uint32_t peer) {
+        return announce(0, 0).replace(32, 8, be(swarm, 4) + be(peer, 4)).replace(96, 2, be(2000 + peer, 2));
+    };
+    for (std::uint32_t swarm = 0; !swarms.gains_from_prefetch(); ++swarm) ask(announce_of(swarm, 1));
+    const std::vector<std::string> packets{
+        announce_of(0, 2), announce_of(0, 2).substr(0, 30), "",
+        announce_of(1, 1), announce_of(1'000'000, 1),       announce_of(1'000'000, 3)};
+    std::vector<Datagram> batch;
+    for (const std::string& packet : packets) batch.push_back({packet, from, {}});
+    responder.respond(batch);
+    const std::string alone = be(1, 4) + be(0, 4);
+    const std::string with_the_first = be(2, 4) + be(0, 4) + be(0x0a000001, 4) + be(2001, 2);
+    EXPECT_EQ(batch[0].answer.substr(12), with_the_first);
+    EXPECT_EQ(batch[1].answer.substr(0, 4), be(3, 4)) << "an error";
+    EXPECT_EQ(batch[2].answer, "");
+    EXPECT_EQ(batch[3].answer.substr(12), alone);
+    EXPECT_EQ(batch[4].answer.substr(12), alone);
+    EXPECT_EQ(batch[5].answer.substr(12), with_the_first);
 }
 
 TEST_F(UdpFrontEndTest, NeverAnswersWithAnErrorLongerThanTheRequest) {

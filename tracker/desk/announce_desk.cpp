@@ -44,4 +44,12 @@ std::optional<Failure> AnnounceDesk::scrape(const Caller& caller, const Parsed<S
     return std::nullopt;
 }
 
+void AnnounceDesk::prefetch(std::span<const ExpectedAnnounce> announces) const {
+    swarms_.prefetch(announces);
+}
+
+bool AnnounceDesk::gains_from_prefetch() const {
+    return swarms_.gains_from_prefetch();
+}
+
 }  // namespace shoal::tracker

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <variant>
 #include <vector>
 
@@ -49,6 +50,9 @@ class AnnounceDesk {
     /// @return why the scrape is refused
     [[nodiscard]] std::optional<Failure> scrape(const Caller& caller, const Parsed<ScrapeRequest>& parsed,
                                                 std::vector<SwarmCounts>& counts);
+    /// For a front end that knows which announces come next: see SwarmTable::prefetch().
+    void prefetch(std::span<const ExpectedAnnounce> announces) const;
+    [[nodiscard]] bool gains_from_prefetch() const;
 
   private:
     SwarmTable& swarms_;

@@ -146,6 +146,11 @@ std::optional<Packet> parse(std::string_view bytes) {
     return packet;
 }
 
+std::optional<Announcer> peek_announcer(std::string_view bytes) {
+    if (bytes.size() < kAnnounceSize || read<std::uint32_t>(bytes, 8) != kAnnounce) return std::nullopt;
+    return Announcer{*InfoHash::from_bytes(bytes.substr(16, 20)), *PeerId::from_bytes(bytes.substr(36, 20))};
+}
+
 void write_connect(std::uint32_t transaction, std::uint64_t connection_id, std::string& out) {
     out.clear();
     append_big_endian<std::uint32_t>(out, kConnect);

@@ -37,6 +37,13 @@ struct Packet {
 /// Nothing where it is no packet of this protocol, which deserves no answer.
 std::optional<Packet> parse(std::string_view bytes);
 
+struct Announcer {
+    InfoHash info_hash;
+    PeerId peer_id;
+};
+/// Who announces what, without the work of parse(). Nothing where it is no announce.
+std::optional<Announcer> peek_announcer(std::string_view bytes);
+
 void write_connect(std::uint32_t transaction, std::uint64_t connection_id, std::string& out);
 /// @param ipv6  which addresses of the peers to write: those of the family the request came over
 void write_announce(std::uint32_t transaction, const AnnounceAnswer& answer, bool ipv6, std::string& out);

@@ -17,6 +17,22 @@ void count(std::atomic<std::uint64_t>& counter) {
     counter.fetch_add(1, std::memory_order_relaxed);
 }
 
+void prefetch(const AnnounceDesk& desk, std::span<const Datagram> batch) {
+    thread_local std::vector<ExpectedAnnounce> announces;
+    announces.clear();
+    for (const Datagram& datagram : batch) {
+        const auto announcer = udp::peek_announcer(datagram.bytes);
+        if (!announcer) continue;
+        // A herd announces one swarm. All threads wait for that swarm's lock as it is.
+        if (!announces.empty() && announces.back().info_hash == announcer->info_hash) continue;
+        ExpectedAnnounce& announce = announces.emplace_back();
+        announce.info_hash = announcer->info_hash;
+        announce.contact.peer_id = announcer->peer_id;
+        announce.contact.set(datagram.from.address, 0);
+    }
+    if (announces.size() > 1) desk.prefetch(announces);
+}
+
 }  // namespace
 
 UdpResponder::UdpResponder(AnnounceDesk& desk, std::function<UnixSeconds()> now,
@@ -52,6 +68,11 @@ void UdpResponder::respond(std::string_view datagram, const Endpoint& from, std:
     // Whoever cannot show a number that was sent to its address may have forged that address: no error is
     // longer than what it answers.
     udp::write_error(packet->transaction, failure->reason, datagram.size(), answer);
+}
+
+void UdpResponder::respond(std::span<Datagram> batch) {
+    if (desk_.gains_from_prefetch()) prefetch(desk_, batch);
+    for (Datagram& datagram : batch) respond(datagram.bytes, datagram.from, datagram.answer);
 }
 
 std::optional<Failure> UdpResponder::announce(udp::Packet& packet, const IpAddress& source,

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -12,6 +13,7 @@
 #include "tracker/model/failure_counts.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/protocol/connection_id.hpp"
+#include "tracker/udp/datagram.hpp"
 
 namespace shoal::tracker {
 
@@ -29,13 +31,15 @@ struct UdpCounters {
     metrics::Histogram announce_times{metrics::fast_bounds()};  ///< of `announces`
 };
 
-/// Answers one datagram of the UDP tracker protocol. Thread-safe.
+/// Answers datagrams of the UDP tracker protocol. Thread-safe.
 class UdpResponder {
   public:
     UdpResponder(AnnounceDesk& desk, std::function<UnixSeconds()> now, const udp::ConnectionIds& ids);
 
     /// @param answer  stays empty where the datagram deserves none
     void respond(std::string_view datagram, const Endpoint& from, std::string& answer);
+    /// Answers each in its turn. The memory of all their swarms and peers is fetched first.
+    void respond(std::span<Datagram> batch);
     [[nodiscard]] const UdpCounters& counters() const { return counters_; }
 
   private:

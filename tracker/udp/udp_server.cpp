@@ -87,13 +87,19 @@ class Batch {
     }
 
     void answer(int fd, int count, const DatagramHandler& handler) {
+        const std::span<Datagram> batch(datagrams_.data(), static_cast<std::size_t>(count));
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            // One that was cut off counts as empty, and gets no answer.
+            const bool whole = (received_[i].msg_hdr.msg_flags & MSG_TRUNC) == 0;
+            batch[i].bytes = {in_[i].data(), whole ? received_[i].msg_len : 0};
+            batch[i].from = to_endpoint(from_[i]);
+            batch[i].answer.clear();
+        }
+        handler(batch);
         unsigned answers = 0;
-        for (std::size_t i = 0; i < static_cast<std::size_t>(count); ++i) {
+        for (std::size_t i = 0; i < batch.size(); ++i) {
             const msghdr& request = received_[i].msg_hdr;
-            std::string& text = out_[answers];
-            text.clear();
-            if ((request.msg_flags & MSG_TRUNC) == 0)
-                handler({in_[i].data(), received_[i].msg_len}, to_endpoint(from_[i]), text);
+            std::string& text = batch[i].answer;
             if (text.empty()) continue;
             out_parts_[answers] = {text.data(), text.size()};
             msghdr& message = sent_[answers].msg_hdr;
@@ -121,7 +127,7 @@ class Batch {
     std::array<iovec, kBatch> out_parts_;
     std::array<mmsghdr, kBatch> received_;
     std::array<mmsghdr, kBatch> sent_;
-    std::array<std::string, kBatch> out_;
+    std::array<Datagram, kBatch> datagrams_;
 };
 
 }  // namespace

@@ -3,17 +3,16 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <string>
-#include <string_view>
+#include <span>
 #include <vector>
 
 #include "common/ip_address.hpp"
+#include "tracker/udp/datagram.hpp"
 
 namespace shoal::tracker {
 
-/// Fills `answer` with what to send back; empty: nothing. Called from every thread at the same time.
-using DatagramHandler =
-    std::function<void(std::string_view datagram, const Endpoint& from, std::string& answer)>;
+/// Fills in the answers of a batch, which are empty before. Called from every thread at the same time.
+using DatagramHandler = std::function<void(std::span<Datagram> batch)>;
 
 /// Answers datagrams in batches (recvmmsg, sendmmsg), with a socket of its own for each thread and address.
 /// The answer leaves from the address that was asked, also on a host with several.
