@@ -6,7 +6,8 @@ shoal_unit_test(tracker_tests
     metrics_test.cpp registration_test.cpp selection_test.cpp size_estimate_test.cpp
     sqlite_store_test.cpp store_contract_test.cpp torrent_list_test.cpp tracker_path_test.cpp udp_packet_test.cpp udp_responder_test.cpp
     desk/announce_desk_test.cpp
-    swarm/peer_blocks_test.cpp swarm/peer_identity_test.cpp swarm/peer_lifetime_test.cpp swarm/peer_test.cpp swarm/swarm_index_test.cpp swarm/swarm_progress_test.cpp swarm/swarm_table_test.cpp
+    swarm/peer_blocks_test.cpp swarm/peer_directory_test.cpp swarm/peer_identity_test.cpp swarm/peer_lifetime_test.cpp swarm/peer_list_test.cpp
+    swarm/peer_test.cpp swarm/swarm_index_test.cpp swarm/swarm_progress_test.cpp swarm/swarm_table_test.cpp
     shared/channel_bytes_test.cpp shared/merge_completions_test.cpp shared/merge_test.cpp shared/record_bytes_test.cpp shared/redis_address_test.cpp shared/redis_master_test.cpp shared/redis_store_test.cpp)
 shoal_unit_test(channel_table_tests
   LIBRARIES shoal_tracker_channels shoal_manifest
