@@ -28,6 +28,16 @@ def wait_until_idle(tracker):
         time.sleep(0.5)
 
 
+def join_over_http(tracker, swarms):
+    """wrk runs for a time, not for a number of requests, and each run begins with the same peers."""
+    everybody = tracker.peers() + swarms * OVER_HTTP
+    for seconds in (1, 3, 10, 30):
+        load(tracker, "keep", seconds, swarms, swarms * OVER_HTTP)
+        if tracker.peers() >= everybody:
+            return
+    raise command.Failure(f"{tracker.peers()} of {everybody} peers have joined")
+
+
 def main(arguments):
     parser = options.parser(__file__, __doc__, rounds=3, dir=True)
     parser.add_argument("--swarms", type=options.checked(options.whole), default=20_000, help="(%(default)s)")
@@ -43,6 +53,7 @@ def main(arguments):
             stack.callback(tracker.stop)
             empty = tracker.resident_bytes()
             load(tracker, "udp", 0, swarms, swarms * asked.peers)
+            join_over_http(tracker, swarms)
             wait_until_idle(tracker)
         record["bytes_a_peer"] = (tracker.resident_bytes() - empty) / tracker.peers()
         for mode in list(MODES) * asked.rounds:
