@@ -21,7 +21,8 @@ function init(args)
    math.randomseed(7)
    local header = mode == "close" and "Connection: close\r\n" or ""
    for i = 1, peers do
-      local left = i % 4 == 0 and 0 or 1000000 + i
+      -- Every fourth peer of each swarm is a seed.
+      local left = math.ceil(i / torrents) % 4 == 0 and 0 or 1000000 + i
       requests[i] = string.format(
          "GET /announce?info_hash=%s&peer_id=-WK0001-%012d&port=%d&uploaded=0&downloaded=0&left=%d&numwant=50&compact=1 HTTP/1.1\r\nHost: tracker\r\n%s\r\n",
          info_hash(i % torrents), i, 1024 + math.floor(i / torrents), left, header)

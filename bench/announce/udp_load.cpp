@@ -75,7 +75,8 @@ class Load {
             char id[16];
             std::snprintf(id, sizeof id, "%012u", peer);
             std::memcpy(packet + 44, id, 12);
-            put<std::uint64_t>(packet + 64, peer % 4 == 0 ? 0 : 1'000'000 + peer);
+            // Every fourth peer of each swarm is a seed.
+            put<std::uint64_t>(packet + 64, peer / torrents_ % 4 == 0 ? 0 : 1'000'000 + peer);
             put<std::uint16_t>(packet + 96, static_cast<std::uint16_t>(kFirstPort + peer / torrents_));
             parts[i] = {packet, kAnnounceSize};
             messages[i].msg_hdr.msg_iov = &parts[i];
