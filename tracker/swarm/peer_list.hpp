@@ -2,8 +2,9 @@
 
 #include <array>
 #include <cstdint>
+#include <cstdlib>
 #include <span>
-#include <vector>
+#include <utility>
 
 #include "tracker/model/announce.hpp"
 #include "tracker/swarm/prefetch.hpp"
@@ -27,39 +28,45 @@ static_assert(sizeof(ListedPeer) == 10);
 
 /// The peers of one swarm, site and state, in no order. It keeps little spare room, which counts for each
 /// peer's memory.
+///
+/// It grows with realloc, which stays in the arena that the list is in. A vector would move to the arena of
+/// the thread that adds a peer, and leave a hole that only the first thread can fill.
 class PeerList {
   public:
-    [[nodiscard]] std::span<const ListedPeer> peers() const { return peers_; }
-    [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(peers_.size()); }
-    [[nodiscard]] bool empty() const { return peers_.empty(); }
-    [[nodiscard]] std::size_t capacity() const { return peers_.capacity(); }
+    PeerList() = default;
+    PeerList(PeerList&& other) noexcept
+        : peers_(std::exchange(other.peers_, nullptr)),
+          size_(std::exchange(other.size_, 0)),
+          capacity_(std::exchange(other.capacity_, 0)) {}
+    PeerList& operator=(PeerList&&) = delete;
+    ~PeerList() { std::free(peers_); }
 
+    [[nodiscard]] std::span<const ListedPeer> peers() const { return {peers_, size_}; }
+    [[nodiscard]] std::uint32_t size() const { return size_; }
+    [[nodiscard]] bool empty() const { return size_ == 0; }
+    [[nodiscard]] std::uint32_t capacity() const { return capacity_; }
+
+    /// Throws std::bad_alloc.
     /// @return its position
-    std::uint32_t add(const ListedPeer& peer) {
-        if (peers_.size() == peers_.capacity()) peers_.reserve(peers_.size() + peers_.size() / 8 + 2);
-        peers_.push_back(peer);
-        return size() - 1;
-    }
+    std::uint32_t add(const ListedPeer& peer);
     void set(std::uint32_t position, const ListedPeer& peer) { peers_[position] = peer; }
     /// The last peer gets that position.
     /// @return the place of that last peer
-    std::uint32_t remove(std::uint32_t position) {
-        const ListedPeer last = peers_.back();
-        peers_[position] = last;
-        peers_.pop_back();
-        // A swarm's leechers all become seeds: both lists would keep room for all of them.
-        if (peers_.size() * 2 + 8 < peers_.capacity()) peers_.shrink_to_fit();
-        return last.place;
-    }
+    std::uint32_t remove(std::uint32_t position);
 
     /// What is worth a prefetch. That is nothing of a long list, of which an answer reads only a small part.
     [[nodiscard]] Memory memory() const {
-        constexpr std::size_t kLongest = 256;
-        return size() <= kLongest ? std::as_bytes(peers()) : Memory{};
+        constexpr std::uint32_t kLongest = 256;
+        return size_ <= kLongest ? std::as_bytes(peers()) : Memory{};
     }
 
   private:
-    std::vector<ListedPeer> peers_;
+    /// Leaves room for an eighth more than it holds. False where there is no memory: it is then as before.
+    bool fit();
+
+    ListedPeer* peers_ = nullptr;
+    std::uint32_t size_ = 0;
+    std::uint32_t capacity_ = 0;
 };
 
 }  // namespace shoal::tracker
