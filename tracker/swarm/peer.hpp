@@ -57,7 +57,7 @@ class CompactRate {
 /// One peer of one swarm. A million of them are the tracker's memory: keep it at 88 bytes.
 struct Peer {
     static constexpr std::uint64_t kMostUploaded = (std::uint64_t{1} << 48) - 1;  ///< 281 TB
-    static constexpr std::uint32_t kSwarms = 1u << 29;                            ///< of one shard
+    static constexpr std::uint32_t kSwarms = 1u << 28;                            ///< of one shard
 
     // What an answer reads where the swarm's list does not suffice comes first: mostly one cache line has it.
     PeerContact contact;
@@ -78,8 +78,9 @@ struct Peer {
     std::uint32_t key = 0;
     UnixSeconds first_seen = 0;
     UnixSeconds last_seen = 0;
-    std::uint32_t swarm : 29 = 0;  ///< place in the shard's list of swarms
+    std::uint32_t swarm : 28 = 0;  ///< place in the shard's list of swarms
     PeerState state : 3 = PeerState::kFree;
+    std::uint8_t stale : 1 = 0;   ///< has announced since the store was told, though nothing that is urgent
     std::uint32_t position = 0;   ///< in the swarm's list of its state; of a free place: the next free one
     CompactRate rate;             ///< between the last two announces: down, or up for a seed
     std::uint16_t stuck_for = 0;  ///< seconds from when `left` last shrank to last_seen; 18 h at most

@@ -298,7 +298,8 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
             return (now + phase) / period != (peer.last_seen + phase) / period;
         };
         if (options_.tracker != 0 && begins(share_period_)) share_refresh(place);
-        changed = changed || begins(kRefreshPeriod);
+        if (begins(kRefreshPeriod)) share_peer(place);
+        peer.stale = 1;
     }
     const bool unheard = completed_unheard(peer, request);
     estimate_size(peer, request);
@@ -446,6 +447,10 @@ void Shard::remove(std::uint32_t place) {
 
 void Shard::mark_peer_changed(std::uint32_t place) {
     share_peer(place);
+    store_peer(place);
+}
+
+void Shard::store_peer(std::uint32_t place) {
     Peer& peer = pool_[place];
     if (!options_.record_changes || peer.changed) return;
     peer.changed = 1;

@@ -90,6 +90,8 @@ class Shard {
 
     /// @param shard  this shard's number: the low bits of every number that leaves it
     void take_changes(Changes& changes, std::uint64_t shard, std::uint64_t shard_count) SHOAL_REQUIRES(mutex);
+    /// Makes changes of the stale peers whose turn is in that second. Each place has one in kRefreshPeriod.
+    void refresh_store(UnixSeconds second) SHOAL_REQUIRES(mutex);
     void take_unshared(Changes& changes) SHOAL_REQUIRES(mutex);
     /// Peers, at most, that the next call of either takes.
     [[nodiscard]] std::size_t changed_peers() const SHOAL_REQUIRES(mutex) { return changed_peers_.size(); }
@@ -153,6 +155,8 @@ class Shard {
     void move(std::uint32_t place, PeerState state, std::uint16_t site);
     void remove(std::uint32_t place);
     void mark_peer_changed(std::uint32_t place);
+    /// Tells the store alone.
+    void store_peer(std::uint32_t place);
     void mark_swarm_changed(std::uint32_t index);
     // Tell the other trackers, where there are any.
     void share_peer(std::uint32_t place);

@@ -53,6 +53,7 @@ void Shard::take_changes(Changes& changes, std::uint64_t shard, std::uint64_t sh
     for (const std::uint32_t place : std::exchange(changed_peers_, {})) {
         Peer& peer = pool_[place];
         peer.changed = 0;
+        peer.stale = 0;
         if (!is_live(peer.state)) {
             if (peer.stored) changes.removed_peers.emplace_back().number = global(place);
             peer.stored = 0;
@@ -62,6 +63,18 @@ void Shard::take_changes(Changes& changes, std::uint64_t shard, std::uint64_t sh
         PeerRecord& record = changes.peers.emplace_back(record_of(peer, *swarms_[peer.swarm]));
         record.number = global(place);
         record.swarm = global(swarms_[peer.swarm]->number);
+    }
+}
+
+/// Neighbouring places of all shards share the pages of the store's file. Written when it announces, each
+/// peer would cost a whole page.
+void Shard::refresh_store(UnixSeconds second) {
+    constexpr std::uint32_t kNeighbours = 8;
+    for (std::uint32_t first = second % kRefreshPeriod * kNeighbours; first < pool_.end();
+         first += kRefreshPeriod * kNeighbours) {
+        for (std::uint32_t place = first; place < std::min(first + kNeighbours, pool_.end()); ++place) {
+            if (pool_[place].stale) store_peer(place);
+        }
     }
 }
 

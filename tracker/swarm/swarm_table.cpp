@@ -1,5 +1,6 @@
 #include "tracker/swarm/swarm_table.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <utility>
@@ -39,6 +40,17 @@ struct SwarmTable::Impl {
         return sum;
     }
 
+    /// Catches up with each second that has passed.
+    void refresh_store(UnixSeconds now) {
+        const UnixSeconds before = std::exchange(refreshed_at, now);
+        if (now <= before || !context.options.record_changes) return;
+        const UnixSeconds seconds = std::min(now - before, kRefreshPeriod);
+        for (Shard& shard : shards) {
+            const Lock lock(shard.mutex);
+            for (UnixSeconds ago = 0; ago < seconds; ++ago) shard.refresh_store(now - ago);
+        }
+    }
+
     class Unshared final : public ChangeSource {
       public:
         explicit Unshared(Impl& impl) : impl_(impl) {}
@@ -59,6 +71,7 @@ struct SwarmTable::Impl {
     std::function<std::uint64_t()> random;
     std::array<Shard, kShards> shards;
     std::size_t next_to_sweep = 0;
+    UnixSeconds refreshed_at = 0;
     Unshared unshared{*this};
 };
 
@@ -160,6 +173,7 @@ PeerPage SwarmTable::peers(const InfoHash& info_hash, UnixSeconds now, const Pee
 }
 
 void SwarmTable::sweep(UnixSeconds now) {
+    impl_->refresh_store(now);
     std::uint32_t seen = 0;
     for (std::size_t i = 0; i < kShards && seen < kPeersASweep; ++i) {
         Shard& shard = impl_->shards[impl_->next_to_sweep];

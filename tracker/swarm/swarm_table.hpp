@@ -93,7 +93,8 @@ class SwarmTable final : public ChangeSource {
     [[nodiscard]] PeerPage peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const;
 
     /// Drops peers that have not announced for 2.5 of their intervals, and swarms that are long empty. Call
-    /// it four times a second: each call does a bounded part of the work.
+    /// it four times a second: each call does a bounded part of the work. It also makes changes of the
+    /// peers whose announces told nothing urgent, each within kRefreshPeriod.
     void sweep(UnixSeconds now);
 
     void take_changes(Changes& changes) override;

@@ -91,6 +91,29 @@ TEST_F(SwarmTableTest, HandsEachChangeOverOnce) {
     EXPECT_EQ(changes.removed_peers.size(), 1u);
 }
 
+TEST_F(SwarmTableTest, HandsOverEachPeersProgressOnceInARefreshPeriod) {
+    constexpr std::uint32_t kHosts = 2500;
+    sweep();
+    for (std::uint32_t host = 0; host < kHosts; ++host) announce(host, 100);
+    Changes changes;
+    table.take_changes(changes);
+    std::multiset<std::uint64_t> written;
+    // The sweeps come late, and each has several seconds to catch up with.
+    for (const UnixSeconds end = now + kRefreshPeriod; now < end;) {
+        now += 32;
+        for (std::uint32_t host = 0; host < kHosts; ++host) announce(host, 50, Event::kNone, 0);
+        sweep();
+        table.take_changes(changes);
+        EXPECT_LT(changes.peers.size(), kHosts / 4);
+        for (const PeerRecord& record : changes.peers) {
+            EXPECT_EQ(record.left, 50u);
+            written.insert(record.number);
+        }
+    }
+    EXPECT_EQ(written.size(), kHosts);
+    EXPECT_EQ(std::set<std::uint64_t>(written.begin(), written.end()).size(), kHosts);
+}
+
 TEST_F(SwarmTableTest, WaitsForTheSeedsOfAQuietSwarmAfterARestart) {
     announce(1, 0);
     announce(2, 50, Event::kPaused);
