@@ -9,6 +9,7 @@
 #include "client/source/torrent_source.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
+#include "common/open_files.hpp"
 #include "common/stop_signal.hpp"
 #include "torrentgen/manifest/find_content.hpp"
 
@@ -46,6 +47,7 @@ void setup_seed(CLI::App& app) {
 }
 
 void run_seed(const SeedOptions& options) {
+    allow_many_open_files(kManyOpenFiles);
     StopSignal stop;
     Report report(options.common.json, options.common.quiet);
     ContentFacts facts;

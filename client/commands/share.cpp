@@ -12,6 +12,7 @@
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/file_io.hpp"
+#include "common/open_files.hpp"
 #include "common/stop_signal.hpp"
 #include "torrentgen/manifest/create.hpp"
 #include "torrentgen/manifest/manifest.hpp"
@@ -128,6 +129,7 @@ void setup_share(CLI::App& app) {
 }
 
 void run_share(const ShareOptions& options) {
+    allow_many_open_files(kManyOpenFiles);
     StopSignal stop;
     Report report(options.common.json, options.common.quiet);
     ContentFacts facts;

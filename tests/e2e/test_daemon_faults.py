@@ -205,7 +205,10 @@ class FewDescriptors(DaemonTest):
     def test_at_the_start_are_named(self):
         daemon = [program("shoal"), "daemon", "--state-dir", self.state, "--download-dir", self.downloads]
         tracker = [program("shoal-tracker"), "--db", self.folder / "tracker.db"]
-        for command in (daemon, tracker):
+        content, torrent = self.torrent(1 << 16)
+        seed = [program("shoal"), "seed", torrent, content]
+        share = [program("shoal"), "share", content, "-o", self.folder / "shared.torrent"]
+        for command in (daemon, tracker, seed, share):
             done = run([*command, "--listen", "127.0.0.1:0"], preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (18, 18)))
             self.assertEqual(done.returncode, 1, done.stderr)
             self.assertIn("too few open files are allowed: 18, and it needs 64 or more: raise the limit", done.stderr)
