@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
 
 #include "client/commands/add_request.hpp"
 #include "client/commands/rpc_options.hpp"
@@ -32,40 +34,55 @@ void print_added(const std::string& host, const Added& added) {
                printable(added.name));
 }
 
+json failure_json(const std::string& torrent, const std::string& why) {
+    return {{"source", torrent}, {"error", why}};
+}
+
 json to_json(const Added& added) {
-    return {
-        {"id", added.id}, {"name", added.name}, {"info_hash", added.hash}, {"duplicate", added.duplicate}};
+    if (!added.refused.empty()) return failure_json(added.torrent, added.refused);
+    return {{"source", added.torrent},
+            {"id", added.id},
+            {"name", added.name},
+            {"info_hash", added.hash},
+            {"duplicate", added.duplicate}};
 }
 
 void run_add(AddCommandOptions options) {
     options.add.torrents = named_torrents(options.add.torrents, options.from_list);
-    // One alone fails as the command does. Of several each is its own, and the others are added.
     const std::size_t asked = options.add.torrents.size();
-    std::size_t failed = 0;
-    const auto fail = [&](const std::string& what) {
-        ++failed;
-        std::fflush(stdout);
-        write_to_stderr(fmt::format("shoal: {}\n", printable(what)));
+    json list = json::array();
+    const auto print_list = [&] {
+        if (options.rpc.json) fmt::print("{}\n", list.dump(2, ' ', false, json::error_handler_t::replace));
     };
-    const std::vector<AddCall> calls = add_requests(
-        options.add,
-        asked == 1 ? RefusedTorrent() : [&](const std::string&, const Error& error) { fail(error.what()); });
+    std::size_t failed = 0;
+    // One alone fails as the command does. Of several each is its own, and the others are added.
+    const auto fail = [&](const Error& error, bool alone) {
+        if (alone) print_list();
+        std::fflush(stdout);
+        if (alone) throw Error(error);
+        ++failed;
+        write_to_stderr(fmt::format("shoal: {}\n", error.what()));
+    };
+    const std::vector<AddCall> calls =
+        add_requests(options.add, [&](const std::string& torrent, const Error& error) {
+            list.push_back(failure_json(torrent, error.what()));
+            fail(error, asked == 1);
+        });
     const auto replies = ask_daemons<std::vector<Added>>(
         options.rpc, [&](remote::RpcClient& client) { return add_torrents(client, calls); });
     if (!any_answer(replies)) return finish(replies);
-    json list = json::array();
     for (const auto& reply : replies) {
+        const std::string host = host_prefix(replies, reply);
         for (const Added& one : reply.answer.value_or(std::vector<Added>())) {
-            if (!one.refused.empty()) {
-                fail(host_prefix(replies, reply) + one.refused);
-                continue;
-            }
             list.push_back(to_json(one));
             if (replies.size() > 1) list.back()["host"] = reply.host;
-            if (!options.rpc.json) print_added(host_prefix(replies, reply), one);
+            if (!one.refused.empty())
+                fail(Error(ExitCode::kFailed, host + one.refused, ""), asked * replies.size() == 1);
+            else if (!options.rpc.json)
+                print_added(host, one);
         }
     }
-    if (options.rpc.json) fmt::print("{}\n", list.dump(2, ' ', false, json::error_handler_t::replace));
+    print_list();
     finish(replies);
     if (failed > 0) {
         std::fflush(stdout);

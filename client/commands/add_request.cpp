@@ -42,6 +42,15 @@ Added read_added(const json& answer) {
     return added;
 }
 
+/// With the request that every Transmission knows. A refusal is answered as torrents-add does it.
+json add_alone(remote::RpcClient& client, const AddCall& call) {
+    try {
+        return json::parse(client.call("torrent-add", call.arguments));
+    } catch (const remote::Refusal& refusal) {
+        return {{"error", refusal.why()}};
+    }
+}
+
 json request_for(const AddOptions& options, const std::string& torrent) {
     constexpr std::size_t kMaxBytes = 256u << 20;
     json arguments = json::object();
@@ -131,8 +140,14 @@ std::vector<Added> add_torrents(remote::RpcClient& client, const std::vector<Add
     constexpr std::size_t kMost = 1000;           // the daemon does nothing else meanwhile
     constexpr std::size_t kMostBytes = 8u << 20;  // of a request; a larger torrent goes alone
     std::vector<Added> all;
+    const auto take = [&](const json& answer) {
+        Added& added = all.emplace_back(read_added(answer));
+        added.torrent = calls.at(all.size() - 1).torrent;
+        if (!added.refused.empty() && !added.refused.starts_with(added.torrent))
+            added.refused = added.torrent + ": " + added.refused;
+    };
     if (calls.size() == 1) {
-        all.push_back(added_of(client.call("torrent-add", calls.front().arguments)));
+        take(add_alone(client, calls.front()));
         return all;
     }
     for (std::size_t next = 0; next < calls.size();) {
@@ -144,12 +159,7 @@ std::vector<Added> add_torrents(remote::RpcClient& client, const std::vector<Add
             ++count;
         }
         const json answer = json::parse(client.call("torrents-add", R"({"torrents":[)" + list + "]}"));
-        for (const json& one : answer.at("torrents")) {
-            Added& added = all.emplace_back(read_added(one));
-            const std::string& torrent = calls.at(all.size() - 1).torrent;
-            if (!added.refused.empty() && !added.refused.starts_with(torrent))
-                added.refused = torrent + ": " + added.refused;
-        }
+        for (const json& one : answer.at("torrents")) take(one);
         next += count;
     }
     return all;

@@ -38,13 +38,13 @@ struct AddCall {
     std::string arguments;  ///< of torrent-add, a JSON object
 };
 /// One a torrent. Reads the .torrent files. Throws Error.
-/// @param refused  where it is not null: one that cannot be read is told to it and left out, and throws
-/// nothing
+/// @param refused  where it is not null: one that cannot be read is told to it and left out
 using RefusedTorrent = std::function<void(const std::string& torrent, const Error& error)>;
 std::vector<AddCall> add_requests(const AddOptions& options, const RefusedTorrent& refused = {});
 
 /// What a daemon made of one torrent.
 struct Added {
+    std::string torrent;  ///< as the user named it; added_of() leaves it empty
     std::int64_t id = 0;
     std::string name;
     std::string hash;
@@ -53,8 +53,7 @@ struct Added {
 };
 /// From the arguments of torrent-add's answer.
 Added added_of(const std::string& reply);
-/// Adds them with few requests, however many there are; an answer each. One alone throws what it is refused
-/// with.
+/// Adds them with few requests, however many there are; an answer each.
 std::vector<Added> add_torrents(remote::RpcClient& client, const std::vector<AddCall>& calls);
 
 }  // namespace shoal::client

@@ -177,8 +177,7 @@ std::string RpcClient::call(const std::string& method, const std::string& argume
     if (!answer.is_object() || !answer.contains("result"))
         throw Error(ExitCode::kFailed, connection_->name(), "does not speak the Transmission RPC");
     if (answer["result"] != "success")
-        throw Error(ExitCode::kFailed, method,
-                    answer["result"].is_string() ? answer["result"].get<std::string>() : "refused");
+        throw Refusal(method, answer["result"].is_string() ? answer["result"].get<std::string>() : "refused");
     return answer.value("arguments", json::object()).dump();
 }
 

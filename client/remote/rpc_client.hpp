@@ -4,6 +4,9 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
+
+#include "common/error.hpp"
 
 namespace shoal::remote {
 
@@ -24,6 +27,19 @@ struct RpcAddress {
 /// Error (kUsage).
 RpcAddress parse_rpc_address(const std::string& text);
 
+/// The daemon has understood a request, and said no.
+class Refusal : public Error {
+  public:
+    Refusal(const std::string& method, std::string why)
+        : Error(ExitCode::kFailed, method, why), why_(std::move(why)) {}
+
+    /// In the daemon's words.
+    [[nodiscard]] const std::string& why() const { return why_; }
+
+  private:
+    std::string why_;
+};
+
 /// Asks one daemon, one request after the other, over one connection.
 class RpcClient {
   public:
@@ -34,8 +50,8 @@ class RpcClient {
 
     /// @param arguments  a JSON object
     /// @return the arguments of the answer, a JSON object
-    /// Throws Error: kNoPeer where the daemon cannot be reached, kUsage for wrong credentials, kFailed with
-    /// the daemon's words where it refuses.
+    /// Throws Error: kNoPeer where the daemon cannot be reached, kUsage for wrong credentials, a Refusal
+    /// where it refuses.
     std::string call(const std::string& method, const std::string& arguments);
 
   private:

@@ -51,7 +51,12 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(failed.returncode, 1)
         self.assertIn("missing.torrent", failed.stderr)
         self.assertIn(f"2 of {COUNT + 2} torrents: could not be added", failed.stderr.splitlines()[-1])
-        self.assertEqual(len(json.loads(failed.stdout)), COUNT)
+        listed = json.loads(failed.stdout)
+        self.assertEqual([entry["source"] for entry in listed if "id" in entry], sorted(map(str, self.manifests.glob("blob-*"))))
+        errors = {os.path.basename(entry["source"]): entry["error"] for entry in listed if "id" not in entry}
+        self.assertEqual(set(errors), {"broken.torrent", "missing.torrent"})
+        self.assertIn("not a valid torrent", errors["broken.torrent"])
+        self.assertIn("No such file", errors["missing.torrent"])
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them here too")
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
         self.assert_copied(self.downloads)
@@ -162,6 +167,21 @@ class ManyTorrents(DaemonTest):
         self.assertRegex(refused, r"broken\.torrent: not a valid torrent")
         for number in range(COUNT):
             self.assertRegex(refused, rf"blob-{number:02}\.torrent: /proc/nowhere")
+
+    def test_the_json_of_add_has_what_failed_however_few_they_are(self):
+        daemon = self.daemon("--add-paused")
+        one, two, broken = (str(self.manifests / f"{name}.torrent") for name in ("blob-00", "blob-01", "broken"))
+        (self.manifests / "broken.torrent").write_text("no manifest")
+        reasons = {one: "/proc/nowhere", two: "/proc/nowhere", broken: "not a valid torrent"}
+        for torrents, code in [([one, two], 1), ([broken, one], 1), ([one], 1), ([broken], 3)]:
+            done = run([program("shoal"), "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+            self.assertEqual(done.returncode, code, done.stderr)
+            listed = json.loads(done.stdout)
+            self.assertEqual([entry["source"] for entry in listed], torrents)
+            for entry in listed:
+                self.assertEqual(set(entry), {"source", "error"})
+                self.assertIn(reasons[entry["source"]], entry["error"])
+                self.assertEqual(done.stderr.count(entry["error"]), 1, done.stderr)
 
     def other_daemon(self, downloads, *options):
         """One beside the origin."""
