@@ -57,6 +57,7 @@ add_executable(shoal
   commands/share_each.cpp
   commands/status.cpp
   commands/top.cpp
+  commands/torrent_list_options.cpp
   commands/verify.cpp)
 target_link_libraries(shoal
   PRIVATE shoal_channel shoal_client_channels shoal_doctor shoal_download shoal_each shoal_origin shoal_remote shoal_swarm_engine shoal_cli

@@ -11,7 +11,7 @@
 
 #include "client/commands/add_request.hpp"
 #include "client/commands/rpc_options.hpp"
-#include "client/source/torrent_list.hpp"
+#include "client/commands/torrent_list_options.hpp"
 #include "common/cli/help.hpp"
 #include "common/error.hpp"
 #include "common/printable.hpp"
@@ -26,7 +26,7 @@ using nlohmann::json;
 struct AddCommandOptions {
     RpcOptions rpc;
     AddOptions add;
-    std::string from_list;
+    TorrentListOptions list;
 };
 
 void print_added(const std::string& host, const Added& added) {
@@ -48,7 +48,7 @@ json to_json(const Added& added) {
 }
 
 void run_add(AddCommandOptions options) {
-    options.add.torrents = named_torrents(options.add.torrents, options.from_list);
+    options.add.torrents = listed_torrents(options.add.torrents, options.list);
     const std::size_t asked = options.add.torrents.size();
     json list = json::array();
     const auto print_list = [&] {
@@ -100,10 +100,7 @@ void setup_add(CLI::App& app) {
     command->add_option("TORRENT", options->add.torrents,
                         "A .torrent file of this machine or a folder of them, an http(s) URL that the daemon "
                         "fetches, or a magnet link");
-    command
-        ->add_option("--from-list", options->from_list,
-                     "Also what this file names, one a line; - is standard input")
-        ->type_name("FILE");
+    add_torrent_list_options(*command, options->list);
     add_torrent_options(*command, options->add);
     add_rpc_options(*command, options->rpc);
     show_in_help(*command, {"--from-list", "--dir", "--paused", "--priority", "--label", "--files", "--reuse",

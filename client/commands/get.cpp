@@ -15,7 +15,6 @@
 #include "client/commands/report.hpp"
 #include "client/commands/session_events.hpp"
 #include "client/download/download.hpp"
-#include "client/source/torrent_list.hpp"
 #include "client/source/torrent_source.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/cli/help.hpp"
@@ -296,16 +295,7 @@ void setup_get(CLI::App& app) {
                         "A .torrent file or a folder of them, - for standard input, an http(s) URL of one, "
                         "or a magnet link; several are "
                         "downloaded side by side");
-    command
-        ->add_option("--from-list", options->from_list,
-                     "Also what this file names, one a line; - is standard input")
-        ->type_name("FILE");
-    command
-        ->add_option("--sort", options->order,
-                     "What comes first of several: given (as named), size (the largest)")
-        ->type_name("WORD")
-        ->check(CLI::IsMember({"given", "size"}))
-        ->capture_default_str();
+    add_torrent_list_options(*command, options->list);
     command->add_option("--parallel", options->parallel, "How many download at a time, where there are more")
         ->type_name("N")
         ->check(CLI::Range(1u, 100'000u))
@@ -369,8 +359,7 @@ void setup_get(CLI::App& app) {
 void run_get(const GetOptions& options) {
     allow_many_open_files(kManyOpenFiles);
     StopSignal stop;
-    std::vector<std::string> torrents = named_torrents(options.torrents, options.from_list);
-    if (options.order == "size") largest_first(torrents);
+    std::vector<std::string> torrents = listed_torrents(options.torrents, options.list);
     Report report(options.common.json, options.common.quiet, torrents.size());
     std::optional<GetQueue> gets;
     try {

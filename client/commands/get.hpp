@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/commands/common_options.hpp"
+#include "client/commands/torrent_list_options.hpp"
 #include "client/download/linger_rule.hpp"
 
 namespace CLI {
@@ -18,9 +19,8 @@ namespace shoal::client {
 struct GetOptions {
     CommonOptions common;
     std::vector<std::string> torrents;  ///< each a file, "-", an http(s) URL, a magnet link or an info-hash
-    std::string from_list;              ///< a file that names more of them; empty: none
-    std::string order = "given";        ///< or "size": see largest_first()
-    std::size_t parallel = 64;          ///< downloads at a time, where there are more torrents
+    TorrentListOptions list;
+    std::size_t parallel = 64;  ///< downloads at a time, where there are more torrents
     std::filesystem::path target = ".";
     std::filesystem::path reuse;     ///< an older version of the content; empty: none
     std::vector<std::string> files;  ///< globs; empty: all

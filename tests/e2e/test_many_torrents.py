@@ -353,6 +353,24 @@ class ManyTorrents(DaemonTest):
         first = next(event for event in map(json.loads, done.stdout.splitlines()) if event["event"] == "metadata")
         self.assertEqual(first["name"], "large")
 
+    def test_add_begins_with_the_largest(self):
+        _, large = self.torrent(1 << 20, "large")
+        daemon = self.daemon("--add-paused")
+        self.shoal(daemon, "add", self.manifests, large, "--sort", "size")
+        self.assertEqual([row["name"] for row in self.rows(daemon)], ["large", *sorted(os.listdir(self.blobs))])
+        self.assertIn("--sort", self.shoal(daemon, "add", large, "--sort", "colour", expect=2))
+
+    def test_get_begins_with_those_that_are_named_before_their_folder(self):
+        self.origin()
+        urgent = ["blob-31", "blob-17"]
+        done = self.get(*(self.manifests / f"{name}.torrent" for name in urgent), self.manifests, "--parallel", "1", "--json",
+                        target=self.folder / "got")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        events = [json.loads(line) for line in done.stdout.splitlines()]
+        self.assertEqual([event["name"] for event in events if event["event"] == "done"],
+                         urgent + sorted(set(os.listdir(self.blobs)) - set(urgent)))
+        self.assertNotIn("named twice", done.stdout + done.stderr)
+
     def test_priorities_are_shown_changed_and_kept(self):
         daemon = self.daemon("--add-paused")
         self.shoal(daemon, "add", self.manifests / "blob-00.torrent", "--priority", "high")
