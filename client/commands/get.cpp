@@ -14,6 +14,7 @@
 #include "client/commands/done_hook.hpp"
 #include "client/commands/report.hpp"
 #include "client/commands/session_events.hpp"
+#include "client/content/free_space.hpp"
 #include "client/download/download.hpp"
 #include "client/source/torrent_source.hpp"
 #include "client/swarm/swarm.hpp"
@@ -256,13 +257,10 @@ class GetQueue {
     }
     /// As DownloadOptions has it.
     [[nodiscard]] std::uint64_t promised_space(std::uint64_t spare) const {
-        // In the hidden folder of each, and of the one that asks: notes of a few bytes, which take a block
-        // each. Without room for them nothing could be put into place.
-        constexpr std::uint64_t kNotes = 24u << 10;
         const auto sum = [this](auto bytes_of) {
-            std::uint64_t bytes = kNotes;
+            std::uint64_t bytes = kSpaceForNotes;  // of the one that asks
             for (const auto& get : gets_)
-                if (!get->downloaded()) bytes += bytes_of(*get) + kNotes;
+                if (!get->downloaded()) bytes += bytes_of(*get) + kSpaceForNotes;
             return bytes;
         };
         const std::uint64_t most = sum([](const Get& get) { return get.bytes(); });

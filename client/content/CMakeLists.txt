@@ -9,6 +9,7 @@ add_library(shoal_content STATIC
   file_jobs.cpp
   file_selection.cpp
   finish_move.cpp
+  free_space.cpp
   letter_case.cpp
   link_check.cpp
   overlap.cpp

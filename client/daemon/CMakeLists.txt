@@ -49,6 +49,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/manifest_files.cpp
   torrents/peer_lookup.cpp
   torrents/place_index.cpp
+  torrents/promised_space.cpp
   torrents/removals.cpp
   torrents/session_limits.cpp
   torrents/session_state.cpp

@@ -1,7 +1,6 @@
 #include "client/download/download_content.hpp"
 
 #include <fmt/format.h>
-#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -9,12 +8,12 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/free_space.hpp"
 #include "client/content/letter_case.hpp"
 #include "client/content/resume_record.hpp"
 #include "client/content/reuse.hpp"
 #include "client/content/verified_note.hpp"
 #include "common/error.hpp"
-#include "common/units.hpp"
 
 namespace shoal::client {
 namespace {
@@ -147,20 +146,14 @@ std::uint64_t DownloadContent::missing_space() const {
 }
 
 void DownloadContent::require_space() const {
-    struct statvfs info {};
-    if (::statvfs(options_.target.c_str(), &info) != 0) throw file_error(options_.target.string(), errno);
-    const std::uint64_t free = std::uint64_t{info.f_bavail} * info.f_frsize;
+    const auto free = FreeSpace::of(options_.target);
+    if (!free) return;
     const std::uint64_t needed = missing_space();
-    const bool others = needed <= free && options_.promised_space;
-    const std::uint64_t promised = others ? options_.promised_space(free - needed) : 0;
-    if (needed + promised <= free) return;
-    throw Error(ExitCode::kFileSystem, fs::absolute(options_.target).lexically_normal().string(),
-                fmt::format("No space left on device: {} needs {} more, {} are free{}", manifest_.name,
-                            format_size(needed), format_size(free),
-                            promised == 0 ? ""
-                                          : fmt::format(", and others that are under way need {} of that",
-                                                        format_size(promised))),
-                "free some space, or choose another folder with -o");
+    const bool others = needed <= free->bytes() && options_.promised_space;
+    const std::uint64_t promised = others ? options_.promised_space(free->bytes() - needed) : 0;
+    if (const auto shortage = free->shortage(manifest_.name, needed, promised,
+                                             "free some space, or choose another folder with -o"))
+        throw Error(*shortage);
 }
 
 /// Of an earlier run that wanted more: they would be delivered unfinished.

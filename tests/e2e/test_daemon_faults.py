@@ -9,7 +9,8 @@ import threading
 import unittest
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.content import digest
+from shoal_testing.clients import make_torrent
+from shoal_testing.content import digest, large_file
 from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
@@ -30,24 +31,84 @@ class FullDisks(DaemonTest):
 
     def test_of_the_content(self):
         content, torrent = self.torrent()
-        seed = self.seed(torrent, content)
-        seed.wait_for("listening on")
         disk = self.small_disk("disk", "8m")
-        filler = disk / "filler"
-        filler.write_bytes(bytes(4 * MIB))
         self.downloads = disk / "downloads"
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
+        # The daemon has found room by now, so it is a write that fails.
+        filler = disk / "filler"
+        filler.write_bytes(bytes(4 * MIB))
+        self.seed(torrent, content)
         row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the stop")[0]
-        self.assertIn("No space left on device", row["error"])
+        self.assertRegex(row["error"], r"content\.bin: No space left on device$")
         self.assertIn("No space left on device", daemon.wait_for("torrent stopped .*").group())
         self.assertEqual(self.page(daemon, "/healthz"), (200, "ok\n"))
         self.assertIn("shoal_torrents_failed 1\n", self.page(daemon, "/metrics")[1])
+        self.shoal(daemon, "resume", "1")
+        self.assertRegex(self.rows(daemon)[0]["error"], r"No space left on device: content\.bin needs .* more")
+        # What it has counts: the disk has no room for all of it a second time.
         filler.unlink()
         self.shoal(daemon, "resume", "1")
         wait_until((self.downloads / content.name).exists, "the rest of the download")
         self.assertEqual(digest(self.downloads / content.name), digest(content))
         wait_until(lambda: self.rows(daemon)[0]["state"] == "seeding", "a torrent without an error")
+
+    def errors(self, daemon):
+        return {row["name"]: row["error"] for row in self.rows(daemon) if row["state"] == "error"}
+
+    def test_what_does_not_fit_does_not_begin(self):
+        content, torrent = self.torrent()
+        self.seed(torrent, content)
+        self.downloads = self.small_disk("disk", "8m")
+        filler = self.downloads / "filler"
+        filler.write_bytes(bytes(4 * MIB))
+        daemon = self.daemon()
+        self.shoal(daemon, "add", torrent)
+        refusal = {content.name: f"{self.downloads}: No space left on device: content.bin needs 6.00 MiB more, 4.00 MiB are free: "
+                                 "make room, then 'shoal resume' it"}
+        self.assertEqual(self.errors(daemon), refusal)
+        self.assertIn('shoal_torrents_in_trouble{reason="disk_full"} 1\n', self.page(daemon, "/metrics")[1])
+        for before in ([], ["pause", "1"]):
+            if before:
+                self.shoal(daemon, *before)
+            self.shoal(daemon, "resume", "1")
+            self.assertEqual(self.errors(daemon), refusal)
+        daemon.stop()
+        daemon = self.daemon(log="again.log")
+        self.assertEqual(self.errors(daemon), refusal)
+        self.assertEqual(self.rows(daemon)[0]["downloaded"], 0)
+        filler.unlink()
+        self.shoal(daemon, "resume", "1")
+        wait_until(lambda: self.rows(daemon)[0]["state"] == "seeding", "the download")
+        wait_until((self.downloads / content.name).exists, "the content in its place")
+        self.assertEqual(digest(self.downloads / content.name), digest(content))
+
+    def test_what_others_will_take_of_the_same_disk_counts(self):
+        first, second, elsewhere = (self.torrent(name=name)[1] for name in ("first", "second", "elsewhere"))
+        self.downloads = self.small_disk("disk", "8m")
+        daemon = self.daemon()
+        self.shoal(daemon, "add", first, second)
+        self.shoal(daemon, "add", elsewhere, "--dir", self.small_disk("other", "7m"))
+        self.assertEqual(set(self.errors(daemon)), {"second"})
+        self.assertIn("others that are under way need 6.02 MiB", self.errors(daemon)["second"])
+        self.shoal(daemon, "pause", "first")
+        self.shoal(daemon, "resume", "second")
+        self.assertEqual(self.errors(daemon), {})
+        self.shoal(daemon, "resume", "first")
+        self.assertEqual(set(self.errors(daemon)), {"first"})
+        self.shoal(daemon, "remove", "second")
+        self.shoal(daemon, "resume", "first")
+        self.assertEqual(self.errors(daemon), {})
+
+    def test_files_that_are_not_wanted_need_no_room(self):
+        (self.folder / "set").mkdir()
+        large_file(self.folder / "set" / "large", 6 * MIB)
+        large_file(self.folder / "set" / "small", MIB)
+        make_torrent(self.folder / "set", self.folder / "set.torrent")
+        self.downloads = self.small_disk("disk", "4m")
+        daemon = self.daemon()
+        self.shoal(daemon, "add", self.folder / "set.torrent", "--files", "small")
+        self.assertEqual(self.errors(daemon), {})
 
     def test_where_content_is_moved_to(self):
         content, torrent = self.torrent()

@@ -242,18 +242,40 @@ class ManyTorrents(DaemonTest):
 
     def wait_for_full_disk(self, daemon, name):
         row = wait_until(lambda: [row for row in self.rows(daemon) if (row["name"], row["state"]) == (name, "error")], "the full disk")[0]
-        self.assertIn("No space left on device", row["error"])
+        self.assertRegex(row["error"], rf"{name}: No space left on device$")
 
     def test_a_daemon_names_the_blob_whose_disk_is_full_and_finishes_the_others(self):
         self.origin()
         content, large = self.torrent(8 << 20, "large")
-        self.seed(large, content)
         daemon = self.other_daemon(self.folder / "copies")
-        self.shoal(daemon, "add", large, "--dir", self.small_disk("disk", "4m"))
+        disk = self.small_disk("disk", "12m")
+        self.shoal(daemon, "add", large, "--dir", disk)
+        # The daemon has found room by now, so it is a write that fails.
+        (disk / "filler").write_bytes(bytes(8 << 20))
+        self.seed(large, content)
         self.shoal(daemon, "add", self.manifests)
         self.wait_for_full_disk(daemon, "large")
         self.wait_for_all_blobs(daemon)
         self.assertRegex(self.shoal(daemon, "list", "--state", "error"), r"^.*\n.* large .*No space left on device.*\n$")
+        wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
+        self.assert_copied(self.downloads)
+
+    def test_a_daemon_fills_a_small_disk_with_whole_blobs(self):
+        self.origin()
+        _, large = self.torrent(1 << 20, "large")
+        daemon = self.other_daemon(self.small_disk("disk", "400k"))
+        self.shoal(daemon, "add", large, self.manifests)
+        wait_until(lambda: {row["state"] for row in self.rows(daemon)} == {"seeding", "error"}, "each done or refused")
+        refused = {row["name"]: row["error"] for row in self.rows(daemon) if row["state"] == "error"}
+        for name, error in refused.items():
+            self.assertIn(f"No space left on device: {name} needs", error)
+        fitting = {*os.listdir(self.blobs), "large"} - set(refused)
+        self.assertGreater(len(fitting), 5)
+        wait_until(lambda: set(os.listdir(self.downloads)) == fitting, "those that fit, and nothing of the others")
+        self.shoal(daemon, "remove", "large")
+        subprocess.run(["mount", "-o", "remount,size=8m", self.downloads], check=True)
+        self.shoal(daemon, "resume", "all")
+        self.wait_for_all_blobs(daemon)
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
         self.assert_copied(self.downloads)
 

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <system_error>
 #include <utility>
+#include <variant>
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
@@ -38,6 +39,10 @@ constexpr std::int64_t kWrittenOut = 120 + kSessionEvery;
 constexpr std::size_t kSmallManifest = 1024;  // bytes: reading it takes longer than a copy takes room
 constexpr int kJoinsAtOnce = 20;              // the control port waits for as long
 constexpr std::int64_t kStateRetry = 5;       // seconds between attempts while the state folder is behind
+
+bool has_every_piece(const client::TorrentSpec& spec) {
+    return !spec.have.empty() && std::find(spec.have.begin(), spec.have.end(), false) == spec.have.end();
+}
 
 }  // namespace
 
@@ -151,7 +156,7 @@ void SwarmEngine::take_facts(Torrent& torrent, const manifest::Manifest& facts) 
     torrent.record.name = facts.name;
 }
 
-void SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec) {
+bool SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec) {
     TorrentRecord& record = torrent.record;
     std::error_code error;
     torrents_.place_changed(torrent);
@@ -171,7 +176,7 @@ void SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts
     }
     const bool begun =
         std::find(spec.have.begin(), spec.have.end(), true) != spec.have.end() || !spec.blocks.empty();
-    const bool complete = begun && std::find(spec.have.begin(), spec.have.end(), false) == spec.have.end();
+    const bool complete = begun && has_every_piece(spec);
     // What is in its place already is not written to. Files that were chosen later come beside it.
     const std::vector<bool> whole = client::whole_files(facts, spec.have);
     if (begun && !record.staged && !record.foreign && record.placed.empty() && !record.file_choices.empty() &&
@@ -204,12 +209,33 @@ void SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts
     if (!complete && !spec.hold) {
         if (const auto link = places_.find_link(torrent, facts)) throw client::link_error(*link);
     }
+    return there;
+}
+
+std::optional<PromisedSpace::Need> SwarmEngine::find_room(Torrent& torrent, const manifest::Manifest& facts,
+                                                          bool begun) {
+    const auto answer = space_.ask(torrent, facts, begun);
+    const Error* const shortage = std::get_if<Error>(&answer);
+    // What an earlier look found is past, whatever this one finds.
+    if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) {
+        torrent.trouble = TroubleKind::kNone;
+        torrent.trouble_text.clear();
+    }
+    if (shortage == nullptr) return std::get<PromisedSpace::Need>(answer);
+    if (torrent.swarm_id == 0) torrent.activity.state = TorrentActivity::State::kDownloading;
+    local_trouble(torrent, TroubleReason::kDiskFull, shortage->what());
+    return std::nullopt;
+}
+
+void SwarmEngine::open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec) {
+    const TorrentRecord& record = torrent.record;
     if (record.staged || torrent.awaits_files())
         open_staging(torrent);
     else if (!record.foreign)
         remove_leftovers(torrent);
     if (!record.staged) spec.paths = places_.hidden_paths(torrent, facts);
-    if (torrent.staging && !complete) client::require_letter_case(facts, torrent.staging->content(""));
+    if (torrent.staging && !has_every_piece(spec))
+        client::require_letter_case(facts, torrent.staging->content(""));
 }
 
 void SwarmEngine::join_in_turn(Torrent& torrent, const std::string& manifest_bytes) {
@@ -278,6 +304,7 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
         else
             hosts.push_back(peer);
     }
+    std::optional<PromisedSpace::Need> need;
     if (manifest_bytes.empty()) {
         if (record.magnet.empty())
             throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state folder",
@@ -296,8 +323,15 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
         spec.blocks = torrent.held_blocks;
         spec.swarm_state = record.swarm_state;
         for (const std::int8_t choice : record.file_choices) spec.file_choices.push_back(choice);
-        find_content(torrent, facts, spec);
-        if (record.staged && !record.reuse.empty()) return begin_copy(torrent, facts, manifest_bytes);
+        const bool begun = find_content(torrent, facts, spec);
+        // A copy may share its blocks with the older version, so what is needed shows only after it.
+        const bool copies = record.staged && !record.reuse.empty();
+        if (record.staged && record.started && !copies && !has_every_piece(spec)) {
+            need = find_room(torrent, facts, begun);
+            if (!need) return;
+        }
+        open_content(torrent, facts, spec);
+        if (copies) return begin_copy(torrent, facts, manifest_bytes);
         spec.dormant = may_stay_dormant(torrent, spec);
     }
     spec.seconds_seeding = record.seconds_seeding;
@@ -307,6 +341,7 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
     SessionLimits::set(spec, record.settings, session_);
     torrents_.join(torrent, swarm_.add(spec));
     if (record.started) queue_.joined(torrent, ticks_);
+    if (need) space_.promise(record.number, *need);
     torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
@@ -322,15 +357,14 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
 
 bool SwarmEngine::may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
     const TorrentRecord& record = torrent.record;
-    const bool complete =
-        !spec.have.empty() && std::find(spec.have.begin(), spec.have.end(), false) == spec.have.end();
-    return complete && record.done_at != 0 && !record.hook_owed && torrent.owns_place() && !spec.check &&
-           spec.paths.empty() && record.trackers.empty();
+    return has_every_piece(spec) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
+           !spec.check && spec.paths.empty() && record.trackers.empty();
 }
 
 void SwarmEngine::leave_swarm(Torrent& torrent, bool delete_content) {
     if (torrent.swarm_id == 0) return;
     queue_.over(torrent);
+    space_.release(torrent.number());
     torrent.watch.reset();
     torrent.held_blocks.clear();
     swarm_.remove(torrent.swarm_id, delete_content);

@@ -18,6 +18,7 @@
 #include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/join_queue.hpp"
 #include "client/daemon/torrents/peer_lookup.hpp"
+#include "client/daemon/torrents/promised_space.hpp"
 #include "client/daemon/torrents/removals.hpp"
 #include "client/daemon/torrents/session_limits.hpp"
 #include "client/daemon/torrents/session_state.hpp"
@@ -152,13 +153,20 @@ class SwarmEngine : public Engine {
     void load_one(TorrentNumber number, bool power_failed);
     /// After a power failure: may there be pieces whose data the system had not written out?
     [[nodiscard]] bool may_have_lost(const TorrentRecord& record) const;
+    /// One that finds no room on its disk stays out, with that as its trouble.
     void join_swarm(Torrent& torrent, const std::string& manifest);
     /// The same, when its turn comes.
     void join_in_turn(Torrent& torrent, const std::string& manifest);
     static void take_facts(Torrent& torrent, const manifest::Manifest& facts);
-    /// Looks at what is on the disk, puts right what the record says of it, and tells the swarm what to keep,
-    /// what to check and where to write.
-    void find_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
+    /// Looks at what is on the disk, puts right what the record says of it, and tells the swarm what to keep
+    /// and what to check.
+    /// @return whether anything is there
+    bool find_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
+    /// As PromisedSpace::ask(). Nothing where it does not fit: the torrent is stopped then.
+    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
+                                                 bool begun);
+    /// Makes its hidden folder where it needs one, and tells the swarm where to write.
+    void open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
     /// Of a torrent that joins: nothing is to be done with it but to serve it.
     static bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec);
     void leave_swarm(Torrent& torrent, bool delete_content = false);
@@ -265,6 +273,7 @@ class SwarmEngine : public Engine {
     SessionView session_;
     TorrentTable torrents_;
     JoinQueue queue_;
+    PromisedSpace space_;
     Traffic traffic_;
     StateHealth health_;
     SessionState session_state_;

@@ -152,10 +152,19 @@ void SwarmEngine::start(TorrentNumber number) {
         choose_place(torrent, torrent.record.name);
         torrent.record.foreign = !torrent.record.staged;
     }
-    if (torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>()) {
+    const auto is_out = [&] {
+        return torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>();
+    };
+    if (is_out()) {
         // What it was to start from may be gone.
         if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
-        join_swarm(torrent, store_.manifest(number).value_or(""));
+        const std::string manifest = store_.manifest(number).value_or("");
+        // Thousands may have found no room, and are started by one request.
+        if (torrent.record.staged)
+            join_in_turn(torrent, manifest);
+        else
+            join_swarm(torrent, manifest);
+        if (is_out()) return;  // there is still no room
     }
     // Said again by the user, what lies in its place may be replaced, but never through a link, and not while
     // the check runs that tells whether there is something to say.
@@ -185,6 +194,12 @@ void SwarmEngine::start(TorrentNumber number) {
     if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = clock_();
     torrent.record.started = true;
     torrent.record.goal_met = false;
+    const bool grows = in_doubt && torrent.record.staged && !undelivered;
+    if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
+        const auto need = find_room(torrent, *facts, true);
+        if (!need) return saver_.touch_soon(torrent);
+        space_.promise(number, *need);
+    }
     torrent.activity.paused = false;
     swarm_.retry(torrent.swarm_id);
     web_seeds_.begin(torrent);
@@ -199,6 +214,7 @@ void SwarmEngine::stop(TorrentNumber number) {
     torrent.activity.paused = true;
     torrent.activity.rate_down = torrent.activity.rate_up = 0;
     traffic_.update(torrent);
+    space_.release(number);
     if (torrent.swarm_id != 0) swarm_.pause(torrent.swarm_id);
     saver_.touch_soon(torrent);
 }

@@ -54,6 +54,7 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentChecked&) {
 
 void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
     queue_.over(torrent);
+    space_.release(torrent.number());
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
     const bool delivered = torrent.record.done_at != 0 && !torrent.record.staged && !torrent.awaits_files();
     if (delivered && !untold) return;
@@ -157,6 +158,7 @@ void SwarmEngine::update(Torrent& torrent, const TorrentActivity& activity) {
     }
     const bool was_complete = torrent.complete();
     torrent.activity = activity;
+    space_.update(torrent);
     // More files were chosen.
     if (was_complete && activity.state == TorrentActivity::State::kDownloading && torrent.record.started)
         web_seeds_.begin(torrent);
@@ -302,6 +304,7 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
             choices_changed(torrent);
         }
     } else if (auto* const move = std::get_if<Relocating>(&work)) {
+        space_.release(torrent.number());  // of the disk that it has left
         client::sync_move(torrent.record.folder, torrent.record.moving_to);
         removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
         torrent.record.folder = std::exchange(torrent.record.moving_to, {});
@@ -379,6 +382,7 @@ void SwarmEngine::local_trouble(Torrent& torrent, TroubleReason reason, const st
     torrent.trouble_reason = reason;
     torrent.trouble_text = text;
     queue_.over(torrent);
+    space_.release(torrent.number());
     if (torrent.swarm_id != 0) swarm_.pause(torrent.swarm_id);
     torrent.activity.paused = true;
     log::error(

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <variant>
+
+#include "client/daemon/torrents/torrent.hpp"
+#include "common/error.hpp"
+#include "torrentgen/manifest/manifest.hpp"
+
+namespace shoal::daemon {
+
+/// The free space that downloads will still take, by file system. Without it fifty torrents that each fit
+/// would fill the disk together, and none of them would end.
+class PromisedSpace {
+  public:
+    struct Need {
+        std::uint64_t file_system = 0;
+        std::uint64_t bytes = 0;
+    };
+
+    /// What the wanted files of a staged torrent will still take, or why that does not fit beside the others.
+    /// @param begun  false: nothing of it is on the disk, and no file has to be looked at
+    [[nodiscard]] std::variant<Need, Error> ask(const Torrent& torrent, const manifest::Manifest& facts,
+                                                bool begun) const;
+    void promise(TorrentNumber number, Need need);
+    [[nodiscard]] bool has(TorrentNumber number) const { return needs_.contains(number); }
+    /// After news of the torrent: what has come is not among the free space any more.
+    void update(const Torrent& torrent);
+    /// It is complete, or does not download any more.
+    void release(TorrentNumber number);
+
+  private:
+    std::map<TorrentNumber, Need> needs_;
+    std::map<std::uint64_t, std::uint64_t> sums_;  ///< of needs_ and their notes, by file system
+};
+
+}  // namespace shoal::daemon
