@@ -29,4 +29,8 @@ std::size_t open_files_allowed() {
     return limit.rlim_cur;
 }
 
+std::size_t jobs_within_open_files(std::size_t own, std::size_t each) {
+    return std::max<std::size_t>(1, (std::max(open_files_allowed(), own) - own) / each);
+}
+
 }  // namespace shoal

@@ -15,4 +15,9 @@ inline constexpr std::size_t kManyOpenFiles = 65'536;
 /// How many it may have open; SIZE_MAX: as many as it likes, or it is not known.
 std::size_t open_files_allowed();
 
+/// How many jobs can run at a time within that limit; at least one.
+/// @param own   files that the program has open without any
+/// @param each  files that a job opens
+std::size_t jobs_within_open_files(std::size_t own, std::size_t each);
+
 }  // namespace shoal

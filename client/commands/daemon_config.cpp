@@ -21,6 +21,7 @@
 #include "common/file_io.hpp"
 #include "common/http/server.hpp"
 #include "common/log.hpp"
+#include "common/open_files.hpp"
 #include "common/secret_file.hpp"
 
 namespace shoal::client {
@@ -82,6 +83,14 @@ void check_once(const std::string& option, const std::vector<Endpoint>& endpoint
     }
 }
 
+/// As many torrents as there are files to open for. Each has its lock, a file that it writes and a few
+/// connections. Those that have just ended still have theirs.
+std::size_t fitting_torrents() {
+    constexpr std::size_t kOwn = 56;  // of the session, the state, the control port and announces
+    constexpr std::size_t kEach = 8;
+    return jobs_within_open_files(kOwn, kEach);
+}
+
 daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const fs::path& state_dir) {
     const SessionProfile profile = session_profile(options.common, false);
     check_once("--listen", profile.listen);
@@ -91,6 +100,7 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
         throw Error(ExitCode::kUsage, "--seed-ratio", "it is no number", "write it like 2.0");
     daemon::EngineOptions engine;
     engine.boot = boot_of_machine();
+    engine.fitting = fitting_torrents();
     daemon::SessionView& session = engine.session;
     session.state_folder = state_dir.string();
     session.download_folder =

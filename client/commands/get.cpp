@@ -162,8 +162,7 @@ TorrentSource load(const std::string& torrent, const StopSignal& stop) {
 std::size_t fitting_downloads() {
     constexpr std::size_t kOwn = 32;  // of the session, before the first torrent
     constexpr std::size_t kEach = 4;
-    const std::size_t allowed = open_files_allowed();
-    return std::max<std::size_t>(1, (std::max(allowed, kOwn) - kOwn) / kEach);
+    return jobs_within_open_files(kOwn, kEach);
 }
 
 /// With the torrent that it is about. The text may have no more than the path of a hidden folder.

@@ -183,10 +183,10 @@ class ManyTorrents(DaemonTest):
                 self.assertIn(reasons[entry["source"]], entry["error"])
                 self.assertEqual(done.stderr.count(entry["error"]), 1, done.stderr)
 
-    def other_daemon(self, downloads, *options):
+    def other_daemon(self, downloads, *options, **more):
         """One beside the origin."""
         self.state, self.downloads = self.folder / "other-state", downloads
-        return self.daemon(*options, log="other.log")
+        return self.daemon(*options, log="other.log", **more)
 
     def wait_for_all_blobs(self, daemon):
         wait_until(lambda: [row["state"] for row in self.rows(daemon) if row["name"].startswith("blob-")] == ["seeding"] * COUNT,
@@ -345,6 +345,42 @@ class ManyTorrents(DaemonTest):
         few = self.get(self.manifests, target=target, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64)))
         self.assertEqual(few.returncode, 0, few.stderr)
         self.assert_copied(target)
+
+    def test_a_daemon_opens_no_more_files_than_it_may(self):
+        self.origin()
+        daemon = self.other_daemon(self.folder / "copies", preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (80, 80)))
+        self.shoal(daemon, "add", self.manifests)
+        self.assertEqual(self.stopped_blobs(daemon), {})
+        wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
+        self.assert_copied(self.downloads)
+
+    def stopped_blobs(self, daemon):
+        """Their errors by name, once all the others are complete."""
+        wait_until(lambda: {row["state"] for row in self.rows(daemon)} <= {"seeding", "error"}, "each done or stopped")
+        return {row["name"]: row["error"] for row in self.rows(daemon) if row["state"] == "error"}
+
+    def test_a_daemon_that_runs_out_of_descriptors_names_each_blob_and_goes_on(self):
+        daemon = self.other_daemon(self.folder / "copies")
+        pid = daemon.process.pid
+        plenty = resource.prlimit(pid, resource.RLIMIT_NOFILE)
+        # Nobody sends them yet, so each keeps the descriptor of its lock.
+        resource.prlimit(pid, resource.RLIMIT_NOFILE, (len(os.listdir(f"/proc/{pid}/fd")) + COUNT // 2, plenty[1]))
+        done = run([program("shoal"), "add", self.manifests, "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+        resource.prlimit(pid, resource.RLIMIT_NOFILE, plenty)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        listed = json.loads(done.stdout)
+        refused = [entry for entry in listed if "error" in entry]
+        self.assertEqual(len(listed), COUNT)
+        self.assertLess(len(refused), COUNT)
+        for entry in refused:
+            self.assertRegex(entry["error"], r"blob-\d\d\.torrent: .*Too many open files")
+        self.assertEqual([row["name"] for row in self.rows(daemon)], [entry["name"] for entry in listed if "id" in entry])
+        self.share_each()
+        self.assertEqual(self.stopped_blobs(daemon), {})
+        self.shoal(daemon, "add", *(entry["source"] for entry in refused))
+        self.wait_for_all_blobs(daemon)
+        wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
+        self.assert_copied(self.downloads)
 
     def test_get_does_not_read_again_what_it_has_put_into_place(self):
         self.origin()

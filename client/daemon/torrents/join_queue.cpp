@@ -17,9 +17,9 @@ std::size_t line_of(const Torrent& torrent) {
 }  // namespace
 
 bool JoinQueue::has_room(std::size_t line) const {
-    const std::size_t urgent = line == 0 ? kUrgent : 0;
+    const std::size_t urgent = line == 0 ? std::min(kUrgent, most_) : 0;
+    if (under_way_.size() >= std::min(kUnderWay, most_) + urgent) return false;
     if (under_way_.size() < kFewest + urgent) return true;
-    if (under_way_.size() >= kUnderWay + urgent) return false;
     return bytes_ < kBytes;
 }
 

@@ -33,6 +33,8 @@ class JoinQueue {
 
     explicit JoinQueue(TorrentTable& torrents) : torrents_(torrents) {}
 
+    /// No more than so many are under way, where that is fewer than the above.
+    void limit(std::size_t most) { most_ = most; }
     /// Has this one to wait?
     [[nodiscard]] bool full(const Torrent& torrent) const;
     [[nodiscard]] bool has_waiting() const;
@@ -57,6 +59,7 @@ class JoinQueue {
     [[nodiscard]] bool has_room(std::size_t line) const;
 
     TorrentTable& torrents_;
+    std::size_t most_ = SIZE_MAX;
     std::array<std::deque<TorrentNumber>, 3> waiting_;  ///< by priority, the highest first
     std::map<TorrentNumber, UnderWay> under_way_;
     std::uint64_t bytes_ = 0;  ///< of all that are under way

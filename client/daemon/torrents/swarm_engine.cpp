@@ -260,6 +260,8 @@ void SwarmEngine::join_in_turn(Torrent& torrent, const std::string& manifest_byt
 
 bool SwarmEngine::join_next() {
     for (const client::FileJobs::Ended& copy : copies_.take()) copied(copy);
+    // Each of those keeps its lock open until then.
+    if (delivered_.size() >= options_.fitting) flush_state();
     for (int joins = 0; joins < kJoinsAtOnce; ++joins) {
         Torrent* const torrent = queue_.next();
         if (torrent == nullptr) {

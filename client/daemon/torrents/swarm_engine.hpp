@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -49,6 +50,7 @@ struct EngineOptions {
     bool done_hook = false;            ///< somebody is to be told of what is done, see hook_ended()
     std::int64_t save_every = 20;      ///< seconds, for torrents that changed
     webseed::Rules web_seeds;          ///< where they may be asked
+    std::size_t fitting = SIZE_MAX;    ///< torrents under way that there are open files for
     std::string boot;                  ///< differs after each start of the machine; empty: not known
 };
 

@@ -24,6 +24,7 @@ using client::TorrentActivity;
 
 void SwarmEngine::reconfigure(EngineOptions options) {
     options_ = std::move(options);
+    queue_.limit(options_.fitting);
     session_ = options_.session;
     apply(session_state_.changes(), session_);
     std::error_code error;
