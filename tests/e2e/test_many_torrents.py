@@ -1,10 +1,15 @@
 """Many torrents at once: made, added to a daemon and downloaded, with some that are bad among them."""
 
+import fcntl
 import json
 import os
+import pty
 import resource
+import select
 import signal
+import struct
 import subprocess
+import termios
 import unittest
 
 from daemon_support import DaemonTest, wait_until
@@ -226,6 +231,36 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(page[-1], f"11 to 20 of {COUNT + 1}")
         self.assertIn("--sort", self.shoal(daemon, "list", "--sort", "colour", expect=2))
         self.assertIn("--limit", self.shoal(daemon, "list", "--limit", "0", expect=2))
+
+    def test_top_sorts_and_turns_pages(self):
+        daemon = self.daemon("--add-paused")
+        _, large = self.torrent(1 << 20, "a-large")
+        self.shoal(daemon, "add", self.manifests, large)
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 30, 120, 0, 0))
+        # It draws only for a key, so what is shown next is that key's screen.
+        top = subprocess.Popen([program("shoal"), "top", "--sort", "id", "--interval", "1h", "--rpc", f"127.0.0.1:{daemon.port}"],
+                               stdin=theirs, stdout=theirs)
+        self.addCleanup(top.wait)
+        self.addCleanup(top.kill)
+        os.close(theirs)
+
+        def press(key, name):
+            """What is drawn up to the row of that name."""
+            os.write(ours, key)
+            shown = b""
+            while name not in shown:
+                self.assertTrue(select.select([ours], [], [], PATIENCE)[0], shown)
+                shown += os.read(ours, 1)
+            return shown
+
+        press(b"", b"blob-00")
+        press(b"n", b"a-large")
+        press(b"p", b"blob-00")
+        self.assertNotIn(b"blob-39", press(b"s", b"a-large"), "by name it comes first")
+        os.write(ours, b"q")
+        self.assertEqual(top.wait(PATIENCE), 0)
 
     def test_a_daemon_refuses_the_second_of_one_name_and_goes_on(self):
         self.origin()
