@@ -100,6 +100,16 @@ class FullDisks(DaemonTest):
         self.shoal(daemon, "resume", "first")
         self.assertEqual(self.errors(daemon), {})
 
+    def test_what_others_have_written_does_not_count_twice(self):
+        first, second = (self.torrent(3 * MIB, name)[1] for name in ("first", "second"))
+        self.downloads = self.small_disk("disk", "7m")
+        daemon = self.daemon()
+        self.shoal(daemon, "add", first)
+        # Bytes that are in its file, and that the daemon has no news of.
+        (next(self.downloads.glob(".shoal-*")) / "content" / "first").write_bytes(bytes(2 * MIB))
+        self.shoal(daemon, "add", second)
+        self.assertEqual(self.errors(daemon), {})
+
     def test_files_that_are_not_wanted_need_no_room(self):
         (self.folder / "set").mkdir()
         large_file(self.folder / "set" / "large", 6 * MIB)

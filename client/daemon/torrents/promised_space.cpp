@@ -1,6 +1,7 @@
 #include "client/daemon/torrents/promised_space.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
@@ -10,47 +11,64 @@
 namespace shoal::daemon {
 
 std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torrent,
-                                                            const manifest::Manifest& facts,
-                                                            bool begun) const {
+                                                            const manifest::Manifest& facts, bool begun) {
+    constexpr std::size_t kFewFiles = 16;
     const TorrentRecord& record = torrent.record;
     const auto free = client::FreeSpace::of(record.folder);
     if (!free) return Need{};
-    Need need{free->file_system(), facts.total_size};
-    if (begun || !record.file_choices.empty()) {
-        manifest::Manifest wanted = facts;
-        keep_wanted(wanted, record.file_choices);
-        need.bytes = client::missing_space(wanted, torrent.content_path());
-    }
+    Need need{free->file_system(), facts.total_size, torrent.content_path(), facts};
+    keep_wanted(*need.wanted, record.file_choices);
+    if (begun || !record.file_choices.empty()) need.bytes = client::missing_space(*need.wanted, need.content);
+    if (need.wanted->files.size() > kFewFiles) need.wanted.reset();
     if (need.bytes == 0) return need;
-    const auto sum = sums_.find(need.file_system);
-    auto shortage = free->shortage(record.name, need.bytes, sum == sums_.end() ? 0 : sum->second,
-                                   "make room, then 'shoal resume' it");
-    if (shortage) return std::move(*shortage);
+    std::uint64_t promised = 0;
+    if (const auto found = disks_.find(need.file_system); found != disks_.end()) {
+        Disk& disk = found->second;
+        const bool others_decide = need.bytes <= free->bytes() && need.bytes + disk.promised > free->bytes();
+        if (others_decide && std::exchange(disk.free_at_look, free->bytes()) != free->bytes())
+            look_at_files(need.file_system);
+        promised = disk.promised;
+    }
+    if (auto shortage =
+            free->shortage(record.name, need.bytes, promised, "make room, then 'shoal resume' it"))
+        return std::move(*shortage);
     return need;
+}
+
+void PromisedSpace::look_at_files(std::uint64_t file_system) {
+    // Thousands may be refused one after the other, and each can ask for a look.
+    constexpr int kMostLooks = 256;
+    int looks = 0;
+    for (auto& [number, need] : needs_) {
+        if (need.file_system != file_system || !need.wanted || need.bytes == 0) continue;
+        shrink(need, client::missing_space(*need.wanted, need.content));
+        if (++looks == kMostLooks) return;
+    }
 }
 
 void PromisedSpace::promise(TorrentNumber number, Need need) {
     release(number);
-    needs_[number] = need;
-    sums_[need.file_system] += need.bytes + client::kSpaceForNotes;
+    disks_[need.file_system].promised += need.bytes + client::kSpaceForNotes;
+    needs_.emplace(number, std::move(need));
+}
+
+void PromisedSpace::shrink(Need& need, std::uint64_t left) {
+    if (left < need.bytes) disks_.at(need.file_system).promised -= std::exchange(need.bytes, left) - left;
 }
 
 void PromisedSpace::update(const Torrent& torrent) {
     const auto found = needs_.find(torrent.number());
-    if (found == needs_.end()) return;
     const client::TorrentActivity& activity = torrent.activity;
-    if (activity.state != client::TorrentActivity::State::kDownloading) return;
-    const std::uint64_t left = activity.wanted - std::min(activity.wanted, activity.wanted_done);
-    const Need need = found->second;
-    if (left < need.bytes) promise(torrent.number(), {need.file_system, left});
+    if (found == needs_.end() || activity.state != client::TorrentActivity::State::kDownloading) return;
+    shrink(found->second, activity.wanted - std::min(activity.wanted, activity.wanted_done));
 }
 
 void PromisedSpace::release(TorrentNumber number) {
     const auto found = needs_.find(number);
     if (found == needs_.end()) return;
     const Need& need = found->second;
-    if ((sums_.at(need.file_system) -= need.bytes + client::kSpaceForNotes) == 0)
-        sums_.erase(need.file_system);
+    if ((disks_.at(need.file_system).promised -= need.bytes + client::kSpaceForNotes) == 0)
+        disks_.erase(need.file_system);
     needs_.erase(found);
 }
 

@@ -214,14 +214,14 @@ bool SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts
 
 std::optional<PromisedSpace::Need> SwarmEngine::find_room(Torrent& torrent, const manifest::Manifest& facts,
                                                           bool begun) {
-    const auto answer = space_.ask(torrent, facts, begun);
+    auto answer = space_.ask(torrent, facts, begun);
     const Error* const shortage = std::get_if<Error>(&answer);
     // What an earlier look found is past, whatever this one finds.
     if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) {
         torrent.trouble = TroubleKind::kNone;
         torrent.trouble_text.clear();
     }
-    if (shortage == nullptr) return std::get<PromisedSpace::Need>(answer);
+    if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
     if (torrent.swarm_id == 0) torrent.activity.state = TorrentActivity::State::kDownloading;
     local_trouble(torrent, TroubleReason::kDiskFull, shortage->what());
     return std::nullopt;
@@ -343,7 +343,7 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
     SessionLimits::set(spec, record.settings, session_);
     torrents_.join(torrent, swarm_.add(spec));
     if (record.started) queue_.joined(torrent, ticks_);
-    if (need) space_.promise(record.number, *need);
+    if (need) space_.promise(record.number, std::move(*need));
     torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);

@@ -196,9 +196,9 @@ void SwarmEngine::start(TorrentNumber number) {
     torrent.record.goal_met = false;
     const bool grows = in_doubt && torrent.record.staged && !undelivered;
     if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
-        const auto need = find_room(torrent, *facts, true);
+        auto need = find_room(torrent, *facts, true);
         if (!need) return saver_.touch_soon(torrent);
-        space_.promise(number, *need);
+        space_.promise(number, std::move(*need));
     }
     torrent.activity.paused = false;
     swarm_.retry(torrent.swarm_id);
