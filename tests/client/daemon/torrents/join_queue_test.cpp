@@ -69,6 +69,14 @@ TEST_F(JoinQueueTest, HighPriorityNeedNotWaitForThoseUnderWay) {
     EXPECT_TRUE(queue_.full(add(kHigh)));
 }
 
+TEST_F(JoinQueueTest, ALimitLetsFewerJoinAndLeavesRoomForHighPriority) {
+    queue_.limit(2);
+    for (int i = 0; i < 3; ++i) add_waiting();
+    EXPECT_THAT(let_join(), ElementsAre(1, 2));
+    for (int i = 0; i < 3; ++i) add_waiting(kHigh);
+    EXPECT_THAT(let_join(), ElementsAre(4, 5));
+}
+
 TEST_F(JoinQueueTest, OneThatGetsNothingMakesRoomLaterWhereASeedIsThere) {
     Torrent& with_a_seed = add(kNormal);
     join(with_a_seed);
