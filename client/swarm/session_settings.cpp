@@ -23,6 +23,7 @@
 #include "client/swarm/plugin/udp_receive_buffer.hpp"
 #include "client/swarm/plugin/utp_refusal.hpp"
 #include "client/swarm/trust.hpp"
+#include "common/open_files.hpp"
 #include "common/version.hpp"
 
 namespace shoal::client {
@@ -179,6 +180,11 @@ void set_idling(pack& s) {
     s.set_int(pack::auto_manage_startup, 2);
 }
 
+/// Files of content that stay open between two reads or writes.
+std::size_t kept_content_files(std::size_t open_files) {
+    return std::clamp<std::size_t>(open_files / 16, 4, 500);
+}
+
 void set_disk(pack& s) {
     // Received and not yet written: the default of 1 MiB stops the sockets at every hiccup of the disk.
     s.set_int(pack::max_queued_disk_bytes, 8 * kMiB);
@@ -188,7 +194,7 @@ void set_disk(pack& s) {
     // In blocks of 16 KiB: pieces of a check under way, no memory (client/swarm/disk). Each thread hashes
     // sixteen side by side, of 5 MiB here, and as many wait for it. In bytes it must fit 31 bits.
     s.set_int(pack::checking_mem_usage, std::min(cores, 12) * 2 * 16 * 320);
-    s.set_int(pack::file_pool_size, 500);
+    s.set_int(pack::file_pool_size, static_cast<int>(kept_content_files(open_files_allowed())));
 }
 
 void set_alerts(pack& s) {
@@ -244,7 +250,12 @@ int torrent_limit(const NetworkProfile& network, int connections) {
 
 int session_limit(const NetworkProfile& network, int connections, std::size_t open_files) {
     const auto wanted = static_cast<std::size_t>(connections);
-    return torrent_limit(network, static_cast<int>(std::min(wanted, open_files / 5 * 4)));
+    // The state, the control port, announces, and ten connections that libtorrent accepts beyond its limit.
+    constexpr std::size_t kOwn = 64;
+    constexpr std::size_t kFewest = 12;
+    const std::size_t others = kOwn + kept_content_files(open_files);
+    const std::size_t left = open_files > others + kFewest ? open_files - others : kFewest;
+    return torrent_limit(network, static_cast<int>(std::min({wanted, open_files / 5 * 4, left})));
 }
 
 void reset_peer_classes(lt::session& session, const NetworkProfile& network) {

@@ -26,7 +26,7 @@ libtorrent::session_params make_session_params(
 int torrent_limit(const NetworkProfile& network, int connections);
 
 /// The same for all torrents together. A fifth of the open files stays for content: otherwise strangers who
-/// only dial could keep it from being written.
+/// only dial could keep it from being written. Of a low limit more stays, for what the process needs anyway.
 /// @param open_files  how many the process may have
 int session_limit(const NetworkProfile& network, int connections, std::size_t open_files);
 

@@ -79,6 +79,8 @@ TEST(SessionSettings, CountsConnectionsOfStrangersToo) {
     EXPECT_EQ(torrent_limit(fleet, 1), 1);
     EXPECT_EQ(session_limit(fleet, 9000, SIZE_MAX), 3000);
     EXPECT_EQ(session_limit(fleet, 9000, 1000), 266) << "files are left for content";
+    EXPECT_EQ(session_limit(fleet, 9000, 128), 18) << "and for the daemon itself";
+    EXPECT_EQ(session_limit(fleet, 9000, 64), 4);
     EXPECT_EQ(session_limit(network_profile(Network::kInternet), 200, SIZE_MAX), 200);
 }
 

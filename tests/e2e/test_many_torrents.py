@@ -31,10 +31,10 @@ class ManyTorrents(DaemonTest):
                     f"http://127.0.0.1:{self.tracker_port}/announce"])
         self.assertEqual(made.returncode, 0, made.stderr)
 
-    def origin(self):
+    def origin(self, **more):
         """A daemon that has them all."""
         self.downloads = self.blobs
-        daemon = self.daemon()
+        daemon = self.daemon(**more)
         self.shoal(daemon, "add", self.manifests)
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them seeding")
         return daemon
@@ -388,6 +388,13 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(self.stopped_blobs(daemon), {})
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
         self.assert_copied(self.downloads)
+
+    def test_an_origin_opens_no_more_files_than_it_may(self):
+        origin = self.origin(preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (80, 80)))
+        daemon = self.other_daemon(self.folder / "copies")
+        self.shoal(daemon, "add", self.manifests)
+        self.wait_for_all_blobs(daemon)
+        self.assertEqual({row["state"] for row in self.rows(origin)}, {"seeding"})
 
     def stopped_blobs(self, daemon):
         """Their errors by name, once all the others are complete."""
