@@ -7,12 +7,14 @@ look again. qBittorrent, which checks one torrent after another, is told not to.
 page cache and the program's own pages on disk count for nobody. A manifest holds 20 bytes a piece.
 
 A daemon that was started announces its torrents for a while. Processor time is that of --watch seconds, after --rest seconds. Announces
-come in waves, up to 36 minutes apart: a shorter watch sees a wave or none.
+come in waves, up to 36 minutes apart: a shorter watch sees a wave or none. After that shoal is asked for a list of all
+torrents, and of the recently active ones.
 --parts starts shoal's once more, with the most torrents, and tells whose the memory is (heaptrack)."""
 
 import contextlib
 import os
 import pathlib
+import statistics
 import sys
 import time
 
@@ -52,6 +54,16 @@ def idle_cpu(pid, seconds):
     return round(100 * (machine.processor_seconds(pid) - before) / seconds, 2)
 
 
+def list_ms(daemon, which):
+    """For `torrent-get` with three fields: the median of five."""
+    times = []
+    for _ in range(5):
+        begin = time.monotonic()
+        daemon.call("torrent-get", {**which, "fields": ["status", "leftUntilDone", "errorString"]})
+        times.append(time.monotonic() - begin)
+    return round(1000 * statistics.median(times), 1)
+
+
 def measure(client, count, asked):
     with options.folder(asked) as folder, contextlib.ExitStack() as stack:
         tracker, announce = local_tracker(folder)
@@ -74,6 +86,8 @@ def measure(client, count, asked):
             result["memory_after_restart"] = settle(daemon)
             time.sleep(asked.rest)
             result["idle_cpu_percent"] = idle_cpu(daemon.pid, asked.watch)
+            if client.name == "shoal":
+                result["list_ms"], result["recent_ms"] = list_ms(daemon, {}), list_ms(daemon, {"ids": "recently-active"})
             if asked.parts and client.name == "shoal" and count == max(asked.torrents):
                 result["parts"] = memory_by_part(daemon, count, folder / "heaptrack")
             return result
@@ -110,6 +124,7 @@ def cells(row, rows):
         yield from (f"{row[when]['anonymous'] / 1e6:.1f}", "-" if each is None else f"{each:.1f}")
     yield from (f"{row[name]:.1f}" for name in ("add_seconds", "stop_seconds", "restart_seconds"))
     yield f"{row['idle_cpu_percent']:.2f}"
+    yield from (row.get(name, "-") for name in ("list_ms", "recent_ms"))
 
 
 def main(arguments):
@@ -128,7 +143,8 @@ def main(arguments):
         parts.require()
     record = {**results.begin(), "pieces": asked.pieces, "rows": []}
     print(f"idle complete torrents of {asked.pieces} pieces; MB and KB of private memory (1,000s), seconds\n")
-    shown = table.Growing("client      ", "torrents", "MB    ", "KB each", "restarted", "KB each", "add   ", "stop  ", "restart", "% CPU")
+    shown = table.Growing("client      ", "torrents", "MB    ", "KB each", "restarted", "KB each", "add   ", "stop  ", "restart", "% CPU",
+                          "list, ms", "recent, ms")
     for name in asked.client or DAEMONS:
         for count in sorted(asked.torrents):
             record["rows"].append(measure(DAEMONS[name], count, asked))

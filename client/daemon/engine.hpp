@@ -65,6 +65,8 @@ class Engine {
 
     /// In ascending order.
     [[nodiscard]] virtual std::vector<TorrentNumber> torrents() const = 0;
+    /// Those that were added, were changed or moved content at that time or later, in ascending order.
+    [[nodiscard]] virtual std::vector<TorrentNumber> active_since(std::int64_t time) const = 0;
     /// @param hash  40 hex digits in any letter case, or 64 for v2
     [[nodiscard]] virtual std::optional<TorrentNumber> find(std::string_view hash) const = 0;
     [[nodiscard]] virtual TorrentView view(TorrentNumber torrent) const = 0;

@@ -29,19 +29,14 @@ std::optional<TorrentNumber> find_one(const Engine& engine, const std::vector<To
 
 Selection select_torrents(const Engine& engine, const json& arguments) {
     Selection selection;
-    std::vector<TorrentNumber> all = engine.torrents();
     const auto ids = arguments.find("ids");
     if (ids == arguments.end() || ids->is_null()) {
-        selection.torrents = std::move(all);
+        selection.torrents = engine.torrents();
     } else if (*ids == "recently-active") {
         selection.recently_active = true;
-        const auto since = engine.now() - kRecentSeconds;
-        for (const TorrentNumber torrent : all) {
-            const TorrentView view = engine.view(torrent);
-            if (view.active_at >= since || view.edited_at >= since || view.added_at >= since)
-                selection.torrents.push_back(torrent);
-        }
+        selection.torrents = engine.active_since(engine.now() - kRecentSeconds);
     } else {
+        const std::vector<TorrentNumber> all = engine.torrents();
         std::unordered_set<TorrentNumber> seen;
         for (const json& id : ids->is_array() ? *ids : json::array({*ids})) {
             const auto found = find_one(engine, all, id);

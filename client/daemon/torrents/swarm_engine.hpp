@@ -111,6 +111,9 @@ class SwarmEngine : public Engine {
     [[nodiscard]] std::vector<Endpoint> listening() const { return listening_; }
 
     [[nodiscard]] std::vector<TorrentNumber> torrents() const override { return torrents_.numbers(); }
+    [[nodiscard]] std::vector<TorrentNumber> active_since(std::int64_t time) const override {
+        return torrents_.active_since(time);
+    }
     [[nodiscard]] std::optional<TorrentNumber> find(std::string_view hash) const override {
         return torrents_.find_hash(hash);
     }

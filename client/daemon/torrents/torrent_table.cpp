@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/error.hpp"
@@ -97,6 +98,15 @@ std::vector<TorrentNumber> TorrentTable::numbers() const {
     std::vector<TorrentNumber> numbers;
     numbers.reserve(torrents_.size());
     for (const auto& [number, torrent] : torrents_) numbers.push_back(number);
+    return numbers;
+}
+
+std::vector<TorrentNumber> TorrentTable::active_since(std::int64_t time) const {
+    std::vector<TorrentNumber> numbers;
+    for (const auto& [number, torrent] : torrents_) {
+        if (std::max({torrent->record.added_at, torrent->record.active_at, torrent->edited_at}) >= time)
+            numbers.push_back(number);
+    }
     return numbers;
 }
 

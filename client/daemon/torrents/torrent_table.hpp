@@ -44,6 +44,8 @@ class TorrentTable {
     /// The first behind `number`, or the first of all. Not of an empty table.
     [[nodiscard]] Torrent& next_after(TorrentNumber number);
     [[nodiscard]] std::vector<TorrentNumber> numbers() const;
+    /// See Engine::active_since.
+    [[nodiscard]] std::vector<TorrentNumber> active_since(std::int64_t time) const;
     [[nodiscard]] std::size_t size() const { return torrents_.size(); }
     /// In the order of their numbers.
     [[nodiscard]] Map::const_iterator begin() const { return torrents_.begin(); }

@@ -56,6 +56,14 @@ class FakeEngine : public Engine {
         for (const auto& [number, torrent] : table) numbers.push_back(number);
         return numbers;
     }
+    std::vector<TorrentNumber> active_since(std::int64_t time) const override {
+        std::vector<TorrentNumber> numbers = torrents();
+        std::erase_if(numbers, [&](TorrentNumber number) {
+            const TorrentView one = view(number);
+            return std::max({one.added_at, one.active_at, one.edited_at}) < time;
+        });
+        return numbers;
+    }
     std::optional<TorrentNumber> find(std::string_view hash) const override {
         for (const auto& [number, torrent] : table)
             if (torrent.view.hash == hash) return number;

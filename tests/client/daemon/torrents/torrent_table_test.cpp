@@ -69,6 +69,14 @@ TEST_F(TorrentTableTest, GoesRound) {
     EXPECT_THAT(table_.numbers(), ElementsAre(2, 5, 9));
 }
 
+TEST_F(TorrentTableTest, KnowsWhichWereAddedChangedOrActiveLately) {
+    insert(1).record.added_at = 100;
+    insert(2).record.active_at = 99;
+    insert(3).record.active_at = 101;
+    insert(4).edited_at = 100;
+    EXPECT_THAT(table_.active_since(100), ElementsAre(1, 3, 4));
+}
+
 TEST_F(TorrentTableTest, SaysWhichNumberIsMissing) {
     EXPECT_EQ(table_.find(8), nullptr);
     try {
