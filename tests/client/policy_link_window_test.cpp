@@ -166,6 +166,17 @@ TEST_F(SharedLink, WaitingInLineIsNoReasonToGiveUp) {
     EXPECT_FALSE(last.ration.released());
 }
 
+TEST_F(SharedLink, ATorrentWhosePeersKeepLeavingWithTheirPiecesLosesItsTurn) {
+    Origin& abused = add(100, {11, 12, 13, 14, 15, 16, 17, 18});
+    Origin& second = add(100);
+    for (PeerId peer = 11; peer <= 18; ++peer) {
+        abused.leave(peer);
+        abused.join(peer + 10);
+    }
+    link_->tell();
+    EXPECT_EQ(second.shown_in_all(), 4U);
+}
+
 TEST_F(SharedLink, ATorrentThatIsRemovedLeavesItsPlaces) {
     add(100);
     Origin& second = add(100);

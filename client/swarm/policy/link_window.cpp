@@ -33,6 +33,22 @@ void LinkWindow::leave(TorrentId torrent) {
     to_tell_.erase(torrent);
 }
 
+LinkWindow::TorrentId LinkWindow::to_the_back(TorrentId torrent) {
+    const TorrentId last = next_id_++;
+    const auto rename = [&](auto& map) {
+        auto entry = map.extract(torrent);
+        if (entry.empty()) return;
+        entry.key() = last;
+        map.insert(std::move(entry));
+    };
+    rename(torrents_);
+    rename(line_);
+    rename(places_);
+    if (held_.erase(torrent) > 0) held_.insert(last);
+    if (to_tell_.erase(torrent) > 0) to_tell_.insert(last);
+    return last;
+}
+
 void LinkWindow::peer_left(HostId host) {
     --hosts_[host].peers;
     forget_if_unused(host);

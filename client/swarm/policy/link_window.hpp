@@ -66,6 +66,9 @@ class LinkWindow {
     TorrentId join(Torrent& torrent, const Window& fresh);
     /// With all its pieces. Its peers leave by themselves.
     void leave(TorrentId torrent);
+    /// It is the youngest from now on, and keeps its pieces. Not from within serve().
+    /// @return its new number
+    [[nodiscard]] TorrentId to_the_back(TorrentId torrent);
     void peer_joined(HostId host) { ++hosts_[host].peers; }
     void peer_left(HostId host);
 

@@ -28,7 +28,13 @@ void Ration::State::join(PeerId id, Kind kind, std::uint32_t group, HostId host,
 void Ration::State::leave(PeerId id, TimePoint now) {
     Peer* const peer = roster_.find(id);
     if (peer == nullptr) return;
+    if (!peer->standard && !released) abandoned_ += static_cast<std::uint32_t>(peer->hand_outs.size());
     while (!peer->hand_outs.empty()) drop(*peer, peer->hand_outs.back().piece);
+    // Peers that come and go could keep the whole window for this torrent, and never take a piece.
+    if (abandoned_ >= window()) {
+        abandoned_ = 0;
+        id_ = link_->to_the_back(id_);
+    }
     // Two complete hosts hang up on each other. Whoever has all of it goes on serving the others.
     if (!peer->silent && peer->has_count < layout_.pieces) unclaim_all(*peer);
     if (peer->standard) {

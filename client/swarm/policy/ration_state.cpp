@@ -270,7 +270,7 @@ bool Ration::State::hand_out_one(Hosts hosts, TimePoint now) {
 }
 
 void Ration::State::repeat_overdue(TimePoint now) {
-    if (handed_out_ == 0 || usual_seconds_ == 0 || book_.any_left()) return;
+    if (released || handed_out_ == 0 || usual_seconds_ == 0 || book_.any_left()) return;
     std::vector<PieceIndex> overdue;
     for (const auto& [id, peer] : roster_.all()) {
         for (const HandOut& out : peer.hand_outs) {

@@ -117,7 +117,8 @@ class Ration::State final : private LinkWindow::Torrent {
     std::uint32_t taken_ = 0;       ///< by standard peers, and not yet claimed
     std::uint64_t finished_ = 0;
     std::uint32_t taken_back_ = 0;
-    std::uint64_t haves_ = 0;  ///< heard of shoal peers
+    std::uint32_t abandoned_ = 0;  ///< pieces whose peers left, since the torrent took its place in the line
+    std::uint64_t haves_ = 0;      ///< heard of shoal peers
     std::uint64_t bytes_sent_ = 0;
     std::array<double, 15> recent_seconds_{};  ///< from hand-out to HAVE, of the last few pieces
     std::uint64_t timed_ = 0;
