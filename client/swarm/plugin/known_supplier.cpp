@@ -1,11 +1,9 @@
 #include "client/swarm/plugin/known_supplier.hpp"
 
 #include <libtorrent/announce_entry.hpp>
-#include <libtorrent/peer_connection.hpp>
 #include <libtorrent/peer_info.hpp>
 #include <libtorrent/torrent_flags.hpp>
 #include <libtorrent/torrent_info.hpp>
-#include <libtorrent/torrent_peer.hpp>
 #include <utility>
 
 #include "client/swarm/plugin/connection.hpp"
@@ -15,17 +13,13 @@ namespace lt = libtorrent;
 
 namespace {
 
-constexpr lt::peer_source_flags_t kFromMemory = lt::peer_info::resume_data;
-
 class PossibleSupplier : public lt::peer_plugin {
   public:
-    /// @param guessed  it is dialled because it brought another torrent
-    PossibleSupplier(lt::peer_connection_handle connection, std::weak_ptr<KnownSupplier> torrent,
-                     bool guessed)
-        : connection_(std::move(connection)), torrent_(std::move(torrent)), guessed_(guessed) {}
+    PossibleSupplier(lt::peer_connection_handle connection, std::weak_ptr<KnownSupplier> torrent)
+        : connection_(std::move(connection)), torrent_(std::move(torrent)) {}
 
     bool on_handshake(lt::span<const char>) override {
-        guessed_ = false;
+        end_guess();
         return true;
     }
     bool on_piece(const lt::peer_request&, lt::span<const char>) override {
@@ -33,16 +27,18 @@ class PossibleSupplier : public lt::peer_plugin {
         return false;
     }
     void on_disconnect(const lt::error_code&) override {
-        const auto native = connection_.native_handle();
-        const lt::torrent_peer* const peer = native == nullptr ? nullptr : native->peer_info_struct();
         // It may get the torrent a moment later, and must not have to wait then as a dead peer does.
-        if (guessed_ && peer != nullptr && peer->peer_source() == kFromMemory) forget_dial(connection_);
+        if (end_guess()) forget_dial(connection_);
     }
 
   private:
+    bool end_guess() {
+        const auto torrent = torrent_.lock();
+        return torrent != nullptr && torrent->end_guess(connection_.remote());
+    }
+
     lt::peer_connection_handle connection_;
     std::weak_ptr<KnownSupplier> torrent_;
-    bool guessed_;
 };
 
 }  // namespace
@@ -82,18 +78,32 @@ void KnownSupplier::on_files_checked() {
     std::erase_if(others_->last_suppliers,
                   [now](const auto& one) { return now - one.second.at > kRemembered; });
     const auto known = others_->last_suppliers.find(tracker());
-    const bool paused = bool(torrent_.flags() & lt::torrent_flags::paused);
-    if (known != others_->last_suppliers.end() && !paused) dial_now(known->second.peer);
+    if (known == others_->last_suppliers.end()) return;
+    const lt::torrent_status status = torrent_.status(lt::status_flags_t{});
+    // Peers that the user named, or that it had before a restart, are better than a guess.
+    if (status.list_peers == 0 && !(status.flags & lt::torrent_flags::paused)) dial_now(known->second.peer);
 }
 
 void KnownSupplier::dial_now(const lt::tcp::endpoint& peer) {
-    torrent_.connect_peer(peer, kFromMemory, {});
+    torrent_.connect_peer(peer, lt::peer_info::resume_data, {});
+    guess_ = peer;
     // libtorrent dials once a second, when a tracker answers, and when a torrent is resumed. on_pause() keeps
     // the pause from doing anything.
     dials_now_ = true;
     torrent_.pause();
     torrent_.resume();
     dials_now_ = false;
+}
+
+void KnownSupplier::on_add_peer(const lt::tcp::endpoint& peer, lt::peer_source_flags_t,
+                                lt::add_peer_flags_t) {
+    end_guess(peer);
+}
+
+bool KnownSupplier::end_guess(const lt::tcp::endpoint& peer) {
+    if (guess_ != peer) return false;
+    guess_.reset();
+    return true;
 }
 
 void KnownSupplier::on_piece_pass(lt::piece_index_t) {
@@ -104,7 +114,7 @@ std::shared_ptr<lt::peer_plugin> KnownSupplier::new_connection(const lt::peer_co
     // Of a peer that dials us, the port is not where it listens.
     if (!downloading_ || connection.type() != lt::connection_type::bittorrent || !connection.is_outgoing())
         return nullptr;
-    return std::make_shared<PossibleSupplier>(connection, weak_from_this(), dials_now_);
+    return std::make_shared<PossibleSupplier>(connection, weak_from_this());
 }
 
 }  // namespace shoal::client

@@ -50,11 +50,15 @@ class KnownSupplier : public libtorrent::torrent_plugin, public std::enable_shar
     void on_state(libtorrent::torrent_status::state_t state) override;
     void on_files_checked() override;
     void on_piece_pass(libtorrent::piece_index_t piece) override;
+    void on_add_peer(const libtorrent::tcp::endpoint& peer, libtorrent::peer_source_flags_t source,
+                     libtorrent::add_peer_flags_t flags) override;
     bool on_pause() override { return dials_now_; }
     std::shared_ptr<libtorrent::peer_plugin> new_connection(
         const libtorrent::peer_connection_handle& connection) override;
 
     void block_came_from(const libtorrent::tcp::endpoint& peer) { sender_ = peer; }
+    /// Was this peer dialled only because it brought another torrent? True once at most.
+    bool end_guess(const libtorrent::tcp::endpoint& peer);
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -65,6 +69,7 @@ class KnownSupplier : public libtorrent::torrent_plugin, public std::enable_shar
     libtorrent::torrent_handle torrent_;
     std::shared_ptr<SmallTorrents> others_;
     std::optional<libtorrent::tcp::endpoint> sender_;  ///< of the last block, of the peers that were dialled
+    std::optional<libtorrent::tcp::endpoint> guess_;   ///< until it has answered, or somebody names it
     bool downloading_ = false;
     bool dials_now_ = false;
 };
