@@ -42,7 +42,8 @@ struct AddRequest {
     std::string reuse;      ///< absolute; an older version of the content, to start from; empty: none
     bool replace = false;   ///< other content of its name; that is where it starts unless `reuse` says other
     bool keep_old = false;  ///< what it replaces stays beside it
-    bool first = false;     ///< before those whose turn has not come
+    /// Before those whose turn has not come, and whatever room is left on its disk.
+    bool first = false;
     /// Refused where another torrent is on its way to the same path: only one of them could get there.
     bool own_place = false;
     std::string watched;  ///< the file of the watch folder that asks for it; empty: none

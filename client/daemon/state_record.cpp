@@ -225,6 +225,7 @@ std::string write_record(const TorrentRecord& record) {
     document.emplace("staged", record.staged);
     document.emplace("replaces", record.replaces);
     document.emplace("keep_old", record.keep_old);
+    if (record.first) document.emplace("first", true);
     document.emplace("reuse", bytes_json(record.reuse));
     document.emplace("removing", record.removing);
     document.emplace("watched", bytes_json(record.watched));
@@ -267,6 +268,7 @@ TorrentRecord read_record(const std::string& text) {
         record.staged = from.flag("staged");
         record.replaces = from.has("replaces") && from.flag("replaces");
         record.keep_old = from.has("keep_old") && from.flag("keep_old");
+        record.first = from.has("first") && from.flag("first");
         if (from.has("reuse") && !from.bytes("reuse").empty()) record.reuse = from.folder("reuse");
         record.removing = from.has("removing") && from.flag("removing");
         if (from.has("watched")) record.watched = from.bytes("watched");

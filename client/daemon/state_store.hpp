@@ -39,6 +39,7 @@ struct TorrentRecord {
     std::string watched;     ///< the file of the watch folder that it came from; empty: none
     bool foreign = false;    ///< what lies in its place was there before it, and must not be changed
     bool displaced = false;  ///< another torrent took its place over: its content is not there any more
+    bool first = false;      ///< see AddRequest::first
     bool goal_met = false;
     bool hook_owed = false;  ///< it is done, and the hook that is to hear of that has not ended yet
     std::uint64_t uploaded = 0;

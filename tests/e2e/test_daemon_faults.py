@@ -83,6 +83,20 @@ class FullDisks(DaemonTest):
         wait_until((self.downloads / content.name).exists, "the content in its place")
         self.assertEqual(digest(self.downloads / content.name), digest(content))
 
+    def test_what_does_not_fit_can_be_moved_to_another_disk(self):
+        content, torrent = self.torrent()
+        self.seed(torrent, content)
+        self.downloads = self.small_disk("disk", "4m")
+        daemon = self.daemon()
+        self.shoal(daemon, "add", torrent)
+        self.assertEqual(set(self.errors(daemon)), {content.name})
+        roomy = self.folder / "roomy"
+        self.call(daemon, "torrent-set-location", ids=1, location=str(roomy), move=True)
+        daemon.wait_for("content moved")
+        self.shoal(daemon, "resume", "1")
+        wait_until((roomy / content.name).exists, "the content on the other disk")
+        self.assertEqual(digest(roomy / content.name), digest(content))
+
     def test_what_others_will_take_of_the_same_disk_counts(self):
         first, second, elsewhere = (self.torrent(name=name)[1] for name in ("first", "second", "elsewhere"))
         self.downloads = self.small_disk("disk", "8m")

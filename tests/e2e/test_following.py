@@ -156,12 +156,27 @@ class Following(FollowingCase):
         file.write_bytes(b"something else")
         wait_until(lambda: machine.current() == {"today": content}, "the release is as it was published")
 
-    def test_where_the_disk_is_full_older_releases_go(self):
+    def follower_with_a_disk_of(self, size):
         machine = Machine(self, "one")
         machine.to.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1100k", "tmpfs", machine.to], check=True)
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", machine.to], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", machine.to], check=True)
         machine.follow()
+        return machine
+
+    def test_room_that_is_only_promised_to_another_torrent_holds_up_no_release(self):
+        machine = self.follower_with_a_disk_of("8m")
+        (self.folder / "unshared").write_bytes(bytes((8 << 20) - (200 << 10)))
+        made = run([program("torrentgen"), "create", self.folder / "unshared", "-o", self.folder / "unshared.torrent"])
+        self.assertEqual(made.returncode, 0, made.stderr)
+        self.shoal("add", self.folder / "unshared.torrent", "--dir", machine.to / "other", "--rpc", machine.rpc)
+        for number in (1, 2):
+            self.release(number)
+            machine.wait("healthy", number)
+        self.assertIn(1, machine.view()["kept"])
+
+    def test_where_the_disk_is_full_older_releases_go(self):
+        machine = self.follower_with_a_disk_of("1100k")
         for number in range(1, 5):  # three of them have room
             content = self.release(number)
             machine.wait("healthy", number)

@@ -20,7 +20,8 @@ std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torre
     keep_wanted(*need.wanted, record.file_choices);
     if (begun || !record.file_choices.empty()) need.bytes = client::missing_space(*need.wanted, need.content);
     if (need.wanted->files.size() > kFewFiles) need.wanted.reset();
-    if (need.bytes == 0) return need;
+    // A channel deletes older releases when its disk is full. A mere promise to others must not cause that.
+    if (need.bytes == 0 || record.first) return need;
     std::uint64_t promised = 0;
     if (const auto found = disks_.find(need.file_system); found != disks_.end()) {
         Disk& disk = found->second;

@@ -84,6 +84,7 @@ AddResult SwarmEngine::add(const AddRequest& request) {
     record.replaces = request.replace || request.keep_old;
     record.keep_old = request.keep_old;
     record.watched = request.watched;
+    record.first = request.first;
     std::error_code error;
     record.made_folder = client::first_missing(record.folder).string();
     fs::create_directories(record.folder, error);
@@ -326,6 +327,13 @@ void SwarmEngine::relocate(TorrentNumber number, const std::string& folder, bool
     Torrent& torrent = torrents_.at(number);
     if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
         throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
+    const bool found_no_room = torrent.swarm_id == 0 && torrent.trouble == TroubleKind::kLocal &&
+                               torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
+    if (found_no_room && torrent.record.staged && move) {
+        // The swarm moves what there is. A stopped torrent needs no room to join it.
+        torrent.record.started = false;
+        join_swarm(torrent, store_.manifest(number).value_or(""));
+    }
     if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced))
         throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
     if (torrent.record.displaced && move)
