@@ -1,9 +1,13 @@
 #include <gtest/gtest.h>
 
+#include <cstdint>
+#include <future>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "client/swarm/plugin/fan_out.hpp"
+#include "client/swarm/plugin/one_piece_peer.hpp"
 #include "tests/client/loopback_swarm.hpp"
 #include "tests/client/wire_peer.hpp"
 
@@ -37,6 +41,38 @@ TEST(OnePiecePeer, AsksForNothingWithoutASlotEvenWhereThatIsAllowed) {
     EXPECT_EQ(next(peer), kReject);
     peer.unchoke();
     EXPECT_EQ(next(peer), kRequest);
+}
+
+TEST(OnePiecePeer, IsNoCopyWhereItsSlotEndsBeforeItTookAnything) {
+    struct Plugin : lt::torrent_plugin {
+        std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& peer) override {
+            last = peer;
+            return std::make_shared<OnePiecePeer>(peer, swarm);
+        }
+        std::shared_ptr<OnePieceSwarm> swarm = std::make_shared<OnePieceSwarm>();
+        lt::peer_connection_handle last{std::weak_ptr<lt::peer_connection>()};
+    };
+    const auto plugin = std::make_shared<Plugin>();
+    plugin->swarm->queue = std::make_shared<UploadQueue>();
+    const LoopbackContent content(1);
+    std::promise<std::pair<std::uint32_t, std::uint32_t>> copies;
+    LoopbackHost origin(1);
+    origin.session.add_extension([plugin](const lt::torrent_handle&, lt::client_data_t) { return plugin; });
+    origin.add_torrent(content.info(), content.folder_for(1, true), true);
+    ASSERT_TRUE(eventually([&] { return origin.done(); }));
+    WirePeer peer(origin.endpoint(), content.info().info_hashes().v1, "peer");
+    peer.read_handshake();
+    peer.interested();
+    while (!peer.read_message().starts_with('\1')) {  // UNCHOKE
+    }
+    // On libtorrent's thread.
+    origin.torrent.add_extension([&](const lt::torrent_handle&, lt::client_data_t) {
+        const std::uint32_t served = *plugin->swarm->copies;
+        plugin->last.choke_this_peer();
+        copies.set_value({served, *plugin->swarm->copies});
+        return std::shared_ptr<lt::torrent_plugin>();
+    });
+    EXPECT_EQ(copies.get_future().get(), std::pair(1U, 0U));
 }
 
 TEST(OnePiecePeer, WaitsForASlotHoweverFastTheLinkIs) {

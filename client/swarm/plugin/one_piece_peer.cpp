@@ -9,6 +9,10 @@ void OnePiecePeer::count() {
     if (!std::exchange(counted_, true)) ++*swarm_->copies;
 }
 
+void OnePiecePeer::uncount() {
+    if (!has_it_ && !takes_it_ && std::exchange(counted_, false)) --*swarm_->copies;
+}
+
 void OnePiecePeer::has_it() {
     has_it_ = true;
     count();
@@ -53,6 +57,7 @@ void OnePiecePeer::sent_payload(int) {
 
 void OnePiecePeer::sent_choke() {
     end_slot();
+    uncount();
     // libtorrent gives its slots to others every few seconds: it waits again.
     if (has_it_ || !connection_.is_peer_interested()) return;
     if (takes_it_)
@@ -63,6 +68,7 @@ void OnePiecePeer::sent_choke() {
 
 void OnePiecePeer::on_disconnect(const lt::error_code&) {
     end_slot();
+    uncount();
     swarm_->queue->serve();
 }
 

@@ -42,6 +42,9 @@ class OnePiecePeer : public libtorrent::peer_plugin {
 
   private:
     void count();
+    /// Where its slot has ended before it took anything. A torrent that only seems to have a copy would wait
+    /// behind all newer ones.
+    void uncount();
     void has_it();
     void end_slot();
 

@@ -27,7 +27,7 @@ namespace shoal::policy {
 template <typename Host, typename Peer>
 class RarestFirst {
   public:
-    /// Peers that have it; grows.
+    /// Peers that have it. Where it falls back to 0, only those that are added afterwards gain by that.
     using Copies = std::shared_ptr<const std::uint32_t>;
 
     void add(const Host& host, Peer peer, Copies copies) {
