@@ -87,10 +87,15 @@ class FanOutSwarm : public testing::Test {
     /// What these origins had sent when the swarm had everything, in copies; nothing until then. What they
     /// send after that, as plain seeds, is a matter of the machine's pace.
     std::optional<std::vector<double>> copies_until_release(const std::vector<const Host*>& origins) {
+        // Leechers that are complete hang up, and their last HAVEs may never reach an origin.
+        const bool over =
+            std::all_of(hosts_.begin(), hosts_.end(), [](const auto& host) { return host->done(); });
         std::vector<double> sent;
         for (const Host* origin : origins) {
             const auto status = origin->fan_out->ration_status(content_.info().info_hashes());
-            if (!status || !status->released) return std::nullopt;
+            if (!status ||
+                !(status->released || (over && status->handed_out == 0 && origin->peers().empty())))
+                return std::nullopt;
             sent.push_back(copies(status->bytes_sent));
         }
         return sent;
