@@ -239,6 +239,21 @@ TEST_F(ParseV2, RefusesDamagedTrees) {
     expect_bad(flipped, "");
 }
 
+TEST_F(ParseV2, RefusesAMalformedLayerThatNoFileNeeds) {
+    const std::string root(32, 'r');
+    const auto with_layers = [&](const std::string& entries) {
+        return "d4:infod9:file treed1:ad0:d6:lengthi5e11:pieces root32:" + root +
+               "eee12:meta versioni2e4:name1:a12:piece lengthi16384ee12:piece layersd" + entries + "ee";
+    };
+    const std::string whole = "32:" + root + "32:" + root;
+    EXPECT_EQ(parse_manifest(with_layers(whole), "x").piece_count, 1u);
+    expect_bad(with_layers("32:" + root + "5:short"), "not made of whole hashes");
+    expect_bad(with_layers(whole + "32:" + root + "5:again"), "not made of whole hashes");
+    // A pad file has no root, which an empty key must not stand for.
+    expect_bad(replaced(make(Format::kHybrid), "12:piece layersd", "12:piece layersd0:0:"),
+               "not made of whole hashes");
+}
+
 /// A v2 torrent of one file, without its piece layer.
 std::string v2_without_layer(std::string_view length) {
     return fmt::format(

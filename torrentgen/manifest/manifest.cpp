@@ -81,6 +81,10 @@ Layers find_layers(const lt::bdecode_node& top, std::string_view source_name) {
         const auto [root, layer] = dict.dict_at(i);
         if (layer.type() != lt::bdecode_node::string_t)
             throw bad_torrent(source_name, "a piece layer is not a string");
+        // libtorrent looks at the shape of every entry, also of those that no file needs.
+        constexpr std::size_t kHashBytes = sizeof(hashing::Sha256Digest);
+        if (root.size() != kHashBytes || text_of(layer).size() % kHashBytes != 0)
+            throw bad_torrent(source_name, "a piece layer or its root is not made of whole hashes");
         layers.emplace(view(root), text_of(layer));
     }
     return layers;
