@@ -10,6 +10,7 @@
 #include "client/swarm/plugin/connection.hpp"
 #include "client/swarm/plugin/piece_index.hpp"
 #include "client/swarm/plugin/request_queue.hpp"
+#include "client/swarm/plugin/send_hold.hpp"
 #include "client/swarm/plugin/wire.hpp"
 
 namespace shoal::client {
@@ -211,9 +212,12 @@ void EqualSlots::tell(policy::PeerId to, Message message) {
     if (found == peers_.end()) return;
     Connection& connection = found->second.connection;
     if (connection.native_handle() == nullptr || connection.is_disconnecting()) return;
+    SendHold one_packet(connection);
+    one_packet.hold();
     send(connection, wire::slots(found->second.message_id, static_cast<std::uint8_t>(message)));
     if (message == Message::kRevoke) send(connection, wire::choke());
     if (message == Message::kOffer) unchoke(connection);
+    one_packet.release();
     batches_.release(to);
 }
 
