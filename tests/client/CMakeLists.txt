@@ -32,6 +32,7 @@ add_executable(policy_plugin_tests
   passive_close_test.cpp
   plain_handshake_test.cpp
   policy_plugin_test.cpp
+  receive_window_test.cpp
   request_limits_test.cpp
   torrent_dialler_test.cpp
   transmission_nudge_test.cpp

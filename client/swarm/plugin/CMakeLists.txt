@@ -21,6 +21,7 @@ add_library(shoal_swarm_plugin STATIC
   plain_handshake.cpp
   rack_dialling.cpp
   rack_key.cpp
+  receive_window.cpp
   request_limits.cpp
   send_hold.cpp
   slot_peer.cpp
@@ -41,3 +42,5 @@ target_link_libraries(shoal_swarm_plugin
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_swarm_plugin PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)
 endif()
+# It needs the kernel's own TCP header, which clashes with the C library's.
+set_source_files_properties(receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

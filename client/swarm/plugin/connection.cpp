@@ -1,5 +1,7 @@
 #include "client/swarm/plugin/connection.hpp"
 
+#include <boost/variant/get.hpp>
+#include <libtorrent/aux_/socket_type.hpp>
 #include <libtorrent/peer_connection.hpp>
 
 #include "client/swarm/plugin/wire.hpp"
@@ -11,6 +13,15 @@ std::uint8_t message_id(const lt::bdecode_node& handshake, std::string_view name
     const auto messages = handshake.dict_find_dict("m");
     const auto id = messages ? messages.dict_find_int_value({name.data(), name.size()}, 0) : std::int64_t{0};
     return static_cast<std::uint8_t>(id > 0 && id <= UINT8_MAX ? id : 0);
+}
+
+lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
+    const auto native = connection.native_handle();
+    if (native == nullptr) return nullptr;
+    lt::aux::socket_type& socket = native->get_socket();
+    if (auto* const plain = boost::get<lt::tcp::socket>(&socket)) return plain;
+    if (auto* const tls = boost::get<lt::ssl_stream<lt::tcp::socket>>(&socket)) return &tls->next_layer();
+    return nullptr;
 }
 
 void send(const lt::peer_connection_handle& to, const std::string& message) {

@@ -26,4 +26,7 @@ void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::e
 /// @return null: it was forgotten already
 libtorrent::torrent_peer* forget_dial(const libtorrent::peer_connection_handle& ended);
 
+/// Null where the connection is over uTP or a proxy.
+libtorrent::tcp::socket* tcp_socket(const libtorrent::peer_connection_handle& connection);
+
 }  // namespace shoal::client

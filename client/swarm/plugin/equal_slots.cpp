@@ -135,7 +135,15 @@ void EqualSlots::set_depth(policy::PeerId id) {
 void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
     suppliers_.asked(peer, piece);
     depth_.asked({piece, start}, policy::TimePoint::clock::now());
+    limit_window(peers_.at(peer));
     batches_.release(peer);
+}
+
+void EqualSlots::limit_window(Peer& peer) {
+    lt::tcp::socket* const socket = tcp_socket(peer.connection);
+    if (socket == nullptr || peer.message_id == 0) return;
+    peer.window.asks(socket->native_handle(), peer.connection.native_handle().get()->*RequestQueue::kDesired,
+                     suppliers_.serving().size());
 }
 
 void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "client/swarm/plugin/have_batches.hpp"
+#include "client/swarm/plugin/receive_window.hpp"
 #include "client/swarm/policy/rack_imports.hpp"
 #include "client/swarm/policy/request_depth.hpp"
 #include "client/swarm/policy/served_peers.hpp"
@@ -75,11 +76,13 @@ class EqualSlots {
         std::uint8_t import_id = 0;  ///< not 0: it is in another rack
         bool rations = false;
         std::optional<policy::PieceIndex> announcing = std::nullopt;  ///< during announced()
+        ReceiveWindow window{};
     };
     [[nodiscard]] bool has(policy::PeerId peer, policy::PieceIndex piece) const;
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
     [[nodiscard]] std::uint32_t median_pieces() const;
     [[nodiscard]] bool is_idle(policy::PeerId peer) const;
+    void limit_window(Peer& peer);
     /// Less work than act(), for each block.
     void answer();
     void ask_for_imports();

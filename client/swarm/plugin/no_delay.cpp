@@ -2,26 +2,14 @@
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/variant/get.hpp>
-#include <libtorrent/aux_/socket_type.hpp>
-#include <libtorrent/peer_connection.hpp>
 
+#include "client/swarm/plugin/connection.hpp"
 #include "client/swarm/plugin/send_hold.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
 
 namespace {
-
-/// Null where the connection is over uTP or a proxy.
-lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
-    const auto native = connection.native_handle();
-    if (native == nullptr) return nullptr;
-    lt::aux::socket_type& socket = native->get_socket();
-    if (auto* const plain = boost::get<lt::tcp::socket>(&socket)) return plain;
-    if (auto* const tls = boost::get<lt::ssl_stream<lt::tcp::socket>>(&socket)) return &tls->next_layer();
-    return nullptr;
-}
 
 class TcpPeer : public lt::peer_plugin, public std::enable_shared_from_this<TcpPeer> {
   public:
