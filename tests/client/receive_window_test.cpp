@@ -30,7 +30,8 @@ class NearSupplier : public testing::Test {
     bool near() {
         tcp_info info{};
         socklen_t size = sizeof info;
-        return getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 && info.tcpi_rtt < 1000;
+        return getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
+               info.tcpi_rtt < 1000;
     }
     void set(int option, int value) {
         ASSERT_EQ(setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &value, sizeof value), 0);
