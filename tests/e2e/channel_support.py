@@ -121,10 +121,10 @@ class FollowingCase(ChannelCase):
         self.publishers = 0
         self.running = []
 
-    def release(self, seed, *words, key="camera"):
+    def release(self, seed, *words, key="camera", size=300_000):
         """Publishes other content, and goes on serving it. The content."""
         self.publishers += 1
-        kept = random_file(self.folder / f"content{self.publishers}" / "today", 300_000, seed=seed)
+        kept = random_file(self.folder / f"content{self.publishers}" / "today", size, seed=seed)
         publisher = Background([program("shoal"), "publish", "camera-latest.channel", kept, "--key", f"{key}.key", "--seed-for", "1h",
                                 "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words],
                                self.folder / f"publisher{self.publishers}", cwd=self.folder)

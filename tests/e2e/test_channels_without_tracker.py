@@ -103,7 +103,8 @@ class WithoutTracker(FollowingCase):
     def test_a_follower_tells_another_that_hears_no_tracker(self):
         one = Machine(self, "one", "--limit-up", "30kB/s")
         one.follow()
-        self.release(1)
+        # The two are connected only while this release is fetched, and the news waits behind its blocks. It must outlast a slow publisher.
+        self.release(1, size=3_000_000)
         one.wait("healthy", 1)
         self.shoal("channel", "export", "camera/latest", "-o", "first")
         for publisher in self.running:
