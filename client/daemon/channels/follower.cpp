@@ -82,7 +82,12 @@ void Follower::make_room() {
     }
 }
 
+void Follower::drop_overtaken() {
+    if (overtaken_) tidy(kAll);
+}
+
 void Follower::tidy(std::size_t keep) {
+    overtaken_ = false;
     const bool any = kept_.tidy(keep, [this](const ReleaseName& one) {
         return head() && (one == head()->head.newest() || one == due());
     });
@@ -141,8 +146,9 @@ std::string Follower::take_head(std::string_view bytes) {
         const bool runs = std::holds_alternative<Checking>(state_) || std::holds_alternative<Telling>(state_);
         if (runs && goal() == before) return;  // a program that looks at the right release goes on
         calls_.stop_hook(*this);
-        tidy(kAll);  // an older release that is on its way would cost the new one time
+        overtaken_ = true;
         step();
+        if (!fetch_.asks()) drop_overtaken();
     });
     return why;
 }
@@ -180,6 +186,7 @@ void Follower::obtain(const ReleaseName& wish) {
 
 void Follower::take_package(std::string_view bytes, std::string_view source, const std::string& content) {
     guarded([&] {
+        drop_overtaken();
         if (fetch_.take_package(bytes, root(), source, content)) step();
     });
     look();
@@ -187,6 +194,7 @@ void Follower::take_package(std::string_view bytes, std::string_view source, con
 
 void Follower::take_release(const channel::SignedRelease& release, const std::vector<std::string>& peers) {
     guarded([&] {
+        if (fetch_.asks_for(release.name())) drop_overtaken();
         if (fetch_.take_release(release, root(), peers)) step();
     });
     look();

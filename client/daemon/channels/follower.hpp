@@ -102,6 +102,9 @@ class Follower {
     /// Where the disk is full: older releases go.
     void make_room();
     void tidy(std::size_t keep);
+    /// An older release that is on its way would cost the new one time. It stays until the new one is known:
+    /// without a tracker only its peers can tell of that.
+    void drop_overtaken();
     void step();
     /// The release that the head wants here; none: the first one is for others.
     [[nodiscard]] std::optional<channel::ReleaseName> due() const;
@@ -129,6 +132,7 @@ class Follower {
     std::variant<Idle, Obtaining, Checking, Telling> state_;
     std::string trouble_;  ///< what holds it up, beside fetch_'s own
     bool unsaved_ = false;
+    bool overtaken_ = false;  ///< a new head came, and drop_overtaken() is still to be done
     std::int64_t again_at_ = 0;
 };
 

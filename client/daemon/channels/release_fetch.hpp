@@ -39,6 +39,8 @@ class ReleaseFetch {
     /// The release whose torrent was added last, since the daemon's start.
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return released_; }
 
+    /// Does it wait for a manifest?
+    [[nodiscard]] bool asks() const { return std::holds_alternative<Asking>(state_); }
     /// Does it wait for the manifest of this release?
     [[nodiscard]] bool asks_for(const channel::ReleaseName& name) const;
     /// Nobody had the manifest, and it is time to look again.

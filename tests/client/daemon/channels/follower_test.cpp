@@ -1,4 +1,5 @@
 #include "client/daemon/channels/follower.hpp"
+#include "client/daemon/channels/release_request.hpp"
 
 #include <gmock/gmock.h>
 
@@ -152,8 +153,21 @@ TEST_F(FollowerTest, ANewHeadEndsWhatIsUnderWayForAnother) {
     follower->take_package(channel::write_package(release(3).release, release(3).manifest), "the tracker");
     EXPECT_EQ(files.table.size(), 3u);
     say(head(5, 4));
-    EXPECT_EQ(files.table.size(), 2u) << "half of a release that nobody wants any more is removed";
+    follower->take_package(channel::write_package(release(4).release, release(4).manifest), "the tracker");
+    EXPECT_FALSE(files.find(hash_of(release(3).release.release)))
+        << "half of a release that nobody wants any more is removed";
     EXPECT_FALSE(std::filesystem::exists(folder / "to" / "3"));
+}
+
+TEST_F(FollowerTest, KeepsThePeersOfAnOvertakenReleaseUntilTheNewOneIsKnown) {
+    start();
+    say(head(1, 1));
+    follower->take_package(channel::write_package(release(1).release, release(1).manifest), "the tracker");
+    say(head(2, 2));
+    ASSERT_EQ(files.table.size(), 1u);
+    follower->take_release(release(2).release, {"10.0.0.2:6881"});
+    ASSERT_EQ(files.table.size(), 1u);
+    EXPECT_EQ(files.table.begin()->second.view.hash, hash_of(release(2).release.release));
 }
 
 TEST_F(FollowerTest, AHostWhoseWaveHasNotComeFetchesAndWaits) {
