@@ -10,7 +10,7 @@ namespace shoal::client {
 /// Suppliers send what they are asked for in bursts. The bursts meet in the switch before the host, which
 /// drops what it cannot queue (incast), and each supplier's other messages wait behind its burst. So all
 /// suppliers together get a window as large as what one of them is asked for. That covers a round trip of
-/// two milliseconds (see RequestDepth), so a supplier that is further away keeps the kernel's own window.
+/// two milliseconds (see RequestDepth). A supplier that is more than one away keeps the kernel's own window.
 /// After Wu et al., "ICTCP: Incast Congestion Control for TCP", CoNEXT 2010.
 class ReceiveWindow {
   public:

@@ -154,6 +154,7 @@ TEST_F(FollowerTest, ANewHeadEndsWhatIsUnderWayForAnother) {
     EXPECT_EQ(files.table.size(), 3u);
     say(head(5, 4));
     follower->take_package(channel::write_package(release(4).release, release(4).manifest), "the tracker");
+    EXPECT_EQ(files.table.size(), 3u) << "release 4 takes the place of release 3";
     EXPECT_FALSE(files.find(hash_of(release(3).release.release)))
         << "half of a release that nobody wants any more is removed";
     EXPECT_FALSE(std::filesystem::exists(folder / "to" / "3"));
