@@ -3,7 +3,6 @@ add_subdirectory(policy)
 add_subdirectory(plugin)
 
 add_library(shoal_swarm STATIC
-  add_torrent.cpp
   alert_translation.cpp
   announcer.cpp
   certificate_lookup.cpp

@@ -22,13 +22,13 @@
 #include <set>
 #include <utility>
 
-#include "client/swarm/add_torrent.hpp"
 #include "client/swarm/alert_translation.hpp"
 #include "client/swarm/certificate_lookup.hpp"
 #include "client/swarm/dht_items.hpp"
 #include "client/swarm/idle_torrents.hpp"
 #include "client/swarm/layer_waits.hpp"
 #include "client/swarm/network_profile.hpp"
+#include "client/swarm/network_thread.hpp"
 #include "client/swarm/piece_layers.hpp"
 #include "client/swarm/plugin/endpoint.hpp"
 #include "client/swarm/plugin/fan_out.hpp"
@@ -132,7 +132,8 @@ class TorrentSession final : public Swarm {
         // Before libtorrent has it: it takes the layers out.
         const bool lacks_layers = info && lacks_piece_layers(*info);
         lt::error_code error;
-        const lt::torrent_handle handle = add_torrent(session_, std::move(params), error);
+        const lt::torrent_handle handle =
+            on_network_thread(session_, [&] { return session_.add_torrent(std::move(params), error); });
         if (error == lt::errors::duplicate_torrent)
             throw Error(ExitCode::kFailed, spec.label, "the same torrent is here already");
         if (error) throw refused(spec, error);
@@ -202,11 +203,12 @@ class TorrentSession final : public Swarm {
 
     TorrentStatus status(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return dormant_status();
-        TorrentStatus status = status_of(torrents_.at(torrent));
+        const lt::torrent_handle& handle = torrents_.at(torrent);
+        TorrentStatus status = on_network_thread(session_, [&] { return status_of(handle); });
         status.rationing_origins = rationing_origins(torrent);
         status.seeds += status.rationing_origins;
         if (status.rationing_origins > 0)
-            status.origins_at_work = fan_out_.origins_at_work(torrents_.at(torrent).info_hashes());
+            status.origins_at_work = fan_out_.origins_at_work(handle.info_hashes());
         status.limits_down.session = profile_.limit_down;
         status.limits_up.session = profile_.limit_up;
         return status;

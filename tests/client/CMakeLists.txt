@@ -20,12 +20,12 @@ shoal_unit_test(policy_tests
 
 # Sockets on loopback, so not a unit test.
 add_executable(policy_plugin_tests
-  add_torrent_test.cpp
   added_places_test.cpp
   fading_rates_test.cpp
   first_dial_test.cpp
   known_supplier_test.cpp
   leecher_peer_test.cpp
+  network_thread_test.cpp
   no_delay_test.cpp
   one_piece_peer_test.cpp
   own_address_test.cpp
