@@ -288,6 +288,19 @@ TEST_F(SuppliersTest, HaveSomethingThatNobodyElseBrings) {
     EXPECT_EQ(answers(), (std::map<PeerId, Need>{{2, Need::kOne}}));
 }
 
+TEST_F(SuppliersTest, AreLookedForAgainWhereAPieceWasNeverChecked) {
+    has_[2] = {0};
+    ASSERT_TRUE(suppliers_.offered(1));
+    suppliers_.received(1, 0, 0);
+    suppliers_.asked(1, 0);
+    suppliers_.received(1, 0, WantedPieces::kBlock);
+    ASSERT_FALSE(suppliers_.offered(2));
+    answers();
+    for (int tick = 0; tick < WantedPieces::kCheckTicks; ++tick) suppliers_.tick();
+    ASSERT_TRUE(suppliers_.serves(1));
+    EXPECT_EQ(answers().count(2), 1U);
+}
+
 TEST_F(SuppliersTest, PartWhenTheyHaveNothingMore) {
     has_[1] = {0};
     ASSERT_TRUE(suppliers_.offered(1));

@@ -254,8 +254,8 @@ void Suppliers::part_from_slow() {
 
 void Suppliers::tick() {
     patience_.tick();
-    wanted_.tick();
-    forget_useful();
+    // Searching all pieces of all neighbours takes long. A host that nobody serves has time to make sure.
+    if (wanted_.tick() || serving_.empty()) forget_useful();
     part_from_slow();
     for (auto& [id, peer] : peers_) {
         peer.rests = std::max(peer.rests - 1, 0);

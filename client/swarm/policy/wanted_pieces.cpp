@@ -24,12 +24,13 @@ void WantedPieces::received(PieceIndex piece, std::uint32_t start) {
     unchecked_[piece] = 0;
 }
 
-void WantedPieces::tick() {
+bool WantedPieces::tick() {
     std::vector<PieceIndex> overdue;
     for (auto& [piece, ticks] : unchecked_) {
         if (++ticks >= kCheckTicks) overdue.push_back(piece);
     }
     for (const PieceIndex piece : overdue) set_here(piece, false);
+    return !overdue.empty();
 }
 
 void WantedPieces::set_here(PieceIndex piece, bool here) {

@@ -43,8 +43,8 @@ class WantedPieces {
     void failed(PieceIndex piece);
     /// About once a second. libtorrent drops blocks without a word, such as those that it did not ask for. So
     /// a piece is wanted again whose blocks all came, and that is neither verified nor failed after
-    /// kCheckTicks.
-    void tick();
+    /// kCheckTicks. @return whether there was one
+    bool tick();
 
   private:
     struct Piece {
