@@ -2,6 +2,7 @@
 shoal_unit_test(policy_tests
   LIBRARIES shoal_swarm_policy shoal_simulate shoal_common
   SOURCES
+    policy_have_turns_test.cpp
     policy_leecher_test.cpp
     policy_parts_test.cpp
     policy_places_test.cpp

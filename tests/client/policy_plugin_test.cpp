@@ -20,6 +20,7 @@
 #include "client/swarm/plugin/origin_peer.hpp"
 #include "client/swarm/plugin/standard_peer.hpp"
 #include "client/swarm/plugin/torrent_policy.hpp"
+#include "client/swarm/policy/have_turns.hpp"
 #include "tests/client/loopback_swarm.hpp"
 #include "tests/client/wire_peer.hpp"
 
@@ -186,7 +187,7 @@ TEST_F(FanOutSwarm, IdleNeighboursHearOfEveryPiece) {
     options.short_trips = true;
     Host& host = add(false, options);
     std::vector<std::unique_ptr<WirePeer>> idle;
-    for (std::size_t n = 0; n < 3 * HaveBatches::kToldAtOnce; ++n) {
+    for (std::size_t n = 0; n < 3 * policy::HaveTurns::kToldAtOnce; ++n) {
         idle.push_back(std::make_unique<WirePeer>(host.endpoint(), content_.info().info_hashes().v1,
                                                   "idle" + std::to_string(n)));
         idle.back()->read_handshake();

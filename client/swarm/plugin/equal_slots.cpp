@@ -149,6 +149,7 @@ void EqualSlots::limit_window(Peer& peer) {
 void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
     suppliers_.received(peer, piece, start);
     imports_.received(peer);
+    batches_.turns().got_block();
     depth_.received({piece, start}, policy::TimePoint::clock::now());
     set_depth(peer);
     answer();
@@ -165,11 +166,8 @@ void EqualSlots::verified(policy::PieceIndex piece) {
     // libtorrent asks them for more now, and its tick may have put its own depth back.
     for (const policy::PeerId supplier : suppliers_.serving()) set_depth(supplier);
     act();
-    // A HAVE waits only for those of pieces that are on their way.
-    if (suppliers_.awaits_blocks() && !suppliers_.wanted().complete())
-        batches_.release_next();
-    else
-        batches_.release_all();
+    batches_.turns().got_piece();
+    send_haves();
 }
 
 void EqualSlots::tick() {
@@ -177,7 +175,14 @@ void EqualSlots::tick() {
     suppliers_.tick();
     imports_.tick();
     act();
-    batches_.release_all();
+    batches_.turns().tick();
+    send_haves();
+}
+
+void EqualSlots::send_haves() {
+    // A HAVE waits only for those of pieces that are on their way.
+    if (!suppliers_.awaits_blocks() || suppliers_.wanted().complete()) batches_.turns().all_are_due();
+    batches_.release_due();
 }
 
 void EqualSlots::ask_for_imports() {

@@ -82,6 +82,8 @@ class EqualSlots {
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
     [[nodiscard]] std::uint32_t median_pieces() const;
     [[nodiscard]] bool is_idle(policy::PeerId peer) const;
+    /// To the idle neighbours whose turn it is.
+    void send_haves();
     void limit_window(Peer& peer);
     /// Less work than act(), for each block.
     void answer();
