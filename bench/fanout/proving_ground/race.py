@@ -62,6 +62,9 @@ class Race:
                 self._timeline = stack.enter_context(contextlib.closing(Timeline(self._keep)))
                 self._connections = stack.enter_context(contextlib.closing(probes.Connections(self._testbed.network)))
             self._strategy.serve(self._testbed)
+            # In a fleet they have machines of their own. Here each would get a thousandth of a full one.
+            for server in self._testbed.started:
+                server.favour()
             self._run_off()
             figures = self._sum_up()
             stop_all(self._programs.values())

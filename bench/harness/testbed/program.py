@@ -15,6 +15,7 @@ from shoal_testing import namespaces
 
 from ..command import Failure
 
+_HIGHEST_PRIORITY = -20  # as nice(1) counts
 _PR_SET_PDEATHSIG = 1
 _STAMP = struct.Struct("=id")
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -125,6 +126,11 @@ class Program:
         if self.status is None:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.pid, number)
+
+    def favour(self):
+        """Its threads and children get a core before other programs do, where the system allows that."""
+        with contextlib.suppress(PermissionError, ProcessLookupError):
+            os.setpriority(os.PRIO_PGRP, self.pid, _HIGHEST_PRIORITY)
 
     def output(self):
         return self.log.read_text(errors="replace") if self.log.exists() else ""
