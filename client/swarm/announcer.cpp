@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kLongestAnswer = 64 << 10;
-constexpr std::chrono::milliseconds kPatience = 30s;
+constexpr std::chrono::milliseconds kAnnounceTimeout = 30s;
 constexpr std::chrono::seconds kFirstRetry = 5s;
 constexpr std::chrono::seconds kLongestRetry = 30min;
 constexpr std::chrono::seconds kUsualInterval = 30min;
@@ -95,7 +95,7 @@ void Announcer::announce(Key key, Entry& entry, Clock::time_point now) {
     for_each_asked(entry, [&](std::size_t i) {
         Tracker& tracker = entry.trackers[i];
         if (tracker.next > now) return;
-        tracker.next = now + 2 * kPatience;  // by then there is an answer
+        tracker.next = now + 2 * kAnnounceTimeout;  // by then there is an answer
         const AnnounceEvent event = tracker.told ? AnnounceEvent::kNone : AnnounceEvent::kStarted;
         const SeedAnnounce seed{entry.hash, entry.uploaded, entry.downloaded, event};
         const std::string& place = (*entry.list)[i].url;
@@ -140,7 +140,7 @@ fetch::HttpRequests::Id Announcer::ask(const std::string& url, const std::string
     request.advice = "";
     request.proxy = false;
     request.redirects = options_.redirects;
-    request.timeout = kPatience;
+    request.timeout = kAnnounceTimeout;
     request.source = source;
     // Its address is what the tracker tells others.
     if (listening_.size() == 1 && !listening_.front().address.is_unspecified())

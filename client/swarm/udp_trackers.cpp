@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 constexpr std::uint64_t kProtocol = 0x41727101980;
 constexpr auto kConnectionLasts = 60s;
 constexpr auto kRepeatAfter = 5s;
-constexpr auto kPatience = 30s;
+constexpr auto kRequestTimeout = 30s;
 enum Action : std::uint32_t { kConnect = 0, kAnnounce = 1, kError = 3 };
 
 template <typename Number>
@@ -98,7 +98,7 @@ std::vector<UdpTrackers::Answer> UdpTrackers::step(Clock::time_point now) {
     for (auto& [id, request] : requests_) {
         Tracker& tracker = trackers_[request.host];
         try {
-            if (now - request.begun > kPatience)
+            if (now - request.begun > kRequestTimeout)
                 throw Error(ExitCode::kNoPeer, request.host, "the tracker does not answer", "");
             if (!connect(request.host, tracker, now) || now - request.sent < kRepeatAfter) continue;
             request.sent = now;
