@@ -4,7 +4,6 @@
 /// libtorrent's headers keep memory for two handlers, and more of it under clang. Distributions build the
 /// library with g++, so whatever comes behind that memory would be sought in the wrong place.
 
-#include <libtorrent/aux_/aligned_storage.hpp>
 #include <libtorrent/config.hpp>
 #include <libtorrent/debug.hpp>
 #include <libtorrent/error_code.hpp>
