@@ -13,19 +13,17 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 
 option(SHOAL_WERROR "Treat compiler warnings as errors (CI does; a user's build need not)" OFF)
 option(SHOAL_BUILD_TESTS "Build the tests and what the benchmarks need" ON)
+option(SHOAL_QUICK_BUILD "Compile sooner by fully optimising only the code that hashes, transfers and answers announces" OFF)
 set(SHOAL_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined or thread")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-# Who builds without tests installs, and compiles each source once: many at a time share their headers, which takes a
-# quarter of the time.
-if(NOT SHOAL_BUILD_TESTS AND NOT DEFINED CMAKE_UNITY_BUILD)
-  set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)
-  set(SHOAL_SHARE_HEADERS ON)
-endif()
+# Every library and program is one translation unit, with or without the tests, so users compile the units that were tested.
+# A limit on the size of a batch would let a clash of two file-local names depend on the number of sources.
+option(CMAKE_UNITY_BUILD "Compile the sources of each target together, which takes a quarter of the time" ON)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo" FORCE)
 endif()
@@ -33,6 +31,10 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 # Sources that read options and print tables: nobody waits for them to run, but for them to be compiled.
 set(SHOAL_FRONT_END $<$<CONFIG:Release>:-O1>)
+if(SHOAL_QUICK_BUILD)
+  add_compile_options(-Og)
+  set(SHOAL_FRONT_END "")
+endif()
 
 include(GNUInstallDirs)
 include(CompilerCache)
@@ -48,14 +50,17 @@ add_subdirectory(torrentgen)
 add_subdirectory(tracker)
 add_subdirectory(client)
 
+if(SHOAL_QUICK_BUILD)
+  foreach(target IN ITEMS shoal_hashing shoal_chunks shoal_disk shoal_swarm_plugin shoal_swarm_policy)
+    target_compile_options(${target} PRIVATE -O2)
+  endforeach()
+endif()
+shoal_share_headers(shoal_shared_headers)
+
 add_subdirectory(packaging)
 
 if(SHOAL_BUILD_TESTS)
   add_subdirectory(bench)
   enable_testing()
   add_subdirectory(tests)
-endif()
-
-if(SHOAL_SHARE_HEADERS)
-  shoal_share_headers()
 endif()

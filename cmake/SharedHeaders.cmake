@@ -1,36 +1,45 @@
-# shoal_share_headers(): where many sources are compiled at a time, nearly all that a small room costs is to read the headers of
-# the standard library and of fmt. Every target below this folder takes them from one precompiled header instead, in place of any
-# of its own.
-function(shoal_share_headers)
-  set(shared "")
-  # g++ takes a precompiled header whatever the level of optimisation is, and some folders have their own. Not tried with others.
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    set(shared shoal_shared_headers)
-    file(CONFIGURE OUTPUT shared_headers.cpp CONTENT "// Only the headers count.\n")
-    add_library(${shared} STATIC "${CMAKE_CURRENT_BINARY_DIR}/shared_headers.cpp")
-    target_link_libraries(${shared} PRIVATE fmt::fmt shoal_warnings)
-    target_precompile_headers(${shared} PRIVATE
-      <algorithm> <array> <atomic> <chrono> <filesystem> <functional> <map> <memory> <optional> <set> <span> <string>
-      <string_view> <thread> <unordered_map> <unordered_set> <utility> <variant> <vector> <fmt/format.h>)
+# shoal_share_headers(NAME [HEADERS header...] [LIBRARIES library...]): in a unity build, a small library spends most of its compile
+# time on the headers of the standard library and fmt. This function precompiles those and HEADERS. Every target that is already
+# defined in or below the current directory then uses them instead of its own precompiled headers. Only g++ gets any.
+function(shoal_share_headers name)
+  if(NOT CMAKE_UNITY_BUILD)
+    return()
   endif()
-  shoal_share_headers_below("${CMAKE_CURRENT_SOURCE_DIR}" "${shared}")
+  cmake_parse_arguments(arg "" "" "HEADERS;LIBRARIES" ${ARGN})
+  shoal_targets_below("${CMAKE_CURRENT_SOURCE_DIR}" targets)
+  foreach(target IN LISTS targets)
+    set_property(TARGET ${target} PROPERTY PRECOMPILE_HEADERS)
+    get_target_property(type ${target} TYPE)
+    if(NOT type MATCHES "^(STATIC_LIBRARY|EXECUTABLE)$" OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+      continue()
+    endif()
+
+    # g++ 14 rejects a precompiled header from another optimisation level, so each level has its own.
+    get_target_property(optimisation ${target} COMPILE_OPTIONS)
+    list(FILTER optimisation INCLUDE REGEX "-O[0-3g]")
+    string(REGEX MATCHALL "O[0-3g]" levels "${optimisation}")
+    string(JOIN _ shared ${name} ${levels})
+    if(NOT TARGET ${shared})
+      file(CONFIGURE OUTPUT ${name}.cpp CONTENT "// Only the headers count.\n")
+      add_library(${shared} STATIC "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+      target_compile_options(${shared} PRIVATE ${optimisation})
+      target_link_libraries(${shared} PRIVATE fmt::fmt ${arg_LIBRARIES} shoal_warnings)
+      target_precompile_headers(${shared} PRIVATE
+        <algorithm> <array> <atomic> <chrono> <filesystem> <functional> <map> <memory> <optional> <set> <span> <string>
+        <string_view> <thread> <unordered_map> <unordered_set> <utility> <variant> <vector> <fmt/format.h> ${arg_HEADERS})
+    endif()
+    target_precompile_headers(${target} REUSE_FROM ${shared})
+    # The precompiled header is valid only where the macros of fmt are defined.
+    target_compile_definitions(${target} PRIVATE $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
+  endforeach()
 endfunction()
 
-function(shoal_share_headers_below folder shared)
-  get_property(targets DIRECTORY "${folder}" PROPERTY BUILDSYSTEM_TARGETS)
-  foreach(target IN LISTS targets)
-    get_target_property(type ${target} TYPE)
-    if(type MATCHES "^(STATIC_LIBRARY|EXECUTABLE)$" AND NOT target STREQUAL "shoal_shared_headers")
-      set_property(TARGET ${target} PROPERTY PRECOMPILE_HEADERS)
-      if(shared)
-        target_precompile_headers(${target} REUSE_FROM ${shared})
-        # Other macros than fmt's would make it useless there.
-        target_compile_definitions(${target} PRIVATE $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
-      endif()
-    endif()
+function(shoal_targets_below directory result)
+  get_property(targets DIRECTORY "${directory}" PROPERTY BUILDSYSTEM_TARGETS)
+  get_property(subdirectories DIRECTORY "${directory}" PROPERTY SUBDIRECTORIES)
+  foreach(subdirectory IN LISTS subdirectories)
+    shoal_targets_below("${subdirectory}" more)
+    list(APPEND targets ${more})
   endforeach()
-  get_property(folders DIRECTORY "${folder}" PROPERTY SUBDIRECTORIES)
-  foreach(below IN LISTS folders)
-    shoal_share_headers_below("${below}" "${shared}")
-  endforeach()
+  set(${result} ${targets} PARENT_SCOPE)
 endfunction()

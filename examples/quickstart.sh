@@ -35,9 +35,9 @@ trap 'exit 143' TERM
 step "Installing what is missing"
 "$repo/packaging/install-deps.sh"
 
-step "Building (Release)"
+step "Building"
 build=$repo/build/quickstart
-cmake -S "$repo" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DSHOAL_BUILD_TESTS=OFF >/dev/null
+cmake -S "$repo" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_QUICK_BUILD=ON >/dev/null
 cmake --build "$build"
 PATH=$build/bin:$PATH
 

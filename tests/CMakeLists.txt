@@ -2,6 +2,11 @@ include(GoogleTest)
 
 add_custom_target(unit_tests)
 
+# Test code takes several times longer to optimise than to run. The libraries under test keep their own flags.
+add_compile_options($<$<CONFIG:Release>:-O0>)
+# Smaller units than the product's, so that an edit of one test recompiles less.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
+
 # How many times longer than usual a test waits for what is to come: sanitizers slow the programs down.
 set(SHOAL_PATIENCE 1)
 if(SHOAL_SANITIZE)
@@ -60,3 +65,5 @@ add_subdirectory(fault)
 add_subdirectory(fuzz)
 add_subdirectory(house)
 add_subdirectory(load)
+
+shoal_share_headers(shoal_shared_test_headers HEADERS <gmock/gmock.h> <gtest/gtest.h> LIBRARIES GTest::gmock)
