@@ -1,86 +1,109 @@
-# Every dependency, each with the Debian package that brings it. All missing ones are named in one message.
+# Every dependency, each with the Debian package that brings it. One message names all that are missing or unsuitable.
 set(SHOAL_MISSING_PACKAGES "")
+set(SHOAL_WRONG_VERSIONS "")
 
-macro(shoal_require found debian_package)
-  if(NOT ${found})
-    list(APPEND SHOAL_MISSING_PACKAGES "${debian_package}")
+# CMake 3.30 and later use Boost's own package files. The variable covers libtorrent's search for Boost.
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW)
+  set(CMAKE_POLICY_DEFAULT_CMP0167 NEW)
+endif()
+
+# shoal_require(NAME DEBIAN_PACKAGES [MIN version] [BELOW version] [VERSION variable]) finds a CMake package. It compares the version
+# itself, because find_package() reports an unsuitable version as a missing package. VERSION defaults to NAME_VERSION.
+macro(shoal_require name debian_packages)
+  cmake_parse_arguments(need "" "MIN;BELOW;VERSION" "" ${ARGN})
+  if(NOT need_VERSION)
+    set(need_VERSION ${name}_VERSION)
+  endif()
+  find_package(${name} QUIET)
+  if(NOT ${name}_FOUND)
+    list(APPEND SHOAL_MISSING_PACKAGES "${debian_packages}")
+  elseif((need_MIN AND ${need_VERSION} VERSION_LESS need_MIN) OR (need_BELOW AND ${need_VERSION} VERSION_GREATER_EQUAL need_BELOW))
+    string(APPEND SHOAL_WRONG_VERSIONS "    ${name}: found ${${need_VERSION}}, needs ${need_MIN} or later")
+    if(need_BELOW)
+      string(APPEND SHOAL_WRONG_VERSIONS ", but earlier than ${need_BELOW}")
+    endif()
+    string(APPEND SHOAL_WRONG_VERSIONS "\n")
   endif()
 endmacro()
 
 find_package(Threads REQUIRED)
 
 # Boost 1.74 is header-only for what we use (Asio, Beast).
-find_package(Boost 1.74 QUIET)
-shoal_require(Boost_FOUND libboost-dev)
+shoal_require(Boost libboost-dev MIN 1.74 VERSION Boost_VERSION_STRING)
+shoal_require(OpenSSL libssl-dev MIN 3.0 VERSION OPENSSL_VERSION)
 
-find_package(OpenSSL 3 QUIET)
-shoal_require(OPENSSL_FOUND libssl-dev)
-
-if(Boost_FOUND AND OPENSSL_FOUND)
-  find_package(LibtorrentRasterbar 2.0.8 QUIET)
-endif()
-shoal_require(LibtorrentRasterbar_FOUND libtorrent-rasterbar-dev)
-if(LibtorrentRasterbar_FOUND)
-  # Debian's library is built without assertions, but its target turns them on in Debug builds of others, and
-  # some public classes (entry) have another layout then.
-  get_target_property(definitions LibtorrentRasterbar::torrent-rasterbar INTERFACE_COMPILE_DEFINITIONS)
-  list(FILTER definitions EXCLUDE REGEX TORRENT_USE_ASSERTS)
-  set_target_properties(LibtorrentRasterbar::torrent-rasterbar PROPERTIES
-    INTERFACE_COMPILE_DEFINITIONS "${definitions}")
-  # Its connections have another layout for clang than for g++, with which distributions build it.
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_SYSTEM_NAME STREQUAL "Linux")
-    target_compile_options(LibtorrentRasterbar::torrent-rasterbar INTERFACE
-      "SHELL:-include ${CMAKE_CURRENT_LIST_DIR}/libtorrent_layout.hpp")
-  endif()
+if(Boost_FOUND AND OpenSSL_FOUND)
+  # Version 2.1 moves and changes the internal headers that client/swarm/plugin uses.
+  shoal_require(LibtorrentRasterbar libtorrent-rasterbar-dev MIN 2.0.8 BELOW 2.1)
+else()
+  list(APPEND SHOAL_MISSING_PACKAGES libtorrent-rasterbar-dev)
 endif()
 
-find_package(CLI11 2.1 QUIET)
-shoal_require(CLI11_FOUND libcli11-dev)
+shoal_require(CLI11 libcli11-dev MIN 2.1)
+shoal_require(tomlplusplus libtomlplusplus-dev MIN 3.3)
 
-find_package(tomlplusplus 3.3 QUIET)
-shoal_require(tomlplusplus_FOUND libtomlplusplus-dev)
-
-find_package(SQLite3 QUIET)
-shoal_require(SQLite3_FOUND libsqlite3-dev)
+shoal_require(SQLite3 libsqlite3-dev)
 if(SQLite3_FOUND)
-  find_package(SQLiteCpp QUIET)
+  shoal_require(SQLiteCpp libsqlitecpp-dev)
+else()
+  list(APPEND SHOAL_MISSING_PACKAGES libsqlitecpp-dev)
 endif()
-shoal_require(SQLiteCpp_FOUND libsqlitecpp-dev)
 
 # hiredis' own CMake files name the folders of the machine that it was built on.
 find_path(SHOAL_HIREDIS_INCLUDE hiredis/hiredis.h)
 find_library(SHOAL_HIREDIS_LIBRARY hiredis)
 if(SHOAL_HIREDIS_INCLUDE AND SHOAL_HIREDIS_LIBRARY)
-  set(SHOAL_HIREDIS_FOUND TRUE)
   add_library(shoal_hiredis INTERFACE)
   target_include_directories(shoal_hiredis SYSTEM INTERFACE "${SHOAL_HIREDIS_INCLUDE}")
   target_link_libraries(shoal_hiredis INTERFACE "${SHOAL_HIREDIS_LIBRARY}")
+else()
+  list(APPEND SHOAL_MISSING_PACKAGES libhiredis-dev)
 endif()
-shoal_require(SHOAL_HIREDIS_FOUND libhiredis-dev)
 
-find_package(nlohmann_json 3.9 QUIET)
-shoal_require(nlohmann_json_FOUND nlohmann-json3-dev)
+shoal_require(nlohmann_json nlohmann-json3-dev MIN 3.9)
 
-find_package(fmt QUIET)
-shoal_require(fmt_FOUND libfmt-dev)
+shoal_require(fmt libfmt-dev)
 if(fmt_FOUND)
-  find_package(spdlog QUIET)
+  shoal_require(spdlog libspdlog-dev)
+else()
+  list(APPEND SHOAL_MISSING_PACKAGES libspdlog-dev)
 endif()
-shoal_require(spdlog_FOUND libspdlog-dev)
 
-find_package(CURL 7.80 QUIET)
-shoal_require(CURL_FOUND libcurl4-openssl-dev)
+# Earlier versions ignore the header x-amz-content-sha256 when they sign a request for S3.
+shoal_require(CURL libcurl4-openssl-dev MIN 7.87 VERSION CURL_VERSION_STRING)
 
 if(SHOAL_BUILD_TESTS)
-  find_package(GTest 1.11 QUIET)
-  shoal_require(GTest_FOUND "libgtest-dev libgmock-dev")
+  shoal_require(GTest "libgtest-dev libgmock-dev" MIN 1.11)
 endif()
 
+set(problems "")
+if(SHOAL_WRONG_VERSIONS)
+  string(APPEND problems
+    "shoal does not support the installed version of these libraries:\n"
+    "${SHOAL_WRONG_VERSIONS}"
+    "Debian 12 and 13 have suitable versions. To use a library in another directory, set CMAKE_PREFIX_PATH.\n")
+endif()
 if(SHOAL_MISSING_PACKAGES)
   string(JOIN " " packages ${SHOAL_MISSING_PACKAGES})
-  message(FATAL_ERROR
-    "shoal needs packages that are not installed. On Debian 12:\n"
+  string(APPEND problems
+    "shoal needs packages that are not installed. On Debian 12 or 13:\n"
     "    apt-get install ${packages}\n"
     "or run packaging/install-deps.sh --tests, which installs everything. "
     "The tests alone need libgtest-dev and libgmock-dev: -DSHOAL_BUILD_TESTS=OFF builds without them.")
+endif()
+if(problems)
+  message(FATAL_ERROR "${problems}")
+endif()
+
+# Debian's library is built without assertions, but its target turns them on in Debug builds of others, and
+# some public classes (entry) have another layout then.
+get_target_property(definitions LibtorrentRasterbar::torrent-rasterbar INTERFACE_COMPILE_DEFINITIONS)
+list(FILTER definitions EXCLUDE REGEX TORRENT_USE_ASSERTS)
+set_target_properties(LibtorrentRasterbar::torrent-rasterbar PROPERTIES
+  INTERFACE_COMPILE_DEFINITIONS "${definitions}")
+# Its connections have another layout for clang than for g++, with which distributions build it.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  target_compile_options(LibtorrentRasterbar::torrent-rasterbar INTERFACE
+    "SHELL:-include ${CMAKE_CURRENT_LIST_DIR}/libtorrent_layout.hpp")
 endif()
