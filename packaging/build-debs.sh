@@ -7,7 +7,7 @@
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-suite=bookworm
+suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 out=$repo/build/debs
 key=
 
@@ -32,6 +32,7 @@ rm -rf "$source"
 mkdir "$source"
 tar -C "$repo" --exclude=./build --exclude='./build-*' --exclude=./.git --exclude=__pycache__ -c . | tar -C "$source" -x
 cp -r "$source/packaging/debian" "$source/debian"
+sed -i "1s/) [a-z]*;/) $suite;/" "$source/debian/changelog"
 
 # debhelper gives the build another home, where ccache would begin anew.
 if command -v ccache >/dev/null; then

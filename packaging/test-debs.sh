@@ -103,6 +103,17 @@ make_next_version() {
     done
 }
 
+# apt must not combine the programs with another release of libtorrent, which they refuse.
+test_libtorrent_bounds() {
+    local version name depends
+    version=$(dpkg-query -W -f '${source:Upstream-Version}' libtorrent-rasterbar-dev)
+    for name in shoal shoal-tracker torrentgen; do
+        depends=$(dpkg-deb --field "$out/${name}"_*.deb Depends)
+        check "$name needs libtorrent $version or later" grep -E "libtorrent-rasterbar[^ ]* \(>= $version\)" <<<"$depends"
+        check "$name excludes later releases" grep -E "libtorrent-rasterbar[^ ]* \(<< $version.1~\)" <<<"$depends"
+    done
+}
+
 clean_environment=(env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive)
 
 # --- One: apt alone, and the stand-in for systemd ---------------------------------------------------------------------
@@ -299,6 +310,7 @@ test_booted() {
 
 step "lintian"
 lintian --fail-on error,warning --info --tag-display-limit 0 "$out"/*.changes && echo "lintian: nothing to say"
+test_libtorrent_bounds
 make_next_version
 test_bare
 test_booted

@@ -17,6 +17,7 @@
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/hide_secrets.hpp"
+#include "common/cli/libtorrent_version.hpp"
 #include "common/error.hpp"
 #include "common/standard_error.hpp"
 #include "common/version.hpp"
@@ -64,7 +65,7 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
                                          const std::function<void(CLI::App&)>& setup,
                                          ConfigFile::Tables tables) {
     use_help_pages(app);
-    app.set_version_flag("-V,--version", version_text(program),
+    app.set_version_flag("-V,--version", version_text(program, loaded_libtorrent_version()),
                          "Print the versions of the program and its libraries");
     app.set_config("--config", "", "Read options from this TOML file")
         ->check(CLI::ExistingFile.description(""))  // its own would make the type read ":FILE"
@@ -114,6 +115,8 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
         kept_arguments() = words;
         hide_secrets(argc, argv);
         std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
+        // This runs before any command, but not for --help and --version.
+        app.parse_complete_callback(require_compiled_libtorrent_version);
         app.parse(std::move(words));
         return exit_code_of_output(program);
     } catch (const CLI::Success& success) {  // --help and --version
