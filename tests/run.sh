@@ -7,6 +7,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 packaging/install-deps.sh --tests
 cmake --preset release
 cmake --build --preset release
-# Two at a time even on one core: the end-to-end tests mostly wait for the network.
-jobs=$(nproc)
-ctest --preset release -j "$((jobs > 2 ? jobs : 2))" "$@"
+# Three tests for each core, because the end-to-end tests mostly wait.
+jobs=$((3 * $(nproc)))
+ctest --preset release -j "$((jobs < 24 ? jobs : 24))" "$@"

@@ -6,7 +6,7 @@ import json
 import shutil
 import sqlite3
 
-from client_support import MIB, ClientTest, random_file, tree
+from client_support import IN_VAIN, MIB, ClientTest, random_file, tree
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
@@ -139,7 +139,7 @@ class ByGet(MagnetTest):
     def test_hashes_of_two_torrents(self):
         _, address, shown = self.torrent("hybrid")
         link = f"magnet:?xt=urn:btih:{shown['info_hash_v1']}&xt=urn:btmh:1220{'ab' * 32}&x.pe={address}"
-        self.assert_failed(self.get(link, self.folder / "target", "--timeout", "150s"), 3, "magnet:", "different torrents")
+        self.assert_failed(self.get(link, self.folder / "target", *IN_VAIN), 3, "magnet:", "different torrents")
 
 
 class ByDaemon(MagnetTest):
