@@ -36,6 +36,7 @@ add_executable(policy_plugin_tests
   receive_window_test.cpp
   request_limits_test.cpp
   torrent_dialler_test.cpp
+  torrent_policy_test.cpp
   transmission_nudge_test.cpp
   udp_receive_buffer_test.cpp
   utp_refusal_test.cpp

@@ -57,7 +57,7 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
             here->set_slots();
         });
         // One that was dormant is served at once, without a look at its files.
-        if (torrent.status({}).is_seeding) policy->on_files_checked();
+        if (torrent.status({}).is_seeding) policy->begin();
         const Lock lock(mutex_);
         views_[torrent.info_hashes()] = view;
         return policy;

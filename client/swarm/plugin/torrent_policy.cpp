@@ -51,6 +51,11 @@ TorrentPolicy::TorrentPolicy(lt::torrent_handle torrent, std::shared_ptr<const F
       idle_since_(now()) {}
 
 void TorrentPolicy::on_files_checked() {
+    // libtorrent 2.0.11 also calls this when it adds the plugin, before it knows which pieces are there.
+    if (!checking_) begin();
+}
+
+void TorrentPolicy::begin() {
     // A torrent that was downloaded here is checked once, before it is complete: it never rations.
     if (checked_) return;
     checked_ = true;
@@ -215,6 +220,7 @@ int TorrentPolicy::blocks_at_once() const {
 
 void TorrentPolicy::on_state(lt::torrent_status::state_t state) {
     using Status = lt::torrent_status;
+    checking_ = state == Status::checking_resume_data || state == Status::checking_files;
     downloads_ = state == Status::downloading || state == Status::downloading_metadata;
 }
 

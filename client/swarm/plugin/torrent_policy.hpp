@@ -69,6 +69,8 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     /// @param call  with the pieces a second that came since the first block, before the others can ask for
     ///              the first piece
     void on_first_piece(std::function<void(double)> call) { on_first_piece_ = std::move(call); }
+    /// Decides once, from the pieces that the torrent has now, whether it is an origin or a leecher.
+    void begin();
 
     std::shared_ptr<libtorrent::peer_plugin> new_connection(const Connection& connection) override;
     void on_files_checked() override;
@@ -159,6 +161,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     std::optional<policy::TimePoint> first_block_;
     std::int64_t received_ = 0;  ///< bytes since then
     bool complete_from_start_ = false;
+    bool checking_ = true;
     bool checked_ = false;
     bool rations_ = false;
     bool was_connected_ = false;
