@@ -60,4 +60,13 @@ void bind_environment(CLI::App& app, std::string_view program) {
     bind_options(app, program, "");
 }
 
+void validate_environment(CLI::App& app) {
+    for (CLI::Option* option : app.get_options()) {
+        if (option->count() > 0 || !is_set(option->get_envname())) continue;
+        option->add_result(std::getenv(option->get_envname().c_str()));
+        option->run_callback();
+    }
+    for (CLI::App* command : app.get_subcommands()) validate_environment(*command);
+}
+
 }  // namespace shoal

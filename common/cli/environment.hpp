@@ -22,4 +22,8 @@ std::string old_environment_name(std::string_view option);
 /// a torrent, and no --name.
 void bind_environment(CLI::App& app, std::string_view program);
 
+/// Throws CLI::ParseError if a variable has an invalid value for an option of the parsed command. CLI11 2.4
+/// skips such a variable, so that the program would silently run with the default.
+void validate_environment(CLI::App& app);
+
 }  // namespace shoal

@@ -77,6 +77,11 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
     // --config and --version may stand behind a command too.
     for (CLI::App* command : app.get_subcommands({})) command->fallthrough();
     bind_environment(app, program);
+    // This runs before any command, but not for --help and --version.
+    app.parse_complete_callback([&app] {
+        require_compiled_libtorrent_version();
+        validate_environment(app);
+    });
     return file;
 }
 
@@ -115,8 +120,6 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
         kept_arguments() = words;
         hide_secrets(argc, argv);
         std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
-        // This runs before any command, but not for --help and --version.
-        app.parse_complete_callback(require_compiled_libtorrent_version);
         app.parse(std::move(words));
         return exit_code_of_output(program);
     } catch (const CLI::Success& success) {  // --help and --version
