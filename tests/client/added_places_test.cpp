@@ -25,7 +25,8 @@ class AddedPlacesTest : public ::testing::Test {
     void set_limit(int limit) { host_.torrent.set_max_connections(limit); }
     int limit() const { return host_.torrent.max_connections(); }
     void learn_of(int peer, lt::peer_source_flags_t source) {
-        host_.torrent.connect_peer({lt::make_address("127.0.0.1"), static_cast<std::uint16_t>(peer)}, source);
+        const auto port = static_cast<std::uint16_t>(peer + 1);  // libtorrent 2.0.11 ignores port 1.
+        host_.torrent.connect_peer({lt::make_address("127.0.0.1"), port}, source);
     }
 
   private:

@@ -63,7 +63,7 @@ class CertificateFiles {
     }
 
   private:
-    using File = std::unique_ptr<std::FILE, decltype(&std::fclose)>;
+    using File = std::unique_ptr<std::FILE, int (*)(FILE*)>;
     test::TemporaryFolder folder_;
     std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key_;
 };

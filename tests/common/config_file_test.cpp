@@ -180,8 +180,9 @@ TEST_F(ConfigFileTest, RefusesValuesOfAnotherKind) {
 }
 
 TEST_F(ConfigFileTest, PlacesTheErrorsOfOptions) {
-    EXPECT_EQ(error_of("\n\ncount = 10\n"), "3: --count: Value 10 not in range 0 to 9");
-    EXPECT_EQ(error_of("count = \"many\"\n"), "1: --count: Value many not in range 0 to 9");
+    const std::string range = CLI11_VERSION_MAJOR == 2 && CLI11_VERSION_MINOR == 1 ? "0 to 9" : "[0 - 9]";
+    EXPECT_EQ(error_of("\n\ncount = 10\n"), "3: --count: Value 10 not in range " + range);
+    EXPECT_EQ(error_of("count = \"many\"\n"), "1: --count: Value many not in range " + range);
     EXPECT_EQ(error_of("share = \"much\"\n"), "1: Could not convert: --share = much");
     EXPECT_EQ(error_of("[show]\nwidth = \"wide\"\n"), "2: Could not convert: --width = wide")
         << "also of a command that does not run";

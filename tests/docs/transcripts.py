@@ -53,6 +53,7 @@ _VARIES = [
     (re.compile(rf"\b{_NUMBER} [kMG]?B/s"), "RATE"),
     (re.compile(rf"\bin {_NUMBER} ?(ms|s)\b"), "in DURATION"),
     (re.compile(rf"\b{_NUMBER} [KMG]iB (sent|free)"), r"SIZE \1"),
+    (re.compile(r'responded: "(\w+)"'), r"responded: \1"),  # Transmission 4 prints no quotes.
     (re.compile(r"\b\d+ allowed"), "N allowed"),
     (re.compile(r',"(eta|slow|slow_why|stalled)":("[^"]*"|[\d.]+)'), ""),
     (re.compile(r'"(elapsed|rate|rate_down|rate_up|percent|pieces_done|bytes_done|downloaded|uploaded|peers|seeds|leechers)":'

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import sqlite3
 import subprocess
 import tempfile
@@ -65,7 +66,7 @@ class DaemonTest(unittest.TestCase):
     def remote(self, daemon, *args):
         done = run([tool("transmission-remote"), f"127.0.0.1:{daemon.port}", *args])
         self.assertEqual(done.returncode, 0, f"{args}: {done.stdout}{done.stderr}")
-        return done.stdout
+        return re.sub(r"(\d)\.0+%", r"\1%", done.stdout)  # Transmission 4 prints decimals where 3.00 prints none.
 
     def post(self, daemon, body, **headers):
         """The HTTP status, headers and body of a request to the control port."""

@@ -173,7 +173,7 @@ class NobodyThere(ClientTest):
 
     def test_a_peer_that_does_not_answer(self):
         torrent = self.make_torrent(self.content)
-        self.assert_failed(self.get(torrent, self.target, *IN_VAIN, "--peer", "127.0.0.1:1"), 4,
+        self.assert_failed(self.get(torrent, self.target, *IN_VAIN, "--peer", "127.0.0.1:2"), 4,
                            "the only known peer can't be reached")
 
     def test_without_a_timeout_it_keeps_trying_and_says_why(self):

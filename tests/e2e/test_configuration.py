@@ -97,6 +97,7 @@ class EveryProgram(ConfigurationTest):
             with self.subTest(text=text):
                 self.write(text)
                 said = self.refusal(name, *COMMANDS[name][0])
+                said = re.sub(r"range \[(\d+) - (\d+)\]", r"range \1 to \2", said)  # as CLI11 2.4 writes it
                 self.assertTrue(said.startswith(says), said)
 
     def test_the_line_is_only_named_for_what_the_file_says(self):

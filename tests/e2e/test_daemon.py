@@ -37,19 +37,21 @@ class Daemon(DaemonTest):
 
         self.remote(daemon, "-t", "1", "-d", "300", "-u", "200", "-sr", "1.5", "-pr", "7", "-L", "one,two")
         info = self.remote(daemon, "-t", "1", "-i")
-        for line in ["Name: content.bin", "Labels: one, two", "Percent Done: 100%", "Total size: 6.29 MB (6.29 MB wanted)",
+        self.assertRegex(info, "Labels: (one, two|, onetwo)\n")  # Debian 13's client misplaces the comma.
+        self.assertRegex(info, r"Piece Size: 256(\.0)? KiB")
+        for line in ["Name: content.bin", "Percent Done: 100%", "Total size: 6.29 MB (6.29 MB wanted)",
                      "Download Limit: 300 kB/s", "Upload Limit: 200 kB/s", "Ratio Limit: 1.5", "Peer limit: 7",
-                     "Piece Count: 24", "Piece Size: 256.0 KiB", "Location: " + str(self.folder / "downloads")]:
+                     "Piece Count: 24", "Location: " + str(self.folder / "downloads")]:
             self.assertIn(line, info)
         self.assertRegex(info, "Hash: [0-9a-f]{40}\n")
-        self.assertRegex(self.remote(daemon, "-t", "1", "-if"), r"0: 100% Normal +Yes +6\.29 MB +content\.bin")
+        self.assertRegex(self.remote(daemon, "-t", "1", "-if"), r"0: +100% Normal +Yes +6\.29 MB +content\.bin")
         self.assertIn("1" * 8 + " ", self.remote(daemon, "-t", "1", "-ic").replace("\n", " "))
         self.assertIn(f"http://127.0.0.1:{self.tracker_port}", self.remote(daemon, "-t", "1", "-it"))
         self.assertRegex(self.remote(daemon, "-t", "1", "-ip"), r"Address +Flags +Done")
 
         self.remote(daemon, "-d", "4000", "-gsr", "3")
         session = self.remote(daemon, "-si")
-        self.assertIn("Download speed limit: 4.00 MB/s (Enabled limit: 4.00 MB/s", session)
+        self.assertRegex(session, r"Download speed limit: 4(\.00)? MB/s \(Enabled limit: 4(\.00)? MB/s")
         self.assertIn("Default seed ratio limit: 3.0", session)
         self.assertIn("RPC version: 17", session)
         self.assertRegex(self.remote(daemon, "-st"), r"Downloaded: [1-9][0-9.]+ [kM]B")
@@ -88,7 +90,7 @@ class Daemon(DaemonTest):
         self.assertRegex(self.remote(daemon, "-t", "1", "-if"), r"1: .* No .* set/b\.bin")
         self.assertFalse((target / "b.bin").exists())
         self.remote(daemon, "-t", "1", "-g", "1")
-        wait_until(lambda: re.search(r"1: 100% Normal +Yes", self.remote(daemon, "-t", "1", "-if")), "the third file")
+        wait_until(lambda: re.search(r"1: +100% Normal +Yes", self.remote(daemon, "-t", "1", "-if")), "the third file")
         for name in ("a.bin", "b.bin", "c.bin"):
             wait_until(lambda: digest(target / name) == digest(self.folder / "set" / name), f"{name} as it should be")
         self.remote(daemon, "-t", "1", "--remove")

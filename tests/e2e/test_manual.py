@@ -125,7 +125,8 @@ class Manual(unittest.TestCase):
 
     def test_fish(self):
         self.assertIn("get", self.fish("shoal "))
-        self.assertEqual(sorted(self.fish("shoal get --no")), ["--no-dht", "--no-lsd", "--no-pex"])
+        # fish 4 also offers every option that has these letters in this order.
+        self.assertEqual(sorted(word for word in self.fish("shoal get --no") if word.startswith("--no")), ["--no-dht", "--no-lsd", "--no-pex"])
         self.assertEqual(sorted(self.fish("shoal daemon --log-format ")), ["json", "text"])
         self.assertIn("verify", self.fish("shoal fleet "))
         self.assertIn("--db", self.fish("shoal-tracker --d"))

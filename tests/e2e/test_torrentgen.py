@@ -14,6 +14,7 @@ import unittest
 from pathlib import Path
 
 from shoal_testing.processes import PATIENCE
+from shoal_testing.tools import as_nobody
 from torrentgen_support import MIB, TORRENTGEN, TorrentgenCase, noise
 
 
@@ -163,13 +164,13 @@ class Create(TorrentgenCase):
         tree = self.tree()
         shutil.chown(self.folder, "nobody")
         self.folder.chmod(0o755)
-        as_nobody = {"user": "nobody"} if os.geteuid() == 0 else {}
+        user = as_nobody(self, "torrentgen") if os.geteuid() == 0 else {}
         (tree / "a/deep").chmod(0)
         self.addCleanup((tree / "a/deep").chmod, 0o700)
-        self.assertIn("tree/a/deep: Permission denied", self.err("create", "tree", code=5, **as_nobody))
+        self.assertIn("tree/a/deep: Permission denied", self.err("create", "tree", code=5, **user))
         (tree / "a/deep").chmod(0o755)
         (tree / "b.bin").chmod(0)
-        self.assertIn("tree/b.bin: Permission denied", self.err("create", "tree", code=5, **as_nobody))
+        self.assertIn("tree/b.bin: Permission denied", self.err("create", "tree", code=5, **user))
         self.assertEqual(self.names(), ["tree"])
 
     def test_unwritable_output_is_found_before_hashing(self):

@@ -16,11 +16,13 @@ from tracker_program import PROGRAM, Tracker
 
 
 def make_certificate(certificate, key, days=90):
-    """Self-signed, valid until so many days from now."""
+    """Self-signed, valid until so many days from now. With 0 days it has expired."""
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", key,
                     "-out", certificate, "-days", "90", "-subj", "/CN=x"], check=True, capture_output=True)
     subprocess.run(["openssl", "x509", "-in", certificate, "-signkey", key, "-days", str(days), "-out", certificate], check=True,
                    capture_output=True)
+    if days == 0:  # OpenSSL 3.5 refuses a negative number.
+        time.sleep(1.1)
 
 
 class ConfigTest(unittest.TestCase):
@@ -160,7 +162,7 @@ class Certificates(ConfigTest):
         return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(int(seconds)))
 
     def test_the_check_warns_of_an_expired_or_soon_expiring_one(self):
-        for days, warning in ((90, ""), (5, "the TLS certificate expires soon"), (-1, "the TLS certificate has expired")):
+        for days, warning in ((90, ""), (5, "the TLS certificate expires soon"), (0, "the TLS certificate has expired")):
             with self.subTest(days=days):
                 make_certificate(self.certificate, self.key, days)
                 valid = self.check(*self.files())
@@ -172,7 +174,7 @@ class Certificates(ConfigTest):
                     self.assertIn(f"valid_until={self.until()}", valid.stderr)
 
     def test_a_running_tracker_warns_at_the_start_and_of_a_new_one(self):
-        make_certificate(self.certificate, self.key, -1)
+        make_certificate(self.certificate, self.key, 0)
         tracker = self.enterContext(Tracker(*self.files()))
         self.assertIn(" warning ", self.line_with(tracker, "the TLS certificate has expired"))
         self.assertEqual(self.expiry(tracker), self.until())

@@ -7,6 +7,7 @@ import tempfile
 import unittest
 
 from shoal_testing.processes import PATIENCE
+from shoal_testing.tools import as_nobody
 from tracker_program import PROGRAM, Tracker, eventually
 
 HASH = b"a" * 20
@@ -174,7 +175,7 @@ class AtTheStart(DatabaseTest):
         os.chmod(self.folder, 0o755)
         os.chmod(self.db, 0o666)
         done = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE,
-                              user="nobody", cwd="/")
+                              cwd="/", **as_nobody(self, "shoal-tracker"))
         self.assertEqual(done.returncode, 5, done.stderr)
         self.assertIn(f"shoal-tracker: {self.db}: ", done.stderr)
         self.assertIn("let the tracker's user write the file and its folder", done.stderr)

@@ -1,4 +1,4 @@
-"""What the readers of other projects make of the three formats: Transmission 3.00 and aria2 1.36, as Debian 12 has them.
+"""What the readers of other projects make of the three formats: Transmission and aria2, as Debian 12 and 13 have them.
 
 libtorrent is compared in tests/torrentgen/libtorrent_equality_test.cpp: the bytes that it would have written itself, and
 the info-hashes that it reads.
@@ -16,6 +16,12 @@ from shoal_testing.processes import run
 from shoal_testing.tools import program, tool
 
 PIECE = 64 * 1024  # small, so that both contents have many
+
+
+def version(name):
+    """The major and minor version of another project's program."""
+    done = run([tool(name), "--version"])
+    return tuple(map(int, re.search(r"(\d+)\.(\d+)", done.stdout + done.stderr).groups()))
 
 
 class Readers(unittest.TestCase):
@@ -61,7 +67,7 @@ class Readers(unittest.TestCase):
                 torrent, made = self.make(kind, "v1")
                 shown = self.transmission(torrent)
                 self.assertEqual(shown.returncode, 0, shown.stderr)
-                self.assertIn(f"  Hash: {made['info_hash_v1']}\n", shown.stdout)
+                self.assertRegex(shown.stdout, f"  Hash( v1)?: {made['info_hash_v1']}\n")
                 self.assertIn(f"  Piece Count: {made['pieces']}\n", shown.stdout)
                 self.assertIn("  http://tracker.example/announce\n", shown.stdout)
                 files = shown.stdout.split("\nFILES\n")[1]
@@ -77,21 +83,26 @@ class Readers(unittest.TestCase):
                 self.assertIn(f"The Number of Pieces: {made['pieces']}\n", shown.stdout)
                 self.assertEqual(self.aria2_names(shown), self.names(kind))
 
-    def test_transmission_refuses_hybrid_and_v2(self):
+    def test_transmission_refuses_v2_and_before_version_4_a_hybrid(self):
         for kind in self.contents:
             for form in ("hybrid", "v2"):
                 with self.subTest(kind=kind, form=form):
-                    shown = self.transmission(self.make(kind, form)[0])
-                    self.assertEqual(shown.returncode, 1, shown.stdout)
-                    self.assertIn("Error parsing .torrent file", shown.stdout + shown.stderr)
+                    torrent, made = self.make(kind, form)
+                    shown = self.transmission(torrent)
+                    if form == "hybrid" and version("transmission-show") >= (4, 0):
+                        self.assertEqual(shown.returncode, 0, shown.stderr)
+                        self.assertIn(f"  Hash v1: {made['info_hash_v1']}\n", shown.stdout)
+                    else:
+                        self.assertEqual(shown.returncode, 1, shown.stdout)
+                        self.assertRegex(shown.stdout + shown.stderr, r"Error parsing \.?torrent file")
 
-    def test_aria2_takes_a_hybrid_for_another_swarm(self):
+    def test_aria2_before_1_37_takes_a_hybrid_for_another_swarm(self):
         for kind in self.contents:
             with self.subTest(kind):
                 torrent, made = self.make(kind, "hybrid")
                 shown = self.aria2(torrent)
                 self.assertEqual(shown.returncode, 0, shown.stderr)
-                self.assertNotEqual(self.aria2_hash(shown), made["info_hash_v1"])
+                self.assertEqual(self.aria2_hash(shown) == made["info_hash_v1"], version("aria2c") >= (1, 37))
                 files = {name for name in self.aria2_names(shown) if "/.pad/" not in name}
                 self.assertEqual(files, self.names(kind), "the v1 list is read nevertheless")
 

@@ -169,12 +169,14 @@ TEST(ParseManifest, RefusesSizesAndCountsThatDoNotFit) {
     expect_bad(single("i5e", "f", "i16384e", 21), "its piece hashes have 21 bytes, 1 pieces need 20");
     expect_bad(single("i17592186028031e", "f", "i16384e"), "piece hashes");
     const auto of_16_tib = [](std::string_view length) {
-        return single(length, "f", "i1073741823e", std::size_t{16384} * 20);
+        // The largest pieces that libtorrent 2.0.11 accepts.
+        return single(length, "f", "i536854528e", std::size_t{32769} * 20);
     };
     expect_bad(of_16_tib("i17592186028032e"), "larger than 16 TiB");
     EXPECT_FALSE(libtorrent_takes(of_16_tib("i17592186028032e")));
     EXPECT_NO_THROW(parse_manifest(of_16_tib("i17592186028031e"), "x"));
     EXPECT_TRUE(libtorrent_takes(of_16_tib("i17592186028031e")));
+    EXPECT_NO_THROW(parse_manifest(single("i5e", "f", "i1073741823e"), "x"));
     std::string large;
     for (char name = 'a'; name < 'r'; ++name) large += file({std::string(1, name)}, "17592186028031");
     expect_bad(multi({large}), "larger than 256 TiB");

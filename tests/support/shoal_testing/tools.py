@@ -3,6 +3,7 @@
 import os
 import pathlib
 import shutil
+import tempfile
 
 _DEBIAN_PACKAGES = {
     "aria2c": "aria2",
@@ -35,6 +36,13 @@ def program(name):
     if not path.exists():
         raise AssertionError(f"{path} is not built: cmake --build --preset release --target {name}")
     return str(path)
+
+
+def as_nobody(test, name):
+    """Options of `subprocess.run` that run one of our programs as the user nobody, who may be unable to enter the build directory."""
+    folder = test.enterContext(tempfile.TemporaryDirectory(prefix="shoal-nobody-"))
+    os.chmod(folder, 0o755)
+    return {"user": "nobody", "executable": shutil.copy(program(name), folder)}
 
 
 def tool(name):

@@ -42,5 +42,5 @@ class QBittorrent(Client):
         unwanted = [pathlib.PurePath(path).name for path, take in place.choices.files.items() if not take]
         if unwanted:
             chosen += ["ExcludedFileNamesEnabled=true", f"Session\\ExcludedFileNames={', '.join(unwanted)}"]
-        return command(place.folder / "profile", f"--save-path={place.target}", "--add-paused=false", "--skip-dialog=true", place.torrent,
+        return command(place.folder / "profile", f"--save-path={place.target}", "--skip-dialog=true", place.torrent,
                        BitTorrent=["Session\\Port=6881", *self._protocol, *chosen], **sections)
