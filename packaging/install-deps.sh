@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what shoal needs on Debian 12, and only what is missing.
+# Installs what shoal needs on Debian 12 or 13, and only what is missing.
 #   packaging/install-deps.sh           what the build needs
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against, the plot)
@@ -7,14 +7,14 @@
 #   packaging/install-deps.sh --packages also what packaging/build-debs.sh needs, and test-debs.sh
 #   packaging/install-deps.sh --images  also what packaging/image/ needs
 #   packaging/install-deps.sh --roles   also what packaging/ansible/test.sh needs
-#   packaging/install-deps.sh --ci      also the second compiler
+#   packaging/install-deps.sh --ci      also the second compiler and the linters for C++ (Debian 12 only)
 set -euo pipefail
 
 build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev)
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
-    clang-format shellcheck pyflakes3
+    shellcheck pyflakes3
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     minisign casync nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
@@ -22,7 +22,7 @@ bench=(mktorrent wrk)
 packages=(debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
-ci=(clang clang-tidy libclang-rt-14-dev xz-utils)
+ci=(git clang clang-format clang-tidy libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
 case "${1:-}" in

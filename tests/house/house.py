@@ -40,6 +40,12 @@ def scripts(language):
     return sorted(found)
 
 
+def unchecked():
+    """Files that are older than clang-tidy's or mypy's check of their directory, and that those checks skip."""
+    lines = (ROOT / "tests" / "house" / "unchecked.txt").read_text().splitlines()
+    return {pathlib.Path(line) for line in lines if not line.startswith("#")}
+
+
 def table(document, first_column):
     """Rows, as lists of cells, of the table of a document whose first column has this head."""
     rows, inside = [], False

@@ -1,6 +1,8 @@
-"""Shell and Python scripts without a finding of their linters, C++ in the format that .clang-format says."""
+"""Shell and Python scripts without a finding of their linters. CI checks C++ with format.sh and tidy.py."""
 
-import re
+import os
+import pathlib
+import tempfile
 import unittest
 
 import house
@@ -20,9 +22,17 @@ class Linters(unittest.TestCase):
     def test_python_scripts(self):
         self.clean([tool("pyflakes3")], house.scripts("python"), 50)
 
-    def test_cpp_format(self):
-        clang_format = tool("clang-format")
-        version = run([clang_format, "--version"]).stdout
-        self.assertEqual(re.search(r"version (\d+)", version).group(1), "14",
-                         "other versions format otherwise: this is for Debian 12's")
-        self.clean([clang_format, "--dry-run", "-Werror"], house.sources(), 300)
+    def test_types_of_python_source(self):
+        sources = [path for path in house.scripts("python") if path.parts[0] != "tests" and path not in house.unchecked()]
+        self.assertIn(pathlib.Path("packaging/python/shoal.py"), sources)
+        cache = self.enterContext(tempfile.TemporaryDirectory())
+        environment = {**os.environ, "MYPYPATH": f"{house.ROOT / 'bench'}:{house.ROOT / 'tests' / 'support'}"}
+        # One file at a time, because scripts in several directories have the same name. They may use unchecked modules.
+        for path in sources:
+            with self.subTest(str(path)):
+                found = run([tool("mypy"), "--strict", "--follow-imports=silent", "--allow-untyped-calls", f"--cache-dir={cache}", path],
+                            cwd=house.ROOT, env=environment)
+                self.assertEqual(found.returncode, 0, found.stdout + found.stderr)
+
+    def test_unchecked_files_exist(self):
+        self.assertEqual(house.unchecked() - set(house.files()), set(), "remove or rename these lines in tests/house/unchecked.txt")

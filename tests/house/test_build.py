@@ -1,0 +1,58 @@
+"""Users compile the units that are tested, CI runs the README's commands, and configuring explains an unsuitable library."""
+
+import json
+import pathlib
+import re
+import tempfile
+import unittest
+
+import house
+from shoal_testing.processes import run
+from shoal_testing.tools import tool
+
+
+class Build(unittest.TestCase):
+    def configure(self, *options):
+        build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        return build, run([tool("cmake"), "-S", house.ROOT, "-B", build, *options])
+
+    def units(self, *options):
+        """For each translation unit of the three programs, the sources that it includes."""
+        build, done = self.configure(*options)
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        units = {}
+        for entry in json.loads((build / "compile_commands.json").read_text()):
+            name = entry["file"].removeprefix(f"{build}/").removeprefix(f"{house.ROOT}/")
+            if not name.startswith(("tests/", "bench/", "CMakeFiles/")):  # the last has the precompiled headers
+                text = pathlib.Path(entry["file"]).read_text().replace(str(build), "")
+                units[name] = re.findall(r'^#include "(.*\.cpp)"', text, re.MULTILINE)
+        return units
+
+    def test_users_compile_the_units_that_are_tested(self):
+        tested = self.units("--preset", "release")
+        self.assertGreater(sum(map(len, tested.values())), 300)
+        self.assertEqual([name for name in tested if re.search(r"unity_[1-9]", name)], [], "a target has a second batch")
+        self.assertEqual(self.units("-DSHOAL_BUILD_TESTS=OFF"), tested)
+        self.assertEqual(self.units("-DSHOAL_BUILD_TESTS=OFF", "-DSHOAL_QUICK_BUILD=ON"), tested)
+
+    def test_ci_runs_the_first_two_commands_of_the_readme(self):
+        commands = re.findall(r"^    (\S+)", (house.ROOT / "README.md").read_text(), re.MULTILINE)[:2]
+        self.assertEqual(commands, ["examples/quickstart.sh", "tests/run.sh"])
+        parts = re.findall(r'^part "[^"]+" (.*)$', (house.ROOT / ".ci" / "run").read_text(), re.MULTILINE)
+        self.assertEqual([parts[0], parts[-1]], commands)
+
+    def test_an_unsuitable_libtorrent_is_named_with_the_needed_versions(self):
+        for version in ("2.0.5", "2.1.0"):
+            with self.subTest(version):
+                package = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+                (package / "LibtorrentRasterbarConfig.cmake").touch()
+                (package / "LibtorrentRasterbarConfigVersion.cmake").write_text(f"set(PACKAGE_VERSION {version})\n")
+                _, done = self.configure(f"-DLibtorrentRasterbar_DIR={package}")
+                self.assertEqual(done.returncode, 1)
+                self.assertIn(f"LibtorrentRasterbar: found {version}, needs 2.0.8 or later, but earlier than 2.1\n", done.stderr)
+                self.assertNotIn("apt-get install", done.stderr)
+
+    def test_missing_libraries_are_named_with_their_packages(self):
+        _, done = self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("apt-get install libcli11-dev libcurl4-openssl-dev\n", done.stderr)
