@@ -19,7 +19,7 @@ tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy pr
     minisign casync nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
 bench=(mktorrent wrk)
-packages=(debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
+packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
 ci=(git clang clang-format clang-tidy libclang-rt-14-dev xz-utils)
