@@ -10,7 +10,7 @@ preset=${SHOAL_PRESET:-clang}
 reports=$PWD/build/$preset/reports
 cmake --preset "$preset"
 cmake --build --preset "$preset" --target {shoal,shoal-tracker,torrentgen}_manual shoal-simulate \
-    crash_point shifted_clock reflinks time_scale time_scale_probe
+    crash_point shifted_clock reflinks other_libtorrent time_scale time_scale_probe
 rm -rf "$reports"
 mkdir -p "$reports"
 

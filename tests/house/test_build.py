@@ -7,6 +7,7 @@ import tempfile
 import unittest
 
 import house
+import tidy
 from shoal_testing.processes import run
 from shoal_testing.tools import tool
 
@@ -40,6 +41,15 @@ class Build(unittest.TestCase):
         self.assertEqual(commands, ["examples/quickstart.sh", "tests/run.sh"])
         parts = re.findall(r'^part "[^"]+" (.*)$', (house.ROOT / ".ci" / "run").read_text(), re.MULTILINE)
         self.assertEqual([parts[0], parts[-1]], commands)
+
+    def test_clang_tidy_is_given_every_checked_file(self):
+        build, _ = self.configure("--preset", "release")
+        new_test, old_header = house.ROOT / "tests/client/torrent_policy_test.cpp", house.ROOT / "tests/client/loopback_swarm.hpp"
+        self.assertNotIn(new_test.relative_to(house.ROOT), house.unchecked())
+        [unit] = tidy.inputs(build, {new_test})
+        self.assertIn(new_test, tidy.includes(unit))
+        self.assertEqual(tidy.inputs(build, {new_test, old_header}), [unit], "a header is checked where it is included")
+        self.assertEqual(tidy.inputs(build, {old_header}), [old_header], "or else on its own")
 
     def test_an_unsuitable_libtorrent_is_named_with_the_needed_versions(self):
         for version in ("2.0.5", "2.1.0"):
