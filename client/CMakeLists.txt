@@ -60,8 +60,8 @@ add_executable(shoal
   commands/torrent_list_options.cpp
   commands/verify.cpp)
 target_link_libraries(shoal
-  PRIVATE shoal_channel shoal_client_channels shoal_doctor shoal_download shoal_each shoal_origin shoal_remote shoal_swarm_engine shoal_cli
-    nlohmann_json::nlohmann_json shoal_warnings)
+  PRIVATE shoal_channel shoal_client_channels shoal_doctor shoal_download shoal_each shoal_origin shoal_remote shoal_swarm_engine
+    shoal_tree_options shoal_cli nlohmann_json::nlohmann_json shoal_warnings)
 target_compile_options(shoal PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "client/commands/add_request.hpp"
-#include "client/content/existing_content.hpp"
 #include "common/base64.hpp"
 #include "common/error.hpp"
+#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {
@@ -30,35 +30,35 @@ std::optional<LocalDaemon> LocalDaemon::find() {
     }
 }
 
-void LocalDaemon::serve(const std::string& manifest, const std::filesystem::path& content,
-                        const std::filesystem::path& source, const std::string& label) {
-    const std::string folder = content.parent_path().string();
-    const json request{{"metainfo", encode_base64(manifest)},
-                       {"download-dir", folder},
-                       {"labels", json::array({label})},
-                       {"paused", false}};
-    const Added added = added_of(client_->call("torrent-add", request.dump()));
-    torrent_ = added.id;
-    was_there_ = added.duplicate;
-    const auto in_source = [&](const Place& place) {
-        return place.folder == source.parent_path() && place.name == source.filename();
-    };
+std::filesystem::path LocalDaemon::serve(const std::string& manifest, const std::filesystem::path& content,
+                                         const std::filesystem::path& source, const std::string& label) {
+    const std::string hash = manifest::parse_manifest(manifest, content.string()).info_hash();
+    std::filesystem::path before;
     std::vector<std::int64_t> old;
     for (const Place& place : places()) {
-        if (place.torrent == torrent_) {
-            // A copy is better than what may be written to, and than what was lost.
-            const bool lost = was_there_ && !is_there(place.folder / place.name);
-            if (content != source && (lost || in_source(place)))
-                client_->call("torrent-set-location",
-                              json{{"ids", {torrent_}}, {"location", folder}, {"move", false}}.dump());
-        } else if (in_source(place) &&
-                   std::find(place.labels.begin(), place.labels.end(), label) != place.labels.end()) {
+        const bool in_source = place.folder == source.parent_path() && place.name == source.filename();
+        if (place.hash == hash)
+            before = place.folder;
+        else if (in_source &&
+                 std::find(place.labels.begin(), place.labels.end(), label) != place.labels.end())
             old.push_back(place.torrent);
-        }
     }
-    // Somebody may have paused it.
-    if (was_there_) client_->call("torrent-start", json{{"ids", {torrent_}}}.dump());
+    const json request{{"metainfo", encode_base64(manifest)},
+                       {"download-dir", content.parent_path().string()},
+                       {"labels", json::array({label})},
+                       {"paused", false},
+                       {"source", true}};
+    const std::string answer = client_->call("torrent-add", request.dump());
+    const Added added = added_of(answer);
+    torrent_ = added.id;
+    was_there_ = added.duplicate;
+    if (was_there_ && !json::parse(answer).contains("source")) {
+        // An older daemon keeps the torrent in its old directory, and starting it could overwrite that.
+        remove({torrent_});
+        torrent_ = added_of(client_->call("torrent-add", request.dump())).id;
+    }
     remove(old);
+    return before;
 }
 
 std::filesystem::path LocalDaemon::folder() const {
@@ -68,12 +68,12 @@ std::filesystem::path LocalDaemon::folder() const {
 }
 
 std::vector<LocalDaemon::Place> LocalDaemon::places() const {
-    const json all = json::parse(
-        client_->call("torrent-get", json{{"fields", {"id", "name", "downloadDir", "labels"}}}.dump()));
+    const json all = json::parse(client_->call(
+        "torrent-get", json{{"fields", {"id", "name", "downloadDir", "labels", "hashString"}}}.dump()));
     std::vector<Place> places;
     for (const json& one : all.at("torrents"))
         places.push_back({one.at("id"), one.at("downloadDir").get<std::string>(), one.at("name"),
-                          one.at("labels").get<std::vector<std::string>>()});
+                          one.at("labels").get<std::vector<std::string>>(), one.at("hashString")});
     return places;
 }
 

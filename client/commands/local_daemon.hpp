@@ -23,14 +23,16 @@ class LocalDaemon {
         std::filesystem::path folder;
         std::string name;
         std::vector<std::string> labels;
+        std::string hash;
     };
 
-    /// Gives it complete content, which stays where it is. The daemon reads all of it first.
+    /// Gives it complete content, which it only ever reads. It verifies all of it first.
     /// @param source  where it comes from, which may be the same: what else the daemon has in that place with
     /// the same label is of an older version, and goes
-    void serve(const std::string& manifest, const std::filesystem::path& content,
-               const std::filesystem::path& source, const std::string& label);
-    /// Where it serves that content from: it may have had it already, elsewhere.
+    /// @return the directory from which the daemon served this content before; empty if it did not
+    std::filesystem::path serve(const std::string& manifest, const std::filesystem::path& content,
+                                const std::filesystem::path& source, const std::string& label);
+    /// Where it serves that content from: a followed channel may have it as a release.
     [[nodiscard]] std::filesystem::path folder() const;
     [[nodiscard]] std::vector<Place> places() const;
     /// Their content stays.

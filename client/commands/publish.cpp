@@ -21,12 +21,15 @@
 #include "client/commands/seeding.hpp"
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/source_check.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
+#include "common/printable.hpp"
 #include "common/stop_signal.hpp"
 #include "common/units.hpp"
 #include "torrentgen/manifest/create.hpp"
 #include "torrentgen/manifest/manifest.hpp"
+#include "torrentgen/options/tree_options.hpp"
 
 namespace shoal::client {
 
@@ -38,6 +41,7 @@ struct PublishOptions {
     CommonOptions common;
     PublisherOptions publisher;
     fs::path content;
+    torrentgen::TreeOptions tree;
     std::string note;
     bool staged = false;
     bool alone = false;
@@ -232,6 +236,13 @@ void run_publish(const PublishOptions& options) {
         create.trackers = {publisher.root().trackers};
         create.chunk_index = true;
         facts.name = create.content.filename().string();
+        apply_tree_options(options.tree, torrentgen::Selects::kTree, create);
+        // Publishing changes these, so content that included them would never be the same twice.
+        create.ignore = {publisher.beside(".said"), publisher.beside(".seen"), publisher.beside(".back")};
+        std::vector<fs::path> secrets = options.publisher.keys;
+        secrets.push_back(options.publisher.token);
+        SourceCheck(secrets).run(manifest::walk_content(create.content, manifest::walk_options(create)),
+                                 warn);
         ReleaseContent content(create, warn);
         const auto created = manifest::create_manifest(create, [&](const manifest::CreateProgress& progress) {
             report.checking(facts, progress.bytes_done, progress.bytes_total);
@@ -248,8 +259,12 @@ void run_publish(const PublishOptions& options) {
             said = publish(options, publisher, created.bytes, facts, content);
         else
             offer(options, publisher, created.bytes, facts, content);
-        if (daemon)
+        if (daemon) {
+            if (!content.source_is_free() && !options.common.json && !options.common.quiet)
+                fmt::print("the daemon serves {}: leave it unchanged until the followers have it\n",
+                           printable(content.path().string()));
             return content.published(publisher.root().name, static_cast<std::size_t>(publisher.root().keep));
+        }
         SeedingOptions seeding{created.bytes, content.path(), options.seed_for};
         seeding.watch = content.watched();
         if (said) {
@@ -274,6 +289,7 @@ void setup_publish(CLI::App& app) {
     for (const char* name : {"--cert", "--key"}) command->remove_option(command->get_option(name));
     add_publisher_options(*command, options->publisher);
     command->add_option("PATH", options->content, "The file or folder to publish")->required();
+    add_tree_options(*command, options->tree, true);
     command->add_option("--note", options->note, "A line for people")->type_name("TEXT");
     command->add_flag("--staged", options->staged,
                       "Followers fetch it, and wait with the switch for 'shoal rollout'");
@@ -282,8 +298,8 @@ void setup_publish(CLI::App& app) {
         *command, "--seed-for", options->seed_for,
         "Serve it from here, and stop after this long; without it the daemon of this machine does, or "
         "we until all followers have it");
-    show_in_help(*command, {"--key", "--note", "--staged", "--seed-for", "--listen", "--limit-up", "--json",
-                            "--quiet"});
+    show_in_help(*command, {"--key", "--exclude", "--symlinks", "--note", "--staged", "--seed-for",
+                            "--listen", "--limit-up", "--json", "--quiet"});
     command->group(kChannelCommands);
     command->footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"

@@ -18,6 +18,7 @@ ReleaseContent::ReleaseContent(manifest::CreateOptions& create, std::function<vo
     remove_leftovers();
     snapshot_ = ContentSnapshot::take(source_, manifest::walk_options(create), warn_);
     path_ = create.content = snapshot_ ? snapshot_->content() : source_;
+    if (snapshot_) create.only.reset();  // it has nothing else
 }
 
 ReleaseContent::~ReleaseContent() {
@@ -59,11 +60,16 @@ bool ReleaseContent::hand_over(const std::string& manifest, const std::string& c
     try {
         // Before the daemon has it: who is killed in between leaves a torrent with its content.
         if (snapshot_) ContentSnapshot::note_served(snapshot_->folder());
-        daemon_->serve(manifest, path_, source_, channel);
+        const fs::path before = daemon_->serve(manifest, path_, source_, channel);
+        served_in_ = daemon_->folder();
+        if (!before.empty() && before != served_in_) {
+            // An earlier release depends on the new directory now, whatever becomes of this one.
+            if (snapshot_ && served_in_ == snapshot_->folder()) snapshot_->leave();
+            if (ContentSnapshot::is_folder(before)) ContentSnapshot::remove(before);
+        }
         while (!daemon_->serves())
             if (stop.wait_for(std::chrono::milliseconds(200)))
                 throw Error(ExitCode::kInterrupted, source_.string(), "interrupted", "nothing was published");
-        served_in_ = daemon_->folder();
         return true;
     } catch (const Error& failure) {
         if (failure.code() == ExitCode::kInterrupted || failure.code() == ExitCode::kMismatch) throw;

@@ -65,7 +65,7 @@ void run_seed(const SeedOptions& options) {
         const fs::path content = content_root(options.content, manifest);
         manifest::PieceLayers layers;
         const std::string differs = difference(
-            source.manifest, manifest, content,
+            source.manifest, manifest, content, manifest::Match::kBytes,
             [&](const manifest::CreateProgress& progress) {
                 report.checking(facts, progress.bytes_done, progress.bytes_total);
                 return !stop.requested();

@@ -19,6 +19,7 @@ TorrentSpec complete_content(const CommonOptions& common, const SeedingOptions& 
     spec.folder = content.parent_path();
     spec.name = content.filename().string();
     spec.have.assign(pieces, true);
+    spec.read_only = true;
     spec.peers = resolve_peers(common.peers);
     return spec;
 }
@@ -54,10 +55,11 @@ void ServedContent::verify(Swarm& swarm, TorrentId torrent, const std::string& s
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes_, facts_.name);
     ContentWatch now(manifest, path_);  // from before it is read
     const std::string differs =
-        difference(manifest_bytes_, manifest, path_, [this](const manifest::CreateProgress& progress) {
-            report_.checking(facts_, progress.bytes_done, progress.bytes_total);
-            return !stop_.requested();
-        });
+        difference(manifest_bytes_, manifest, path_, manifest::Match::kBytes,
+                   [this](const manifest::CreateProgress& progress) {
+                       report_.checking(facts_, progress.bytes_done, progress.bytes_total);
+                       return !stop_.requested();
+                   });
     if (!differs.empty())
         throw Error(ExitCode::kMismatch, path_.string(),
                     fmt::format("was changed while it was served: {}, {}", seen, differs),

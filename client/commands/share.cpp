@@ -9,6 +9,7 @@
 #include "client/commands/share_each.hpp"
 #include "client/content/arriving_file.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/source_check.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/file_io.hpp"
@@ -24,10 +25,22 @@ namespace fs = std::filesystem;
 
 namespace {
 
-/// Writes the manifest, unless the very same bytes are there from an earlier run.
+/// Manifests from two versions of shoal differ in the name of their creator, which does not count.
+bool is_same_torrent(const std::string& one, const std::string& other) {
+    try {
+        const manifest::Manifest left = manifest::parse_manifest(one, "torrent");
+        const manifest::Manifest right = manifest::parse_manifest(other, "torrent");
+        return left.info_hash() == right.info_hash() && left.trackers == right.trackers &&
+               left.web_seeds == right.web_seeds;
+    } catch (const Error&) {
+        return false;
+    }
+}
+
+/// Writes the manifest, unless the same one is there from an earlier run.
 void save_torrent(const fs::path& path, const std::string& bytes, bool force) {
     if (!force && is_there(path)) {
-        if (read_file(path, manifest::kMaxManifestBytes) == bytes) return;
+        if (is_same_torrent(read_file(path, manifest::kMaxManifestBytes), bytes)) return;
         throw Error(ExitCode::kFileSystem, path.string(), "is there already, and is another torrent",
                     "--force replaces it, -o chooses another name");
     }
@@ -48,7 +61,7 @@ struct Shared {
 };
 
 /// @param facts  gets the content's name as soon as it is known
-Shared share_path(const ShareOptions& options, ContentFacts& facts,
+Shared share_path(const ShareOptions& options, ContentFacts& facts, Report& report,
                   const manifest::CreateProgressFunction& progress) {
     if (!is_there(options.content)) throw file_error(options.content.string(), ENOENT);
     Shared shared;
@@ -57,6 +70,9 @@ Shared share_path(const ShareOptions& options, ContentFacts& facts,
     shared.torrent = fs::absolute(options.torrent.value_or(facts.name + ".torrent"));
     manifest::CreateOptions create = create_options(options, shared.torrent);
     create.content = shared.content;
+    SourceCheck({options.common.private_key})
+        .run(manifest::walk_content(create.content, manifest::walk_options(create)),
+             [&](const std::string& warning) { report.warning(facts, warning); });
     shared.created = manifest::create_manifest(create, progress);
     return shared;
 }
@@ -84,6 +100,14 @@ Shared share_url(const ShareOptions& options, ContentFacts& facts,
 
 manifest::CreateOptions manifest_options(const ShareOptions& options) {
     manifest::CreateOptions create;
+    create.content = options.content;
+    using torrentgen::Selects;
+    const bool remote = origin::is_remote(options.content.string());
+    apply_tree_options(options.tree,
+                       options.each ? Selects::kEach
+                       : remote     ? Selects::kUrl
+                                    : Selects::kTree,
+                       create);
     create.piece_size = options.piece_size;
     if (!options.trackers.empty()) create.trackers = {options.trackers};
     create.web_seeds = options.web_seeds;
@@ -114,14 +138,16 @@ void setup_share(CLI::App& app) {
     command->add_flag("--each", options->each,
                       "A torrent for each file and each folder in PATH; what did not change since the last "
                       "time is not read again");
+    add_tree_options(*command, options->tree, true);
     add_size(*command, "--piece-size", options->piece_size, "Without it: 5MiB");
     add_s3_options(*command, options->s3);
     add_duration(*command, "--seed-for", options->seed_for,
                  "Stop after this long; without it: when interrupted");
     command->add_flag("-f,--force", options->force, "Replace another torrent of the same name");
     add_common_options(*command, options->common);
-    show_in_help(*command, {"--tracker", "--web-seed", "--output", "--each", "--piece-size", "--seed-for",
-                            "--force", "--listen", "--limit-up", "--json", "--quiet"});
+    show_in_help(*command,
+                 {"--tracker", "--web-seed", "--output", "--each", "--exclude", "--symlinks", "--piece-size",
+                  "--seed-for", "--force", "--listen", "--limit-up", "--json", "--quiet"});
     command->footer(
         "Examples:\n  shoal share model.bin --tracker http://tracker:6969/announce\n"
         "  shoal share /srv/models -t http://tracker:6969/announce -w http://files/");
@@ -143,7 +169,7 @@ void run_share(const ShareOptions& options) {
             throw Error(ExitCode::kUsage, "--presign", "signs URLs of s3:// alone",
                         "name s3://BUCKET/KEY as PATH");
         const auto [content, torrent, created] =
-            remote ? share_url(options, facts, progress) : share_path(options, facts, progress);
+            remote ? share_url(options, facts, progress) : share_path(options, facts, report, progress);
         for (const std::string& warning : created.warnings) report.warning(facts, warning);
         facts = facts_of(created.bytes, torrent.string());
         save_torrent(torrent, created.bytes, options.force);

@@ -10,6 +10,7 @@
 #include "client/commands/common_options.hpp"
 #include "common/cli/s3_options.hpp"
 #include "torrentgen/manifest/create.hpp"
+#include "torrentgen/options/tree_options.hpp"
 
 namespace CLI {
 class App;
@@ -20,6 +21,7 @@ namespace shoal::client {
 struct ShareOptions {
     CommonOptions common;
     std::filesystem::path content;  ///< or a URL: http(s)://... or s3://BUCKET/KEY
+    torrentgen::TreeOptions tree;
     S3Options s3;
     std::vector<std::string> trackers;
     std::vector<std::string> web_seeds;

@@ -17,6 +17,7 @@
 #include "client/commands/served_content.hpp"
 #include "client/commands/session_events.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/source_check.hpp"
 #include "client/download/tracker_health.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/error.hpp"
@@ -62,6 +63,10 @@ class Shares {
         wanted.create.content = folder_;
         wanted.manifests = manifests_;
         wanted.force = options_.force;
+        const SourceCheck check({options_.common.private_key});
+        wanted.inspect = [&](const manifest::Walk& walk) {
+            check.run(walk, [this](const std::string& warning) { report_.warning(all_, warning); });
+        };
         each::create_each(wanted, {[this](const each::BlobResult& result) { take(result); },
                                    [this](const each::EachProgress& progress) {
                                        report_.checking(all_, progress.bytes.bytes_done,

@@ -9,13 +9,17 @@ add_library(shoal_content STATIC
   file_jobs.cpp
   file_selection.cpp
   finish_move.cpp
+  finish_tree.cpp
   free_space.cpp
   letter_case.cpp
   link_check.cpp
+  mount_points.cpp
+  open_for_writing.cpp
   overlap.cpp
   remove_content.cpp
   resume_record.cpp
   reuse.cpp
+  source_check.cpp
   staging_folder.cpp
   verified_note.cpp)
 target_link_libraries(shoal_content

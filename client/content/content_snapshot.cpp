@@ -10,12 +10,13 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <csignal>
 #include <system_error>
 #include <utility>
 
+#include "client/content/open_for_writing.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "torrentgen/manifest/path_rules.hpp"
 
 namespace shoal::client {
 
@@ -31,16 +32,6 @@ bool has_reflinks(const fs::path& path) {
     struct statfs info {};
     if (::statfs(path.c_str(), &info) != 0) return false;
     return info.f_type == BTRFS_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC;
-}
-
-/// A lease to read is refused while somebody has the file open for writing. Only its owner and root may ask:
-/// for others nobody has it open.
-bool is_open_for_writing(int file) {
-    // Who opens it for writing in this moment breaks the lease, and the usual signal for that would end us.
-    ::fcntl(file, F_SETSIG, SIGURG);
-    if (::fcntl(file, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN;
-    ::fcntl(file, F_SETLEASE, F_UNLCK);
-    return false;
 }
 
 FileDescriptor lock_folder(const fs::path& folder) {
@@ -83,8 +74,11 @@ void copy(const fs::path& from, const fs::path& to, const ContentSnapshot::Clone
     if (target.get() < 0) throw file_error(to.string(), errno);
     if (!clone(source.get(), target.get())) throw file_error(from.string(), errno);
     copy_access(original, target.get());
-    if (is_open_for_writing(source.get()))
-        throw Error(ExitCode::kFileSystem, from.string(), "somebody has it open for writing");
+}
+
+void make_snapshot_link(const fs::path& path, const std::string& text) {
+    ::unlink(path.c_str());  // the file list may have made it already, with a normalised text
+    if (::symlink(text.c_str(), path.c_str()) != 0) throw file_error(path.string(), errno);
 }
 
 bool cannot_clone(int error_number) {
@@ -121,9 +115,21 @@ std::unique_ptr<ContentSnapshot> ContentSnapshot::take(const fs::path& content,
         for (const manifest::WalkedFile& file : walk.files) {
             const fs::path to = walk.single_file ? snapshot->content_ : snapshot->content_ / file.path;
             if (!walk.single_file) make_folders(fs::path(file.on_disk).parent_path(), to.parent_path());
-            copy(file.on_disk, to, clone);
+            if (file.symlink.empty())
+                copy(file.on_disk, to, clone);
+            else
+                make_snapshot_link(to, manifest::link_text(file.path, file.symlink));
         }
-        if (manifest::walk_content(content, options).files != walk.files)
+        for (const manifest::TreeEntry& entry : walk.tree_entries) {
+            const fs::path directory =
+                entry.link.empty() ? fs::path(entry.path) : fs::path(entry.path).parent_path();
+            make_folders(content / directory, snapshot->content_ / directory);
+            if (!entry.link.empty()) make_snapshot_link(snapshot->content_ / entry.path, entry.link);
+        }
+        if (const auto open = files_open_for_writing(walk); !open.empty())
+            throw Error(ExitCode::kFileSystem, open.front(), "somebody has it open for writing");
+        const manifest::Walk after = manifest::walk_content(content, options);
+        if (after.files != walk.files || after.tree_entries != walk.tree_entries)
             throw Error(ExitCode::kFileSystem, content.string(), "it changed while one was taken");
         constexpr mode_t kForAll = 0755;  // what is in it has the original's access
         if (::chmod(folder.c_str(), kForAll) != 0) throw file_error(folder, errno);

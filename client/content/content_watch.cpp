@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 #include <utility>
+
+#include "torrentgen/manifest/tree.hpp"
 
 namespace shoal::client {
 namespace {
@@ -37,13 +40,21 @@ class Mark {
 
 }  // namespace
 
-ContentWatch::ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path)
+ContentWatch::ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
+                           bool directories)
     : root_(path.string()) {
-    for (const manifest::FileEntry& file : manifest.files) {
-        if (file.pad || !file.symlink.empty()) continue;
-        files_.push_back({manifest.single_file ? std::string() : file.path, {}});
+    const auto add = [this](std::string_view below) {
+        files_.push_back({std::string(below), {}});
         files_.back().stamp = stamp_of(on_disk(files_.back()));
+    };
+    for (const manifest::FileEntry& file : manifest.files) {
+        if (!file.pad && file.symlink.empty()) add(manifest.single_file ? std::string_view() : file.path);
     }
+    marked_ = files_.size();
+    if (!directories || manifest.single_file) return;
+    add({});
+    for (const std::string_view directory : manifest::directories_of(manifest.files, manifest.tree_entries))
+        add(directory);
 }
 
 std::filesystem::path ContentWatch::on_disk(const File& file) const {
@@ -64,7 +75,7 @@ std::string ContentWatch::changed(std::size_t most) {
 
 std::uint64_t ContentWatch::mark() const {
     Mark mark;
-    for (const File& file : files_) {
+    for (const File& file : std::span(files_).first(marked_)) {
         mark.add(file.path);
         if (!file.stamp) continue;
         for (const std::uint64_t number :

@@ -18,7 +18,9 @@ class ContentWatch {
   public:
     /// As it is now is as it should be.
     /// @param path  the content's root
-    ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path);
+    /// @param directories  also notice entries that are added to or removed from the directories
+    ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
+                 bool directories = false);
 
     /// The first file that is not as it was, and what is seen of that ("/srv/model.bin was written to");
     /// empty: none. Goes on where the last call ended.
@@ -38,6 +40,7 @@ class ContentWatch {
 
     std::string root_;  ///< a path keeps all its parts beside it, for each torrent
     std::vector<File> files_;
+    std::size_t marked_ = 0;  ///< the first of them; the others are directories
     std::size_t next_ = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <set>
 
 #include "common/error.hpp"
@@ -17,37 +18,11 @@ namespace {
 
 constexpr unsigned kAllCores = 0;
 
-std::string describe(const manifest::FileDifference& file) {
-    switch (file.state) {
-        case manifest::FileState::kMissing:
-            return "is missing";
-        case manifest::FileState::kUnreadable:
-            return "can't be read";
-        case manifest::FileState::kWrongSize:
-            return file.detail.empty() ? "has another size" : file.detail;
-        case manifest::FileState::kDiffers:
-        case manifest::FileState::kUncertain:
-            break;
-    }
-    return "has other content";
-}
-
-/// What stat(2) alone can tell; empty where it sees no difference.
-std::string different_shape(const manifest::Manifest& manifest, const fs::path& path) {
-    struct stat info {};
-    if (::stat(path.c_str(), &info) != 0) return "it can't be read";
-    if (manifest.single_file == S_ISDIR(info.st_mode)) {
-        return manifest.single_file ? "it is a folder, not a file" : "it is not a folder";
-    }
-    for (const manifest::FileEntry& file : manifest.files) {
-        if (file.pad || !file.symlink.empty()) continue;
-        const fs::path on_disk = file_path(manifest, file, path);
-        if (::stat(on_disk.c_str(), &info) != 0) return fmt::format("{} is missing", file.path);
-        if (static_cast<std::uint64_t>(info.st_size) != file.size) {
-            return fmt::format("{} is {} bytes, should be {}", file.path, info.st_size, file.size);
-        }
-    }
-    return {};
+std::string summarise(const std::vector<manifest::FileDifference>& differences) {
+    if (differences.empty()) return {};
+    const std::string first = manifest::describe(differences.front());
+    return differences.size() == 1 ? first
+                                   : fmt::format("{}, and {} more differ", first, differences.size() - 1);
 }
 
 }  // namespace
@@ -62,11 +37,21 @@ fs::path file_path(const manifest::Manifest& manifest, const manifest::FileEntry
     return manifest.single_file ? path : path / file.path;
 }
 
+std::string tree_difference(const manifest::Manifest& manifest, const fs::path& path, manifest::Match match) {
+    struct stat info {};
+    if (::stat(path.c_str(), &info) != 0) return errno == ENOENT ? "it is missing" : "it can't be read";
+    if (manifest.single_file == S_ISDIR(info.st_mode)) {
+        return manifest.single_file ? "it is a folder, not a file" : "it is not a folder";
+    }
+    return summarise(manifest::compare_tree(manifest, path, match));
+}
+
 std::string difference(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                       const fs::path& path, const manifest::CreateProgressFunction& progress,
-                       manifest::PieceLayers* layers) {
-    if (std::string shape = different_shape(manifest, path); !shape.empty()) return shape;
-    const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress);
+                       const fs::path& path, manifest::Match match,
+                       const manifest::CreateProgressFunction& progress, manifest::PieceLayers* layers) {
+    if (std::string shape = tree_difference(manifest, path, match); !shape.empty()) return shape;
+    const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress,
+                                                 manifest::Match::kBytes);
     if (layers != nullptr) *layers = report.found_layers;
     if (report.matches()) return {};
     std::set<std::string_view> named;
@@ -83,15 +68,16 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
         if (++count == 1) first = &file;
     }
     if (first == nullptr) return some ? "" : fmt::format("{} pieces differ", report.bad_pieces.size());
-    return fmt::format("{} of {} files differ, first {}: {}", count, manifest.files.size(), first->path,
-                       describe(*first));
+    return fmt::format("{} of {} files differ, first {}", count, manifest.files.size(),
+                       manifest::describe(*first));
 }
 
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
                               const fs::path& path, const manifest::CreateProgressFunction& progress) {
     std::vector<bool> good(manifest.piece_count, false);
     if (!is_there(path)) return good;
-    const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress);
+    const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress,
+                                                 manifest::Match::kBytes);
     std::fill(good.begin(), good.end(), true);
     for (const manifest::PieceRange& range : report.bad_pieces) {
         for (std::uint32_t piece = range.first; piece <= range.last && piece < good.size(); ++piece) {

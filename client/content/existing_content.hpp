@@ -7,6 +7,7 @@
 
 #include "torrentgen/manifest/create.hpp"
 #include "torrentgen/manifest/manifest.hpp"
+#include "torrentgen/manifest/tree.hpp"
 
 /// Comparing what is on disk already with a manifest.
 namespace shoal::client {
@@ -14,13 +15,18 @@ namespace shoal::client {
 /// Is anything at all there, be it a dangling link?
 bool is_there(const std::filesystem::path& path);
 
-/// Empty where `path` is exactly the content; otherwise what differs, in a few words ("3 of 12 files differ,
-/// first models/a.bin: is missing"). Sizes are looked at first, so that other content is told quickly.
+/// Describes how `path` differs from the manifest as far as stat(2) can tell, or returns an empty string.
+std::string tree_difference(const manifest::Manifest& manifest, const std::filesystem::path& path,
+                            manifest::Match match);
+
+/// Empty where `path` matches the content; otherwise what differs, in a few words ("3 of 12 files differ,
+/// first models/a.bin has other content"). Sizes are looked at first, so that other content is told quickly.
 /// `manifest` may name fewer files than `manifest_bytes`: then only they matter, and bytes that share a piece
 /// with a file that is not there can't be told. Throws Error (kFileSystem) where a read fails.
 /// @param layers  receives the piece layers that the manifest lacks; may be null
 std::string difference(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                       const std::filesystem::path& path, const manifest::CreateProgressFunction& progress,
+                       const std::filesystem::path& path, manifest::Match match,
+                       const manifest::CreateProgressFunction& progress,
                        manifest::PieceLayers* layers = nullptr);
 
 /// One element a piece: does it match? All false where nothing is there.

@@ -130,6 +130,7 @@ FileSelection select_places(const manifest::Manifest& manifest,
 manifest::Manifest FileSelection::restrict(const manifest::Manifest& manifest) const {
     manifest::Manifest restricted = manifest;
     restricted.files.clear();
+    if (!all) restricted.tree_entries.clear();
     for (std::size_t i = 0; i < manifest.files.size(); ++i) {
         if (wanted[i]) restricted.files.push_back(manifest.files[i]);
     }

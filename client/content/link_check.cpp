@@ -48,6 +48,8 @@ std::optional<fs::path> link_in_the_way(const fs::path& folder, const fs::path& 
         // Of a link that the manifest names only the way to it matters: nothing is ever written to it.
         if (auto link = walk.find(folder, file.symlink.empty() ? path : path.parent_path())) return link;
     }
+    for (const manifest::TreeEntry& entry : facts.tree_entries)
+        if (auto link = walk.find(folder, (root / entry.path).parent_path())) return link;
     return std::nullopt;
 }
 

@@ -47,6 +47,10 @@ bool overlap(const ContentPlace& one, const ContentPlace& other) {
     return is_within(here, there) && reaches(there, other, here);
 }
 
+bool contains(const ContentPlace& outer, const ContentPlace& inner) {
+    return may_meet(outer, inner) && is_within(root_of(inner), root_of(outer));
+}
+
 fs::path first_missing(const fs::path& folder) {
     fs::path path;
     std::error_code error;

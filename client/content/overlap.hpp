@@ -20,6 +20,9 @@ struct ContentPlace {
 /// followed.
 bool overlap(const ContentPlace& one, const ContentPlace& other);
 
+/// Is `inner` at or below `outer`, so that replacing `outer` as a whole would take it away?
+bool contains(const ContentPlace& outer, const ContentPlace& inner);
+
 /// The topmost part of an absolute path that is not there yet; empty: all of it is.
 std::filesystem::path first_missing(const std::filesystem::path& folder);
 

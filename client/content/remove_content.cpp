@@ -5,11 +5,13 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
 #include "common/empty_folders.hpp"
 
 namespace shoal::client {
 
 void remove_content(const manifest::Manifest& manifest, const std::filesystem::path& path) {
+    remove_tree_entries(manifest, path);
     std::vector<std::filesystem::path> files;
     for (const manifest::FileEntry& file : manifest.files) {
         if (file.pad) continue;

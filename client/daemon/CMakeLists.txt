@@ -53,6 +53,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/removals.cpp
   torrents/session_limits.cpp
   torrents/session_state.cpp
+  torrents/sources.cpp
   torrents/state_health.cpp
   torrents/state_saver.cpp
   torrents/swarm_engine.cpp

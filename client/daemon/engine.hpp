@@ -34,6 +34,9 @@ struct TorrentChange {
 struct AddRequest {
     std::string manifest;  ///< the bytes of a .torrent, not yet judged
     std::string magnet;
+    /// A source must be complete in `folder`. It replaces a torrent with the same hash, except an intact
+    /// release.
+    TorrentRole role = TorrentRole::kDownload;
     std::string folder;          ///< absolute; empty: the session's
     std::optional<bool> paused;  ///< without: as the session says
     int peer_limit = 0;          ///< 0: the session's
@@ -53,7 +56,7 @@ struct AddRequest {
 
 struct AddResult {
     TorrentNumber number = 0;
-    bool duplicate = false;  ///< it was there already, and stays as it was
+    bool duplicate = false;  ///< it was there already; only a source changes it
     bool same_file = false;  ///< the duplicate came from the same file of the watch folder
 };
 

@@ -221,6 +221,7 @@ std::string write_record(const TorrentRecord& record) {
     document.emplace("folder", bytes_json(record.folder));
     document.emplace("made_folder", bytes_json(record.made_folder));
     document.emplace("moving_to", bytes_json(record.moving_to));
+    if (!record.role_missing) document.emplace("role", static_cast<int>(record.role));
     document.emplace("started", record.started);
     document.emplace("staged", record.staged);
     document.emplace("replaces", record.replaces);
@@ -264,6 +265,8 @@ TorrentRecord read_record(const std::string& text) {
             record.made_folder = from.folder("made_folder");
         if (from.has("moving_to") && !from.bytes("moving_to").empty())
             record.moving_to = from.folder("moving_to");
+        record.role_missing = !from.has("role");
+        if (!record.role_missing) record.role = static_cast<TorrentRole>(from.small("role", 0, 2));
         record.started = from.flag("started");
         record.staged = from.flag("staged");
         record.replaces = from.has("replaces") && from.flag("replaces");

@@ -30,6 +30,8 @@ struct TorrentRecord {
     std::string folder;
     std::string made_folder;  ///< the topmost folder that was made for it; empty: it was there
     std::string moving_to;    ///< the folder that the content is on its way to; empty: it stays
+    TorrentRole role = TorrentRole::kDownload;
+    bool role_missing = false;  ///< the record is from a version that stored no role
     bool started = true;
     bool staged = false;     ///< still under a temporary name beside its place
     bool replaces = false;   ///< when it is complete, of whatever lies in its place then

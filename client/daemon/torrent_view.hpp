@@ -27,6 +27,15 @@ enum class TorrentState : int {
 /// The numbers are those of the Transmission RPC.
 enum class TroubleKind : int { kNone = 0, kTrackerWarning = 1, kTracker = 2, kLocal = 3 };
 
+/// What the daemon may do with the path of a torrent's content.
+enum class TorrentRole {
+    kDownload,  ///< It downloads to the path, and replaces other content there only if the user asks for
+                ///< that.
+    kRelease,   ///< The same for a followed channel. The path must contain the manifest's tree and nothing
+                ///< else.
+    kSource     ///< It serves the path, and never writes to it, replaces it, moves it or deletes it.
+};
+
 /// What a torrent's trouble is about, for who counts torrents.
 enum class TroubleReason {
     kNone,
@@ -72,6 +81,7 @@ struct TorrentView {
     std::string hash;  ///< 40 hex digits: of v1, or the truncated one of v2 (BEP 52)
     std::string name;
     std::string folder;  ///< that holds the content
+    TorrentRole role = TorrentRole::kDownload;
     TorrentState state = TorrentState::kStopped;
     double check_progress = 0;  ///< 0 to 1
     bool has_metadata = true;   ///< false: a magnet link that waits for its info dictionary

@@ -210,6 +210,7 @@ void Download::use_what_is_in_place(TimePoint now) {
     spec.manifest = content_.manifest_bytes();
     spec.folder = content_.place().parent_path();
     spec.have.assign(content_.manifest().piece_count, true);
+    spec.read_only = true;
     add_to_swarm(std::move(spec));
     serve(now);
 }

@@ -8,12 +8,16 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
 #include "client/content/free_space.hpp"
 #include "client/content/letter_case.hpp"
+#include "client/content/mount_points.hpp"
 #include "client/content/resume_record.hpp"
 #include "client/content/reuse.hpp"
 #include "client/content/verified_note.hpp"
 #include "common/error.hpp"
+#include "common/printable.hpp"
+#include "common/units.hpp"
 
 namespace shoal::client {
 namespace {
@@ -38,7 +42,7 @@ bool is_folder(const fs::path& path) {
 
 DownloadContent::DownloadContent(std::string label, const DownloadOptions& options,
                                  DownloadListener& listener)
-    : label_(std::move(label)), options_(options), listener_(listener) {}
+    : label_(std::move(label)), options_(options), listener_(listener), older_(options.reuse) {}
 
 std::optional<std::string> DownloadContent::saved_manifest(const std::string& info_hash) {
     staging_.emplace(options_.target, info_hash);
@@ -80,9 +84,10 @@ bool DownloadContent::is_in_place() {
     return true;
 }
 
-std::string DownloadContent::difference_in_place(const manifest::Manifest& wanted) const {
+std::string DownloadContent::difference_in_place(const manifest::Manifest& wanted,
+                                                 manifest::Match match) const {
     try {
-        return difference(manifest_bytes_, wanted, place(), checking());
+        return difference(manifest_bytes_, wanted, place(), match, checking());
     } catch (const Error& failure) {
         // A new download is the remedy for a file with a bad sector.
         if (options_.force && failure.error_number() == EIO) return failure.what();
@@ -90,11 +95,26 @@ std::string DownloadContent::difference_in_place(const manifest::Manifest& wante
     }
 }
 
-bool DownloadContent::has_all_in_place() const {
-    if (options_.believe_verified && is_noted_verified(manifest_, place())) return true;
-    const std::string differs = difference_in_place(manifest_);
-    if (!differs.empty()) refuse_other_content(differs);
-    return differs.empty();
+bool DownloadContent::has_all_in_place() {
+    const manifest::Match match = options_.force ? manifest::Match::kExact : manifest::Match::kTree;
+    const bool noted = options_.believe_verified && is_noted_verified(manifest_, place());
+    const std::string differs =
+        noted ? tree_difference(manifest_, place(), match) : difference_in_place(manifest_, match);
+    if (differs.empty()) {
+        const auto extra =
+            options_.force ? std::vector<std::string>() : manifest::extra_paths(manifest_, place());
+        if (!extra.empty())
+            listener_.on_warning(
+                fmt::format("{} contains {} that the torrent does not list, first {}: --force deletes them",
+                            place().string(), count_of(extra.size(), "file"), printable(extra.front())));
+        return true;
+    }
+    refuse_other_content(differs);
+    // If only the tree differs, for example by a file that was dropped, the bytes need not be downloaded.
+    if (older_.empty() && !tree_difference(manifest_, place(), match).empty() &&
+        tree_difference(manifest_, place(), manifest::Match::kBytes).empty())
+        older_ = place();
+    return false;
 }
 
 bool DownloadContent::has_files_in_place() {
@@ -103,7 +123,7 @@ bool DownloadContent::has_files_in_place() {
         held[i] = held[i] && is_there(file_path(manifest_, manifest_.files[i], place()));
     const FileSelection there = selection_of(manifest_, held);
     if (there.files == 0) return false;
-    const std::string differs = difference_in_place(there.restrict(manifest_));
+    const std::string differs = difference_in_place(there.restrict(manifest_), manifest::Match::kTree);
     if (!differs.empty()) {
         refuse_other_content(differs);
         return false;
@@ -115,6 +135,7 @@ bool DownloadContent::has_files_in_place() {
 }
 
 void DownloadContent::refuse_other_content(const std::string& differs) const {
+    require_no_mount(place(), selection_.all && options_.force);
     if (options_.force) return;
     throw Error(ExitCode::kMismatch, place().string(),
                 fmt::format("is there already, with other content ({})", differs),
@@ -122,6 +143,7 @@ void DownloadContent::refuse_other_content(const std::string& differs) const {
 }
 
 TorrentSpec DownloadContent::prepare() {
+    if (is_there(place())) require_no_mount(place(), false);
     TorrentSpec spec;
     spec.folder = open();
     spec.file_choices = selection_.choices;
@@ -174,13 +196,13 @@ void DownloadContent::start_from_older(const manifest::Manifest& chosen,
             return;
         fs::remove_all(staged());
     }
-    reuse_content(chosen, options_.reuse, staged(), checking());
+    reuse_content(chosen, older_, staged(), checking());
 }
 
 void DownloadContent::take_over(TorrentSpec& spec) {
     if (!selection_.all) drop_unwanted_files();
     const manifest::Manifest chosen = selection_.restrict(manifest_);
-    const bool reuses = !options_.reuse.empty();
+    const bool reuses = !older_.empty();
     if (!reuses && !is_there(staged())) {
         spec.have.assign(manifest_.piece_count, false);
         return;
@@ -194,7 +216,7 @@ void DownloadContent::take_over(TorrentSpec& spec) {
         spec.have = record->have;
         spec.swarm_state = record->swarm_state;
     } else if (reuses) {
-        HeldContent held = reuse_chunks(manifest_bytes_, chosen, options_.reuse, staged(), checking());
+        HeldContent held = reuse_chunks(manifest_bytes_, chosen, older_, staged(), checking());
         spec.have = std::move(held.pieces);
         spec.blocks = blocks_ = std::move(held.blocks);
     } else {
@@ -219,21 +241,12 @@ void DownloadContent::save(const ResumeDataReady& data, bool at_rest) {
     staging_->save_resume(encode_resume_record(record));
 }
 
-/// The pieces are verified; what they are called is not in any hash.
-void DownloadContent::require_every_name() const {
-    for (const manifest::FileEntry& file : selection_.restrict(manifest_).files) {
-        const fs::path path = file_path(manifest_, file, staged());
-        if (file.pad || is_there(path)) continue;
-        throw Error(ExitCode::kMismatch, path.string(), "was downloaded, and is not there under its name",
-                    "is somebody else changing the folder?");
-    }
-}
-
 void DownloadContent::deliver() {
     const OldContent old = !options_.force     ? OldContent::kRefuse
                            : options_.keep_old ? OldContent::kKeep
                                                : OldContent::kRemove;
-    require_every_name();
+    finish_tree(selection_.restrict(manifest_), staged(),
+                selection_.all ? manifest::Match::kExact : manifest::Match::kTree);
     if (options_.sync) staging_->sync();
     if (selection_.all) {
         staging_->deliver(manifest_.name, old);
@@ -257,8 +270,8 @@ std::string DownloadContent::changed() {
 }
 
 void DownloadContent::require_unchanged(const std::string& seen) {
-    const std::string differs =
-        difference(manifest_bytes_, selection_.restrict(manifest_), place(), checking());
+    const std::string differs = difference(manifest_bytes_, selection_.restrict(manifest_), place(),
+                                           manifest::Match::kBytes, checking());
     if (!differs.empty())
         throw Error(ExitCode::kMismatch, place().string(),
                     fmt::format("was changed while it was served: {}, {}", seen, differs),

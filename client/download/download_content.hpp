@@ -15,6 +15,7 @@
 #include "client/swarm/events.hpp"
 #include "client/swarm/torrent_spec.hpp"
 #include "torrentgen/manifest/manifest.hpp"
+#include "torrentgen/manifest/tree.hpp"
 
 namespace shoal::client {
 
@@ -70,13 +71,13 @@ class DownloadContent {
     void close();
 
   private:
-    bool has_all_in_place() const;
+    bool has_all_in_place();
     /// Files of an earlier download into the same folder: what is there and right need not come again.
     bool has_files_in_place();
-    [[nodiscard]] std::string difference_in_place(const manifest::Manifest& wanted) const;
+    [[nodiscard]] std::string difference_in_place(const manifest::Manifest& wanted,
+                                                  manifest::Match match) const;
     void refuse_other_content(const std::string& differs) const;
     void require_space() const;
-    void require_every_name() const;
     void drop_unwanted_files() const;
     void take_over(TorrentSpec& spec);
     void start_from_older(const manifest::Manifest& chosen, const std::optional<ResumeRecord>& record);
@@ -86,6 +87,7 @@ class DownloadContent {
     std::string label_;
     const DownloadOptions& options_;
     DownloadListener& listener_;
+    std::filesystem::path older_;  ///< the version to start from; empty: none
     std::optional<StagingFolder> staging_;
     std::string manifest_bytes_;
     manifest::Manifest manifest_;

@@ -14,6 +14,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "client/swarm/disk/disk_io.hpp"
 #include "client/swarm/idle_torrents.hpp"
 #include "client/swarm/torrent_control.hpp"
 #include "client/swarm/torrent_params.hpp"
@@ -30,6 +31,7 @@ lt::add_torrent_params DormantTorrent::params(Clock::time_point now) const {
     spec.label = "dormant torrent";
     spec.manifest = read_manifest();
     spec.have.assign(static_cast<std::size_t>(pieces), true);
+    spec.read_only = read_only;
     lt::add_torrent_params params = torrent_params(spec);
     params.save_path = *folder;
     // The subscription is not among the flags that a torrent tells.
@@ -116,6 +118,7 @@ class DormantTorrents::Table : public lt::plugin {
         for (const lt::announce_entry& tracker : torrent.trackers())
             trackers.push_back({tracker.url, tracker.tier});
         DormantTorrent one;
+        one.read_only = status.storage_mode == disk::kReadOnly;
         one.hashes = status.info_hashes;
         one.read_manifest = std::move(read);
         one.flags = torrent.flags();
@@ -249,6 +252,7 @@ void DormantTorrents::add(TorrentId id, const lt::add_torrent_params& params,
     one.limit_up = params.upload_limit;
     one.pieces = params.ti->num_pieces();
     one.is_private = params.ti->priv();
+    one.read_only = params.storage_mode == disk::kReadOnly;
     one.seconds_active = params.active_time;
     one.seconds_seeding = params.finished_time;
     one.since = Clock::now();

@@ -41,6 +41,7 @@ struct DormantTorrent {
     int seconds_seeding = 0;
     Clock::time_point since;
     bool is_private = false;
+    bool read_only = false;
     bool woken = false;  ///< a peer has dialled: it is back in the session
 
     [[nodiscard]] bool paused() const { return bool(flags & lt::torrent_flags::paused); }

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "client/source/magnet.hpp"
+#include "client/swarm/disk/disk_io.hpp"
 #include "client/swarm/torrent_control.hpp"
 #include "common/hex.hpp"
 
@@ -83,6 +84,7 @@ lt::add_torrent_params from_manifest(const TorrentSpec& spec) {
         params = lt::read_resume_data(state, error);
         if (error) params = {};  // worth nothing then, and only saves time
     }
+    params.storage_mode = spec.read_only ? disk::kReadOnly : lt::storage_mode_sparse;
     params.ti = parse(spec);
     params.info_hashes = params.ti->info_hashes();
     params.renamed_files = renamed(*params.ti, spec.name);

@@ -31,14 +31,15 @@ struct TorrentSpec {
     /// Of pieces that are not good: which of their blocks of 16 KiB may be. The piece's hash tells when the
     /// others are there.
     std::map<std::uint32_t, std::vector<bool>> blocks;
-    std::string swarm_state;                ///< of an earlier ResumeDataReady; may be empty
-    std::int64_t seconds_active = 0;        ///< until now, where `swarm_state` does not tell
-    std::int64_t seconds_seeding = 0;       ///< of these, since it was complete
-    std::vector<std::string> trackers;      ///< beside the manifest's own, all in one tier
-    std::vector<Endpoint> peers;            ///< dialled at once
-    bool paused = false;                    ///< does nothing until Swarm::retry
-    bool check = false;                     ///< whatever lies in `folder` is hashed first; `have` is ignored
-    bool hold = false;                      ///< see Swarm::hold
+    std::string swarm_state;            ///< of an earlier ResumeDataReady; may be empty
+    std::int64_t seconds_active = 0;    ///< until now, where `swarm_state` does not tell
+    std::int64_t seconds_seeding = 0;   ///< of these, since it was complete
+    std::vector<std::string> trackers;  ///< beside the manifest's own, all in one tier
+    std::vector<Endpoint> peers;        ///< dialled at once
+    bool paused = false;                ///< does nothing until Swarm::retry
+    bool check = false;                 ///< whatever lies in `folder` is hashed first; `have` is ignored
+    bool hold = false;                  ///< see Swarm::hold
+    bool read_only = false;  ///< the files are only served; an attempt to write to them is a TorrentFailed
     std::vector<std::int8_t> file_choices;  ///< see Swarm::choose_files; empty: all normal
     std::uint64_t limit_down = 0;           ///< see Swarm::limit
     std::uint64_t limit_up = 0;

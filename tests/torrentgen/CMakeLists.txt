@@ -26,6 +26,7 @@ shoal_unit_test(manifest_tests
     manifest_test.cpp
     path_filter_test.cpp
     path_rules_test.cpp
+    tree_entries_test.cpp
     verify_test.cpp)
 
 shoal_unit_test(origin_tests

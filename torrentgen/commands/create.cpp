@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/cli/choice.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/s3_options.hpp"
@@ -26,6 +27,7 @@
 #include "torrentgen/commands/output.hpp"
 #include "torrentgen/manifest/create.hpp"
 #include "torrentgen/manifest/manifest.hpp"
+#include "torrentgen/options/tree_options.hpp"
 #include "torrentgen/origin/origin.hpp"
 
 namespace shoal::torrentgen {
@@ -36,7 +38,7 @@ struct CreateOptions {
     std::vector<std::string> announce;
     std::string output;
     std::string date;
-    std::string from_list;
+    TreeOptions tree;
     std::vector<std::string> similar;
     S3Options s3;
     bool each = false;
@@ -46,9 +48,9 @@ struct CreateOptions {
 };
 
 constexpr const char* kFooter =
-    "Symbolic links inside a folder are left out with a warning, files and folders whose name starts with a\n"
-    "dot without one; see --symlinks and --hidden. Files are sorted, and neither date nor host is recorded:\n"
-    "the same content gives the same bytes on every machine.\n"
+    "By default, dot files, symbolic links, empty folders and executable bits are left out with a warning;\n"
+    "--whole-tree takes them all. Files are sorted, and neither date nor host is recorded: the same content\n"
+    "gives the same bytes on every machine.\n"
     "\n"
     "Examples:\n"
     "  torrentgen create model.bin -a http://tracker:6969/announce\n"
@@ -57,21 +59,6 @@ constexpr const char* kFooter =
     "  torrentgen create src/ --exclude '*.o' --exclude build -o - | torrentgen show -\n"
     "  torrentgen create https://files.example/model.bin -a http://tracker:6969/announce\n"
     "  pg_dump db | tee db.sql | torrentgen create - --name db.sql -a http://tracker:6969/announce\n";
-
-/// One path a line, or separated by NUL as `find -print0` writes them.
-std::vector<std::string> read_list(const std::string& file) {
-    constexpr std::size_t kMaxBytes = 256u << 20;
-    const std::string text = read_file(file, kMaxBytes);
-    const char separator = text.find('\0') == std::string::npos ? '\n' : '\0';
-    std::vector<std::string> paths;
-    std::size_t start = 0;
-    while (start < text.size()) {
-        const std::size_t end = std::min(text.find(separator, start), text.size());
-        if (end > start) paths.push_back(text.substr(start, end - start));
-        start = end + 1;
-    }
-    return paths;
-}
 
 /// BEP 38 speaks of v1's info-hash; of v2's the first 20 bytes stand for it, as with trackers (BEP 52).
 std::string similar_hash(const std::string& torrent) {
@@ -110,11 +97,6 @@ std::optional<origin::Origin> origin_of(const CreateOptions& options) {
     if (options.dry_run)
         throw Error(ExitCode::kUsage, "--dry-run", "lists files of this machine, not what a server has",
                     "leave it out");
-    const bool cut =
-        !options.create.include.empty() || !options.create.exclude.empty() || options.create.only;
-    if (cut)
-        throw Error(ExitCode::kUsage, content, "is one file: there is nothing to choose from",
-                    "leave out --include, --exclude and --from-list");
     return origin::open_origin({content, options.s3.endpoint, options.s3.region, options.s3.presign},
                                static_cast<std::int64_t>(std::time(nullptr)));
 }
@@ -137,8 +119,6 @@ void run_each(const CreateOptions& options) {
     refuse(options.output.empty() || options.output == "-", "--each", "writes many manifests",
            "name the folder for them with -o");
     refuse(!create.name.empty(), "--name", "is one name, and --each makes many manifests", "leave it out");
-    refuse(!options.from_list.empty(), "--from-list", "cannot be had with --each",
-           "choose with --include and --exclude");
     refuse(options.dry_run, "--dry-run", "cannot be had with --each", "leave it out");
     refuse(create.chunk_index, "--chunk-index", "cannot be had with --each", "leave it out");
     refuse(create.content == "-" || origin::is_remote(create.content.string()), "--each",
@@ -151,10 +131,13 @@ void run_create(CreateOptions options) {
     options.create.date = parse_date(options.date);
     for (const std::string& torrent : options.similar)
         options.create.similar.push_back(similar_hash(torrent));
+    const Selects selects = options.each                                         ? Selects::kEach
+                            : origin::is_remote(options.create.content.string()) ? Selects::kUrl
+                                                                                 : Selects::kTree;
+    apply_tree_options(options.tree, selects, options.create);
     if (options.each) return run_each(options);
-    if (!options.from_list.empty()) options.create.only = read_list(options.from_list);
     const bool from_stdin = options.create.content == "-";
-    if (from_stdin && (options.dry_run || options.from_list == "-")) {
+    if (from_stdin && (options.dry_run || options.tree.from_list == "-")) {
         throw Error(ExitCode::kUsage, "PATH -", "standard input can be read only once, for its content",
                     "name a file");
     }
@@ -179,28 +162,6 @@ void run_create(CreateOptions options) {
     if (options.output == "-") return write_to_stdout(created.bytes);
     write_file_atomically(options.output, created.bytes, options.force ? Overwrite::kYes : Overwrite::kNo);
     print_created(created, options.output, options.json);
-}
-
-/// An option whose value is one of a few words; the first of them is the default.
-template <typename Value>
-void add_choice(CLI::App& command, const std::string& name, Value& target,
-                const std::vector<std::pair<std::string, Value>>& choices, const std::string& help) {
-    std::string words;
-    for (const auto& choice : choices) words += (words.empty() ? "" : "|") + choice.first;
-    command
-        .add_option_function<std::string>(
-            name,
-            [&target, choices, words, name](const std::string& text) {
-                const auto found = std::find_if(choices.begin(), choices.end(),
-                                                [&](const auto& choice) { return choice.first == text; });
-                if (found == choices.end()) {
-                    throw CLI::ValidationError(name, fmt::format("'{}' is none of {}", text, words));
-                }
-                target = found->second;
-            },
-            help)
-        ->type_name(words)
-        ->default_str(choices.front().first);
 }
 
 }  // namespace
@@ -240,7 +201,7 @@ void setup_create(CLI::App& app) {
         ->allow_extra_args(false);
     add_size(*command, "-p,--piece-size", create.piece_size,
              "A multiple of 16KiB; v2 and hybrid: a power of two [5MiB, v2 and hybrid 4MiB]");
-    add_choice(
+    add_choice<manifest::Format>(
         *command, "--format", create.format,
         {{"v1", manifest::Format::kV1}, {"hybrid", manifest::Format::kHybrid}, {"v2", manifest::Format::kV2}},
         "The kind of manifest (v2: BEP 52)");
@@ -259,25 +220,7 @@ void setup_create(CLI::App& app) {
             },
             "Only peers with a certificate of this authority may have the content: its certificate (PEM)")
         ->type_name("FILE");
-    command->add_option("--include", create.include, "Take only paths that match; repeatable")
-        ->type_name("GLOB")
-        ->allow_extra_args(false);
-    command
-        ->add_option("--exclude", create.exclude,
-                     "Leave out what matches: '*.o' a name at any depth, 'a/b/*' a path; repeatable")
-        ->type_name("GLOB")
-        ->allow_extra_args(false);
-    command
-        ->add_option("--from-list", options->from_list,
-                     "Take only these paths below PATH, one a line; - is standard input")
-        ->type_name("FILE");
-    command->add_flag("--hidden", create.hidden, "Also take names that start with a dot");
-    add_choice(*command, "--symlinks", create.symlinks,
-               {{"skip", manifest::Symlinks::kSkip},
-                {"follow", manifest::Symlinks::kFollow},
-                {"keep", manifest::Symlinks::kKeep}},
-               "Links inside a folder: left out, followed, or kept as links (BEP 47)");
-    command->add_flag("--executable", create.executable, "Record which files are executable (BEP 47)");
+    add_tree_options(*command, options->tree);
     command
         ->add_option("--similar", options->similar,
                      "A torrent that shares files with this one (BEP 38); repeatable")
@@ -302,7 +245,7 @@ void setup_create(CLI::App& app) {
     command->add_flag("--json", options->json, "Print one JSON document");
     show_in_help(*command,
                  {"--each", "--output", "--announce", "--web-seed", "--dht-node", "--piece-size", "--format",
-                  "--private", "--include", "--exclude", "--force", "--dry-run", "--json"});
+                  "--private", "--whole-tree", "--include", "--exclude", "--force", "--dry-run", "--json"});
     command->callback([options] { run_create(*options); });
 }
 

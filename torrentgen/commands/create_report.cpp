@@ -50,6 +50,7 @@ void print_plan(const manifest::CreatePlan& plan, bool as_json) {
     for (const auto& file : plan.files) {
         if (!file.pad) fmt::print("{:>12}  {}\n", format_size(file.size), printable(file.path));
     }
+    print_tree_entries(plan.tree_entries);
     print_field("name", plan.name);
     print_field("size", size_text(plan.total_size, content_files(plan.files)));
     print_field("pieces", pieces_text(plan.piece_count, plan.piece_size, plan.format));

@@ -63,6 +63,12 @@ void print_warnings(const std::vector<std::string>& warnings) {
     }
 }
 
+void print_tree_entries(const std::vector<manifest::TreeEntry>& entries) {
+    for (const manifest::TreeEntry& entry : entries)
+        fmt::print("{:15}{}{}\n", "", printable(entry.path),
+                   entry.link.empty() ? "/" : " -> " + printable(entry.link));
+}
+
 void print_remark(const manifest::Manifest& manifest) {
     if (const std::string remark = manifest::remark_on(manifest); !remark.empty()) print_warnings({remark});
 }

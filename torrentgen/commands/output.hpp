@@ -35,6 +35,9 @@ void write_to_stdout(std::string_view bytes);
 /// On standard error, one line each.
 void print_warnings(const std::vector<std::string>& warnings);
 
+/// Lists the empty directories and exact links, one on each line, aligned with the list of files.
+void print_tree_entries(const std::vector<manifest::TreeEntry>& entries);
+
 /// What is to be ignored in the manifest, if anything, as such a line.
 void print_remark(const manifest::Manifest& manifest);
 

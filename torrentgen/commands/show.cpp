@@ -65,6 +65,12 @@ json to_json(const manifest::Manifest& manifest) {
     add("source", manifest.source);
     add("ssl_ca", manifest.ssl_ca);
     if (manifest.created_at) out["created_at"] = *manifest.created_at;
+    for (const auto& entry : manifest.tree_entries) {
+        if (entry.link.empty())
+            out["empty_directories"].push_back(entry.path);
+        else
+            out["links"].push_back({{"path", entry.path}, {"text", entry.link}});
+    }
     if (!manifest.similar.empty()) out["similar"] = manifest.similar;
     if (!manifest.collections.empty()) out["collections"] = manifest.collections;
     return out;
@@ -138,6 +144,7 @@ void print_human(const manifest::Manifest& manifest) {
     if (manifest.single_file) return;
     fmt::print("files\n");
     print_tree(manifest);
+    print_tree_entries(manifest.tree_entries);
 }
 
 void print_chunk_index(const std::string& index, const std::string& torrent) {

@@ -29,7 +29,12 @@ struct VerifyOptions {
     std::string torrent;
     std::string path;
     unsigned threads = 0;
+    bool exact = false;
     bool json = false;
+
+    [[nodiscard]] manifest::Match match() const {
+        return exact ? manifest::Match::kExact : manifest::Match::kTree;
+    }
 };
 
 std::string_view state_name(manifest::FileState state) {
@@ -42,6 +47,10 @@ std::string_view state_name(manifest::FileState state) {
             return "wrong-size";
         case manifest::FileState::kDiffers:
             return "differs";
+        case manifest::FileState::kWrongMode:
+            return "wrong-mode";
+        case manifest::FileState::kExtra:
+            return "extra";
         case manifest::FileState::kUncertain:
             break;
     }
@@ -68,16 +77,19 @@ json to_json(const manifest::VerifyReport& report) {
             {"pieces", report.manifest.piece_count},
             {"pieces_good", report.pieces_good},
             {"bad_piece_ranges", ranges_json(report.bad_pieces)},
-            {"bad_files", std::move(files)}};
+            {"bad_files", std::move(files)},
+            {"extra_files", report.extra}};
 }
 
 void print_human(const manifest::VerifyReport& report) {
     for (const auto& file : report.files) {
+        if (file.state == manifest::FileState::kExtra) continue;  // listed below
         std::string line = fmt::format("{:<11} {}", state_name(file.state), printable(file.path));
         if (!file.detail.empty()) line += fmt::format(": {}", printable(file.detail));
         if (!file.pieces.empty()) line += fmt::format(" (piece {})", describe_pieces(file.pieces));
         fmt::print("{}\n", line);
     }
+    for (const std::string& path : report.extra) fmt::print("{:<11} {}\n", "extra", printable(path));
     const std::uint32_t pieces = report.manifest.piece_count;
     if (report.matches()) {
         fmt::print("{}: all {} pieces match\n", printable(report.manifest.name), pieces);
@@ -107,6 +119,9 @@ void verify_folder(const VerifyOptions& options) {
             verified.error = mismatch(verified.report, verified.path);
             line.clear();
             if (!options.json) print_human(verified.report);
+        } else if (!options.json && !verified.report.extra.empty()) {
+            line.clear();
+            print_human(verified.report);
         }
         if (options.json) {
             json out = to_json(verified.report);
@@ -126,7 +141,7 @@ void verify_folder(const VerifyOptions& options) {
             fmt::format("{} {} of {}", progress_bar(fraction, kBarWidth), done, count_of(total, "manifest")));
         return !stop.requested();
     };
-    each::verify_each(paths, options.path, options.threads, reports);
+    each::verify_each(paths, options.path, options.threads, reports, options.match());
     line.clear();
     if (!options.json)
         fmt::print(
@@ -142,7 +157,7 @@ void run_verify(const VerifyOptions& options) {
     HashingProgress progress(!options.json);
     const manifest::VerifyReport report = manifest::verify_content(
         bytes, options.torrent == "-" ? "standard input" : options.torrent, options.path, options.threads,
-        [&](const manifest::CreateProgress& done) { return progress(done); });
+        [&](const manifest::CreateProgress& done) { return progress(done); }, options.match());
     progress.clear();
     print_remark(report.manifest);
     if (options.json) {
@@ -176,6 +191,8 @@ void setup_verify(CLI::App& app) {
     command->add_option("--threads", options->threads, "Hashing threads [all processors]")
         ->type_name("N")
         ->check(CLI::Range(1u, 1024u));
+    command->add_flag("--exact", options->exact,
+                      "Also fail if PATH contains files that the manifest does not list");
     command->add_flag("--json", options->json, "Print one JSON document");
     command->callback([options] { run_verify(*options); });
 }

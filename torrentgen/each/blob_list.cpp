@@ -11,6 +11,7 @@
 
 #include "torrentgen/hashing/hex_digest.hpp"
 #include "torrentgen/manifest/path_rules.hpp"
+#include "torrentgen/manifest/source_links.hpp"
 
 namespace shoal::each {
 namespace {
@@ -23,7 +24,11 @@ constexpr std::int64_t kClockStep = 2'000'000'000;
 class Finder {
   public:
     Finder(const manifest::CreateOptions& options, const fs::path& manifests, std::int64_t now)
-        : options_(options), inside_(manifest::walk_options(options)), whole_(inside_), now_(now) {
+        : options_(options),
+          inside_(manifest::walk_options(options)),
+          whole_(inside_),
+          filter_{options.include, options.exclude, true},
+          now_(now) {
         whole_.filter.include.clear();
         std::error_code ignored;
         const fs::path folder = fs::weakly_canonical(options.content, ignored);
@@ -41,8 +46,8 @@ class Finder {
         if (error) throw file_error(options_.content.string(), error.value());
         std::sort(list_.blobs.begin(), list_.blobs.end(),
                   [](const Blob& a, const Blob& b) { return a.name < b.name; });
-        warn(links_, "symbolic link", "left out, see --symlinks");
-        warn(special_, "special file", "left out: only regular files can be shared");
+        for (const manifest::LeftOut* left_out : {&links_, &special_, &dot_files_})
+            left_out->report(list_.warnings);
         return std::move(list_);
     }
 
@@ -52,16 +57,23 @@ class Finder {
         if (name == manifests_ || (beside_ && name.ends_with(".torrent"))) return;
         std::error_code gone;  // between the listing and now: there is nothing to share any more
         const bool folder = entry.is_directory(gone);
-        const manifest::PathFilter& filter = inside_.filter;
-        if (!(folder ? filter.enters_folder(name) : filter.takes_file(name))) return;
-        if (entry.is_symlink(gone) && options_.symlinks != manifest::Symlinks::kFollow) {
-            links_.push_back(std::move(name));
-            return;
-        }
+        if (!(folder ? filter_.enters_folder(name) : filter_.takes_file(name))) return;
+        if (name == ".torrentgen" || manifest::is_working_directory(name)) return;
+        if (!options_.hidden && name.starts_with('.')) return dot_files_.add(name);
         Blob blob;
+        using manifest::Symlinks;
+        const Symlinks links = options_.symlinks;
+        if (entry.is_symlink(gone) && links != Symlinks::kFollow && links != Symlinks::kFollowOutside) {
+            if (links == Symlinks::kSkip || !options_.whole_tree) return links_.add(name);
+            if (!manifest::is_hugging_face_blob(options_.content, entry.path()))
+                blob.trouble =
+                    Error(ExitCode::kFileSystem, entry.path().string(),
+                          "a symbolic link cannot be a torrent of its own",
+                          "send its target with --symlinks follow-outside, or leave it out with --exclude");
+        }
         blob.path = entry.path().string();
         blob.single_file = !folder;
-        blob.whole = folder && !filter.include.empty() && filter.takes_file(name);
+        blob.whole = folder && !filter_.include.empty() && filter_.takes_file(name);
         if (const auto problem = manifest::name_problem(name)) {
             blob.trouble = Error(ExitCode::kFileSystem, blob.path, fmt::format("the name {}", *problem),
                                  "other clients would rename it: rename it, or leave it out with --exclude");
@@ -80,13 +92,18 @@ class Finder {
             return true;
         }
         if (!S_ISREG(status.st_mode)) {
-            special_.push_back(blob.name);
-            return false;
+            if (options_.whole_tree)
+                blob.trouble = manifest::special_file_error(blob.path);
+            else
+                special_.add(blob.name);
+            return options_.whole_tree;
         }
+        blob.executable = (status.st_mode & S_IXUSR) != 0;
         blob.size = static_cast<std::uint64_t>(status.st_size);
         blob.modified = std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec;
         if (blob.modified < now_ - kClockStep) {
-            blob.stamp = fmt::format("{}-{}-{}", blob.size, blob.modified, status.st_ino);
+            blob.stamp = fmt::format("{}-{}-{}{}", blob.size, blob.modified, status.st_ino,
+                                     blob.executable && options_.executable ? "-x" : "");
         }
         return true;
     }
@@ -106,6 +123,8 @@ class Finder {
                                file.modified, file.inode, file.executable);
                 if (!file.symlink.empty()) fmt::format_to(std::back_inserter(all), "-> {}\n", file.symlink);
             }
+            for (const manifest::TreeEntry& one : walk.tree_entries)
+                fmt::format_to(std::back_inserter(all), "{} => {}\n", one.path, one.link);
             if (newest < now_ - kClockStep) blob.stamp = hashing::hex_digest(hashing::Algorithm::kSha1, all);
         } catch (const Error& error) {
             blob.trouble = error;
@@ -113,23 +132,17 @@ class Finder {
         return true;
     }
 
-    void warn(std::vector<std::string>& names, std::string_view what, std::string_view why) {
-        if (names.empty()) return;
-        const std::string first = *std::min_element(names.begin(), names.end());
-        list_.warnings.push_back(
-            names.size() == 1 ? fmt::format("{}: {} {}", first, what, why)
-                              : fmt::format("{} {}s {} (the first: {})", names.size(), what, why, first));
-    }
-
     const manifest::CreateOptions& options_;
     const manifest::WalkOptions inside_;
-    manifest::WalkOptions whole_;  // of Blob::whole
+    manifest::WalkOptions whole_;        // of Blob::whole
+    const manifest::PathFilter filter_;  // takes dot files, so that look_at() can count them
     const std::int64_t now_;
     bool beside_ = false;    // manifests and content in one folder
     std::string manifests_;  // the folder of manifests, where it is among the blobs
     BlobList list_;
-    std::vector<std::string> links_;
-    std::vector<std::string> special_;
+    manifest::LeftOut links_ = manifest::LeftOut::links();
+    manifest::LeftOut special_ = manifest::LeftOut::special_files();
+    manifest::LeftOut dot_files_ = manifest::LeftOut::dot_files();
 };
 
 }  // namespace

@@ -27,7 +27,8 @@ void fail(Finished& out, const Error& error) {
 }  // namespace
 
 bool BlobMaker::is_small(const Blob& blob) const {
-    return blob.single_file && !blob.trouble && options_.create.format == manifest::Format::kV1 &&
+    return blob.single_file && !blob.trouble && !blob.executable &&
+           options_.create.format == manifest::Format::kV1 &&
            blob.size <= manifest::choose_piece_size(options_.create);
 }
 

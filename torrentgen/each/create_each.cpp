@@ -43,6 +43,8 @@ class Run {
         take_notes();
         BlobList list = find_blobs(options_.create, options_.manifests, nanoseconds_now());
         for (const std::string& warning : list.warnings) reports_.warning(warning);
+        for (Blob& blob : list.blobs)
+            if (options_.inspect && !blob.trouble) inspect(blob);
         progress_.blobs_total = list.blobs.size();
         choose_work(std::move(list.blobs));
         hash_side_by_side();
@@ -64,6 +66,16 @@ class Run {
         std::string first;
         std::uint64_t blobs = 0;
     };
+
+    void inspect(Blob& blob) const {
+        manifest::WalkOptions inside = manifest::walk_options(options_.create);
+        if (blob.whole) inside.filter.include.clear();
+        try {
+            options_.inspect(manifest::walk_content(blob.path, inside));
+        } catch (const Error& error) {
+            blob.trouble = error;
+        }
+    }
 
     /// Called by several threads while nobody changes the record.
     [[nodiscard]] bool is_ours(const std::string& manifest) const {

@@ -95,6 +95,7 @@ std::string settings_of(const manifest::CreateOptions& options) {
     for (const bool flag : {options.is_private, options.hidden, options.executable})
         out.integer(flag ? 1 : 0);
     out.integer(static_cast<int>(options.symlinks));
+    if (options.whole_tree) out.string("whole tree");  // absent otherwise, so that older records stay valid
     out.end();
     return hashing::hex_digest(hashing::Algorithm::kSha1, all);
 }

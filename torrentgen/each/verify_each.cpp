@@ -14,7 +14,7 @@ namespace shoal::each {
 namespace fs = std::filesystem;
 
 void verify_each(const std::vector<fs::path>& manifests, const fs::path& content, unsigned threads,
-                 const VerifyEachReports& reports) {
+                 const VerifyEachReports& reports, manifest::Match match) {
     // Few manifests are of much content each: then all threads hash one after the other.
     const unsigned cores = threads == 0 ? hashing::default_threads() : threads;
     const bool few = manifests.size() < 4 * std::size_t{cores};
@@ -25,9 +25,9 @@ void verify_each(const std::vector<fs::path>& manifests, const fs::path& content
         verified.path = manifests[task].string();
         try {
             const std::string bytes = read_file(manifests[task], manifest::kMaxManifestBytes);
-            verified.report =
-                manifest::verify_content(bytes, verified.path, content, few ? cores : 1,
-                                         [&](const manifest::CreateProgress&) { return !stopped; });
+            verified.report = manifest::verify_content(
+                bytes, verified.path, content, few ? cores : 1,
+                [&](const manifest::CreateProgress&) { return !stopped; }, match);
         } catch (const Error& error) {
             if (error.code() == ExitCode::kInterrupted) return;
             verified.error = error;

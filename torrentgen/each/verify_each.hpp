@@ -29,6 +29,7 @@ struct VerifyEachReports {
 /// thread. Throws Error (kInterrupted) where `progress` said so.
 /// @param threads  0: one a core
 void verify_each(const std::vector<std::filesystem::path>& manifests, const std::filesystem::path& content,
-                 unsigned threads, const VerifyEachReports& reports);
+                 unsigned threads, const VerifyEachReports& reports,
+                 manifest::Match match = manifest::Match::kTree);
 
 }  // namespace shoal::each

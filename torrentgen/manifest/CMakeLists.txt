@@ -12,8 +12,11 @@ add_library(shoal_manifest STATIC
   manifest_writer.cpp
   parse_files.cpp
   parse_info.cpp
+  parse_tree_entries.cpp
   path_filter.cpp
   path_rules.cpp
+  source_links.cpp
+  tree.cpp
   verify.cpp)
 target_link_libraries(shoal_manifest
   PUBLIC shoal_common

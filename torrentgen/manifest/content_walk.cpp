@@ -13,6 +13,7 @@
 #include "common/error.hpp"
 #include "common/printable.hpp"
 #include "torrentgen/manifest/path_rules.hpp"
+#include "torrentgen/manifest/source_links.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -65,11 +66,9 @@ bool leaves_root(const std::string& path) {
 class Walker {
   public:
     Walker(std::string root, const WalkOptions& options, std::set<Identity> ignore)
-        : root_(std::move(root)),
-          options_(options),
-          filter_(options.filter),
-          symlinks_(options.symlinks),
-          ignore_(std::move(ignore)) {}
+        : root_(std::move(root)), options_(options), filter_(options.filter), ignore_(std::move(ignore)) {
+        filter_.hidden = true;  // visit() counts the dot files that it leaves out
+    }
 
     Walk run() {
         if (options_.only) {
@@ -77,33 +76,38 @@ class Walker {
         } else {
             walk_folder("", root_, status_of(root_, true));
         }
-        std::sort(walk_.files.begin(), walk_.files.end(),
-                  [](const WalkedFile& a, const WalkedFile& b) { return path_less(a.path, b.path); });
-        const auto twice = std::unique(walk_.files.begin(), walk_.files.end());
-        walk_.files.erase(twice, walk_.files.end());
-        summarise("symbolic link", skipped_links_, "left out, see --symlinks");
-        summarise("special file", skipped_special_, "left out: only regular files can be shared");
+        sort_by_path(walk_.files);
+        sort_by_path(walk_.tree_entries);
+        if (options_.whole_tree) separate_links(walk_, root_);
+        for (const LeftOut* left_out : {&links_, &special_, &dot_files_, &empty_, &working_})
+            left_out->report(walk_.warnings);
         return std::move(walk_);
     }
 
   private:
-    struct Skipped {
-        std::size_t count = 0;
-        std::string first;
-        void add(const std::string& path) {
-            if (count++ == 0) first = path;
-        }
-    };
+    template <typename Entry>
+    static void sort_by_path(std::vector<Entry>& entries) {
+        std::sort(entries.begin(), entries.end(),
+                  [](const Entry& a, const Entry& b) { return path_less(a.path, b.path); });
+        entries.erase(std::unique(entries.begin(), entries.end()), entries.end());
+    }
+
+    [[nodiscard]] std::size_t found() const {
+        return walk_.files.size() + walk_.tree_entries.size() + empty_.count();
+    }
 
     void walk_folder(const std::string& path, const std::string& on_disk, const struct stat& status) {
         if (!above_.insert(identity(status)).second) {
             throw Error(ExitCode::kFileSystem, printable(on_disk),
                         "a symbolic link leads back to a folder above", "remove it, or leave links out");
         }
+        const std::size_t before = found();
         for (const std::string& name : entries_of(on_disk)) {
             visit(path.empty() ? name : path + "/" + name, on_disk + "/" + name, name);
         }
         above_.erase(identity(status));
+        if (path.empty() || found() != before || !filter_.takes_file(path)) return;
+        options_.whole_tree ? walk_.tree_entries.push_back({path, ""}) : empty_.add(path);
     }
 
     /// A path of WalkOptions::only; every folder on the way must be fit for a manifest too.
@@ -126,64 +130,103 @@ class Walker {
         const bool wanted =
             listed || (S_ISDIR(status.st_mode) ? filter_.enters_folder(path) : filter_.takes_file(path));
         if (!wanted) return;
-        if (is_link && symlinks_ == Symlinks::kSkip) return skipped_links_.add(path);
-        if (is_link && symlinks_ == Symlinks::kKeep) return keep_link(path, on_disk, name);
+        if (!listed && !options_.filter.hidden && name.starts_with('.')) return dot_files_.add(path);
+        if (options_.whole_tree && is_working_directory(name)) return working_.add(path);
+        if (is_link && options_.symlinks == Symlinks::kSkip) return links_.add(path);
+        if (is_link && keep_link(path, on_disk, name)) return;
         if (is_link) status = status_of(on_disk, true);
         if (S_ISDIR(status.st_mode)) {
             if (is_link && !filter_.enters_folder(path)) return;
             check_name(name, on_disk);
-            return walk_folder(path, on_disk, status);
+            const bool was_outside = std::exchange(outside_, outside_ || is_link);
+            walk_folder(path, on_disk, status);
+            outside_ = was_outside;
+            return;
         }
-        if (!S_ISREG(status.st_mode)) return skipped_special_.add(path);
+        if (!S_ISREG(status.st_mode)) {
+            if (options_.whole_tree) throw special_file_error(on_disk);
+            return special_.add(path);
+        }
         if (ignore_.contains(identity(status))) return;
         check_name(name, on_disk);
         walk_.files.push_back(to_file(path, on_disk, status));
     }
 
-    void keep_link(const std::string& path, const std::string& on_disk, const std::string& name) {
+    /// Records the link, or returns false if it is to be followed.
+    bool keep_link(const std::string& path, const std::string& on_disk, const std::string& name) {
+        if (options_.symlinks == Symlinks::kFollow || outside_) return false;
         std::error_code error;
-        const auto target = std::filesystem::read_symlink(on_disk, error);
+        std::string text = std::filesystem::read_symlink(on_disk, error).string();
         if (error) throw file_error(printable(on_disk), error.value());
-        std::string inside = link_target(path, target);
-        if (target.is_absolute() || leaves_root(inside)) {
-            throw Error(ExitCode::kFileSystem, printable(on_disk), "the link points outside the content",
-                        "leave it out with --exclude, or take its target with --symlinks follow");
+        std::string target = link_target(path, text);
+        // Only a whole tree keeps the text, whose ".." elements must then be safe as they are.
+        if (!options_.whole_tree && !text.starts_with('/')) text = link_text(path, target);
+        const auto is_directory = [this](const std::string& one) {
+            std::error_code missing;
+            const std::filesystem::path real = std::filesystem::canonical(root_ + "/" + one, missing);
+            return !missing && real == std::filesystem::canonical(root_) / one &&
+                   std::filesystem::is_directory(real, missing);
+        };
+        if (target == ".." || target.starts_with("../") || !link_stays_inside(path, text, is_directory)) {
+            if (options_.symlinks == Symlinks::kFollowOutside || is_hugging_face_blob(root_, on_disk))
+                return false;
+            throw Error(ExitCode::kFileSystem, printable(on_disk),
+                        fmt::format("the link points outside the content, to {}",
+                                    printable(std::filesystem::read_symlink(on_disk, error).string())),
+                        "send its target with --symlinks follow-outside, or leave it out with --exclude");
         }
         check_name(name, on_disk);
-        WalkedFile file;
+        if (options_.whole_tree || target == ".") {
+            walk_.tree_entries.push_back({path, std::move(text)});
+            return true;
+        }
+        WalkedFile& file = walk_.files.emplace_back();
         file.path = path;
         file.on_disk = on_disk;
-        file.symlink = std::move(inside);
-        walk_.files.push_back(std::move(file));
+        file.symlink = std::move(target);
+        return true;
     }
 
     static void check_name(const std::string& name, const std::string& on_disk) {
-        if (const auto problem = name_problem(name)) {
+        auto problem = name_problem(name);
+        if (name.find("_____padding_file_") != std::string::npos) problem = "marks a padding file";
+        if (problem) {
             throw Error(ExitCode::kFileSystem, printable(on_disk), fmt::format("the name {}", *problem),
                         "other clients would rename it: rename it, or leave it out with --exclude");
         }
     }
 
-    void summarise(std::string_view what, const Skipped& skipped, std::string_view why) {
-        if (skipped.count == 0) return;
-        walk_.warnings.push_back(skipped.count == 1
-                                     ? fmt::format("{}: {} {}", printable(skipped.first), what, why)
-                                     : fmt::format("{} {}s {} (the first: {})", skipped.count, what, why,
-                                                   printable(skipped.first)));
-    }
-
     std::string root_;
     const WalkOptions& options_;
-    const PathFilter& filter_;
-    Symlinks symlinks_;
+    PathFilter filter_;
     std::set<Identity> ignore_;
     std::set<Identity> above_;  // folders from the root down to here, against links in a circle
+    bool outside_ = false;      // below a followed link, where the text of a link means something else
     Walk walk_;
-    Skipped skipped_links_;
-    Skipped skipped_special_;
+    LeftOut links_ = LeftOut::links();
+    LeftOut special_ = LeftOut::special_files();
+    LeftOut dot_files_ = LeftOut::dot_files();
+    LeftOut empty_{"empty folder", "left out, see --whole-tree"};
+    LeftOut working_{"temporary shoal folder", "left out"};
 };
 
 }  // namespace
+
+void LeftOut::add(const std::string& path) {
+    if (count_++ == 0 || path_less(path, first_)) first_ = path;
+}
+
+void LeftOut::report(std::vector<std::string>& warnings) const {
+    if (count_ == 0) return;
+    warnings.push_back(
+        count_ == 1 ? fmt::format("{}: {} {}", printable(first_), what_, why_)
+                    : fmt::format("{} {}s {} (the first: {})", count_, what_, why_, printable(first_)));
+}
+
+Error special_file_error(const std::string& on_disk) {
+    return {ExitCode::kFileSystem, printable(on_disk), "a socket, FIFO or device cannot be sent",
+            "leave it out with --exclude"};
+}
 
 Walk walk_content(const std::filesystem::path& root, const WalkOptions& options) {
     // A link that the user names is what it points to, whatever the policy for links inside.

@@ -96,6 +96,11 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk) {
     plan.single_file = walk.single_file;
     plan.warnings = walk.warnings;
     plan.files = lay_out(walk, options, plan.piece_size);
+    plan.tree_entries = walk.tree_entries;
+    LeftOut modes("executable bit", "left out, see --executable");
+    for (const WalkedFile& file : walk.files)
+        if (file.executable && !options.executable) modes.add(file.path);
+    modes.report(plan.warnings);
     const bool flat =
         !plan.single_file && walk.files.size() == 1 && walk.files[0].path.find('/') == std::string::npos;
     if (plan.format == Format::kV2 && flat) {
@@ -146,6 +151,8 @@ void check_unchanged(const CreateOptions& options, const Walk& before) {
     if (old_file != before.files.end()) {
         fail(old_file->on_disk, "the file disappeared while the content was hashed");
     }
+    if (after.tree_entries != before.tree_entries)
+        fail(options.content.string(), "a directory or link changed while the content was hashed");
 }
 
 hashing::HashOptions hash_options(const CreateOptions& options, const CreatePlan& plan) {
@@ -166,6 +173,7 @@ CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hash
     info.format = plan.format;
     info.piece_size = plan.piece_size;
     info.files = std::move(plan.files);
+    info.tree_entries = std::move(plan.tree_entries);
     info.is_private = options.is_private;
     info.source = options.source;
     info.ssl_ca = options.ssl_ca;
@@ -219,8 +227,11 @@ CreatedManifest finish_file(const CreateOptions& options, CreatePlan plan, std::
 }  // namespace
 
 WalkOptions walk_options(const CreateOptions& options) {
-    return {
-        {options.include, options.exclude, options.hidden}, options.symlinks, options.ignore, options.only};
+    return {{options.include, options.exclude, options.hidden},
+            options.symlinks,
+            options.ignore,
+            options.only,
+            options.whole_tree};
 }
 
 CreatePlan plan_manifest(const CreateOptions& options) {

@@ -39,6 +39,7 @@ struct CreateOptions {
     bool hidden = false;                           ///< also files and folders whose name starts with a dot
     Symlinks symlinks = Symlinks::kSkip;           ///< inside the content; `content` itself may be one
     bool executable = false;                       ///< record which files are executable (BEP 47)
+    bool whole_tree = false;                       ///< see WalkOptions
     std::vector<std::filesystem::path> ignore;     ///< files never taken: the manifest being written
     std::optional<std::vector<std::string>> only;  ///< paths below `content` to take instead of all
     std::vector<std::string> similar;              ///< info-hashes, 20 raw bytes each (BEP 38)
@@ -77,6 +78,7 @@ struct CreatePlan {
     std::uint64_t total_size = 0;  ///< bytes of content, padding left out
     std::uint64_t pad_size = 0;    ///< bytes of padding (hybrid)
     std::vector<FileEntry> files;  ///< with padding, in content order
+    std::vector<TreeEntry> tree_entries;
     std::vector<std::string> warnings;
 };
 

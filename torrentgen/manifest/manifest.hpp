@@ -25,6 +25,19 @@ struct FileEntry {
     std::string symlink;      ///< BEP 47 attribute "l": the target, below the root; empty for none
 };
 
+/// A part of the tree that BitTorrent's file list cannot describe. Other clients ignore these entries.
+struct TreeEntry {
+    std::string path;  ///< below the content's root, '/'-separated
+    /// The exact text of a symbolic link, or empty for an empty directory. The file list may name the same
+    /// link with a normalised target.
+    std::string link;
+
+    bool operator==(const TreeEntry&) const = default;
+};
+
+/// The key in the info dictionary that lists the tree entries. It is absent if there are none.
+inline constexpr std::string_view kTreeKey = "shoal tree";
+
 struct Manifest {
     std::string name;          ///< of the file or folder that a download creates
     bool single_file = false;  ///< `name` is the file itself
@@ -34,6 +47,7 @@ struct Manifest {
     std::uint32_t piece_count = 0;
     std::uint64_t total_size = 0;  ///< bytes of content, padding left out
     std::vector<FileEntry> files;
+    std::vector<TreeEntry> tree_entries;
     std::vector<std::vector<std::string>> trackers;  ///< tiers (BEP 12)
     std::vector<std::string> web_seeds;              ///< BEP 19
     std::vector<std::string> dht_nodes;              ///< "HOST:PORT" (BEP 5)

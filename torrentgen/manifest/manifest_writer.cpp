@@ -131,6 +131,19 @@ void write_strings(BencodeWriter& out, std::string_view key, const std::vector<s
     out.end();
 }
 
+void write_tree_entries(BencodeWriter& out, const std::vector<TreeEntry>& entries) {
+    if (entries.empty()) return;
+    out.key(kTreeKey);
+    out.begin_list();
+    for (const TreeEntry& entry : entries) {
+        out.begin_dict();
+        if (!entry.link.empty()) out.entry("link", entry.link);
+        out.entry("path", entry.path);
+        out.end();
+    }
+    out.end();
+}
+
 void write_info(BencodeWriter& out, const InfoFields& info, const hashing::PieceHashes& hashes,
                 const Trees& trees) {
     const bool v1 = info.format != Format::kV2;
@@ -149,6 +162,7 @@ void write_info(BencodeWriter& out, const InfoFields& info, const hashing::Piece
                                              hashes.sha1.size() * sizeof(hashing::Sha1Digest)));
     }
     if (info.is_private) out.entry("private", 1);
+    write_tree_entries(out, info.tree_entries);
     write_strings(out, "similar", info.similar);
     if (!info.source.empty()) out.entry("source", info.source);
     if (!info.ssl_ca.empty()) out.entry("ssl-cert", info.ssl_ca);

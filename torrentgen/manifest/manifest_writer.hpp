@@ -18,6 +18,7 @@ struct InfoFields {
     Format format = Format::kV1;
     std::uint32_t piece_size = 0;
     std::vector<FileEntry> files;  ///< in content order, with padding
+    std::vector<TreeEntry> tree_entries;
     bool is_private = false;
     std::string source;
     std::string ssl_ca;                    ///< PEM

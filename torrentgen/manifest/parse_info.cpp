@@ -13,6 +13,7 @@
 #include "torrentgen/hashing/hex_digest.hpp"
 #include "torrentgen/manifest/decode.hpp"
 #include "torrentgen/manifest/parse_files.hpp"
+#include "torrentgen/manifest/parse_tree_entries.hpp"
 #include "torrentgen/manifest/path_rules.hpp"
 
 namespace shoal::manifest {
@@ -209,6 +210,11 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
         if (!file.pad) manifest.total_size += file.size;
     }
     if (manifest.total_size == 0) throw bad_torrent(source_name, "it has no content");
+    if (const lt::bdecode_node entries = info.list(kTreeKey)) {
+        if (manifest.single_file)
+            throw bad_torrent(source_name, "a single file cannot have empty directories or symbolic links");
+        manifest.tree_entries = parse_tree_entries(entries, files.files, source_name);
+    }
     manifest.files = std::move(files.files);
     out.roots = std::move(files.roots);
     return out;

@@ -55,6 +55,38 @@ std::string link_target(const std::filesystem::path& path, const std::filesystem
     return inside;
 }
 
+std::string link_text(const std::filesystem::path& path, const std::filesystem::path& target) {
+    return target.lexically_relative(path.parent_path()).string();
+}
+
+bool link_stays_inside(std::string_view path, std::string_view text,
+                       const std::function<bool(const std::string&)>& is_directory) {
+    if (text.starts_with('/')) return false;
+    const auto parent_of = [](std::string_view one) {
+        const std::size_t slash = one.rfind('/');
+        return std::string(one.substr(0, slash == std::string_view::npos ? 0 : slash));
+    };
+    std::string current = parent_of(path);
+    for (const std::string_view element : split_path(text)) {
+        if (element == "..") {
+            if (current.empty() || !is_directory(current)) return false;
+            current = parent_of(current);
+        } else if (!element.empty() && element != ".") {
+            current.append(current.empty() ? "" : "/").append(element);
+        }
+    }
+    return true;
+}
+
+bool is_working_directory(std::string_view name) {
+    constexpr std::string_view kPrefix = ".shoal-";
+    constexpr std::size_t kMinHashDigits = 16;
+    if (!name.starts_with(kPrefix)) return false;
+    name.remove_prefix(kPrefix.size());
+    return name.starts_with("snapshot-") ||
+           (name.size() >= kMinHashDigits && name.find_first_not_of("0123456789abcdef") == name.npos);
+}
+
 bool is_utf8(std::string_view text) {
     while (!text.empty()) {
         if (take_code_point(text) == kNoCodePoint) return false;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +26,18 @@ bool path_less(std::string_view left, std::string_view right);
 /// Where the symbolic link at `path` leads, as a manifest names it: below the root, without needless dots.
 /// One that leaves the root is ".", or begins with ".." or '/'.
 std::string link_target(const std::filesystem::path& path, const std::filesystem::path& target);
+
+/// Returns the shortest text for a link at `path` that points to `target`. Both are relative to the root.
+std::string link_text(const std::filesystem::path& path, const std::filesystem::path& target);
+
+/// Checks that a link at `path` with this text cannot resolve to anything above the root, provided that all
+/// other links pass this check too. A ".." may only follow a real directory, because after another link it
+/// would refer to the parent of that link's target.
+bool link_stays_inside(std::string_view path, std::string_view text,
+                       const std::function<bool(const std::string&)>& is_directory);
+
+/// Recognises the names of the staging and snapshot directories that shoal creates beside content.
+bool is_working_directory(std::string_view name);
 
 bool is_utf8(std::string_view text);
 

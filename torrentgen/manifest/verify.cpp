@@ -1,14 +1,13 @@
 #include "torrentgen/manifest/verify.hpp"
 
-#include <fmt/format.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <bit>
 #include <cerrno>
 #include <optional>
 #include <system_error>
+#include <unordered_set>
 #include <utility>
 
 #include "common/error.hpp"
@@ -16,7 +15,6 @@
 #include "torrentgen/hashing/merkle.hpp"
 #include "torrentgen/hashing/piece_hasher.hpp"
 #include "torrentgen/manifest/find_content.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -32,43 +30,6 @@ fs::path find_root(const Manifest& manifest, const fs::path& path) {
                     "a file, but the manifest describes a folder", "name the folder");
     }
     return find_content(manifest, path);
-}
-
-/// What is wrong with a file before a byte of it is read.
-std::optional<FileDifference> check_entry(const FileEntry& file, const fs::path& on_disk) {
-    FileDifference difference{file.path, FileState::kMissing, "", {}};
-    struct stat status {};
-    if (::lstat(on_disk.c_str(), &status) != 0) {
-        if (errno != ENOENT && errno != ENOTDIR) {
-            difference.state = FileState::kUnreadable;
-            difference.detail = std::generic_category().message(errno);
-        }
-        return difference;
-    }
-    if (!file.symlink.empty()) {
-        std::error_code ignored;  // no link at all
-        const fs::path target = fs::read_symlink(on_disk, ignored);
-        if (!target.empty() && link_target(file.path, target) == file.symlink) return std::nullopt;
-        difference.state = FileState::kDiffers;
-        difference.detail = "should be a symbolic link to " + file.symlink;
-        return difference;
-    }
-    if (::stat(on_disk.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
-        difference.state = FileState::kUnreadable;
-        difference.detail = "not a regular file";
-        return difference;
-    }
-    if (static_cast<std::uint64_t>(status.st_size) != file.size) {
-        difference.state = FileState::kWrongSize;
-        difference.detail = fmt::format("is {} bytes, should be {}", status.st_size, file.size);
-        return difference;
-    }
-    if (::access(on_disk.c_str(), R_OK) != 0) {
-        difference.state = FileState::kUnreadable;
-        difference.detail = std::generic_category().message(errno);
-        return difference;
-    }
-    return std::nullopt;
 }
 
 /// The content as the hashes see it. v2 alone lists no padding, yet each of its files starts a piece.
@@ -151,8 +112,8 @@ std::vector<FileDifference> find_differences(const Manifest& manifest, const has
     std::vector<bool> explained(bad.size());  // pieces that a missing or unfit file makes bad
     for (std::size_t i = 0; i < found.size(); ++i) {
         const hashing::ContentFile& file = content.files()[i];
-        if (file.pad) continue;
-        found[i] = check_entry(manifest.files[entry_of[i]], file.path);
+        if (file.pad || file.size == 0) continue;
+        found[i] = compare_file(manifest.files[entry_of[i]], file.path);
         if (!found[i] && errors[i] != 0) {
             found[i] = FileDifference{manifest.files[entry_of[i]].path,
                                       FileState::kUnreadable,
@@ -187,7 +148,8 @@ std::vector<FileDifference> find_differences(const Manifest& manifest, const has
 }  // namespace
 
 VerifyReport verify_content(std::string_view manifest_bytes, std::string_view source_name,
-                            const fs::path& path, unsigned threads, const CreateProgressFunction& progress) {
+                            const fs::path& path, unsigned threads, const CreateProgressFunction& progress,
+                            Match match) {
     VerifyReport report;
     report.manifest = parse_manifest(manifest_bytes, source_name);
     const Manifest& manifest = report.manifest;
@@ -212,6 +174,12 @@ VerifyReport verify_content(std::string_view manifest_bytes, std::string_view so
     report.bad_pieces = ranges(bad, 0, bad.size());
     report.pieces_good = static_cast<std::uint32_t>(std::count(bad.begin(), bad.end(), false));
     report.files = find_differences(manifest, content, entry_of, bad, actual.errors);
+    if (match == Match::kBytes) return report;
+    report.extra = extra_paths(manifest, root);
+    std::unordered_set<std::string> reported;
+    for (const FileDifference& file : report.files) reported.insert(file.path);
+    for (FileDifference& difference : compare_tree(manifest, root, match))
+        if (!reported.contains(difference.path)) report.files.push_back(std::move(difference));
     return report;
 }
 

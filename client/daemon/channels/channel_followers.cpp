@@ -11,6 +11,7 @@
 #include "channel/wave.hpp"
 #include "client/channels/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
 #include "client/content/reuse.hpp"
 #include "common/error.hpp"
 #include "common/hex.hpp"
@@ -410,9 +411,12 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
         const ReleaseFolders folders(to.parent_path().parent_path());
         const std::string release = to.parent_path().filename().string();
         folders.make_writable(release);  // of an attempt that was cut off
+        delete_all(to);
         client::reuse_content(facts, from, to, go_on);
-        if (const std::string differs = client::difference(manifest, facts, to, go_on); !differs.empty())
+        const std::string differs = client::difference(manifest, facts, to, manifest::Match::kBytes, go_on);
+        if (!differs.empty())
             throw Error(ExitCode::kMismatch, from.string(), differs, "it was changed since it was published");
+        client::finish_tree(facts, to, manifest::Match::kExact);
         folders.make_read_only(release);
         daemon::write_out(to.parent_path());
     });

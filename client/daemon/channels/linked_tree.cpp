@@ -4,11 +4,13 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <iterator>
 #include <optional>
 #include <system_error>
 
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "torrentgen/manifest/path_rules.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -19,7 +21,7 @@ constexpr mode_t kFolderMode = 0755;
 
 /// A StagingFolder, where the content is being mended: no part of it.
 bool is_hidden(const fs::path& name) {
-    return name.native().starts_with(".shoal-");
+    return manifest::is_working_directory(name.native());
 }
 
 bool is_same_file(const struct stat& a, const fs::path& b) {
@@ -27,26 +29,19 @@ bool is_same_file(const struct stat& a, const fs::path& b) {
     return ::lstat(b.c_str(), &other) == 0 && a.st_dev == other.st_dev && a.st_ino == other.st_ino;
 }
 
-/// @param first_only  the first file decides
-/// @return nothing where there is no file below `content`
-std::optional<bool> compare(const fs::path& tree, const fs::path& content, bool first_only) {
-    std::optional<bool> same;
+/// Returns nothing if there is no file below `content`.
+std::optional<bool> shares_first_file(const fs::path& tree, const fs::path& content) {
     std::error_code error;
     for (fs::directory_iterator entry(content, error), end; !error && entry != end; entry.increment(error)) {
         if (is_hidden(entry->path().filename())) continue;
         const fs::path other = tree / entry->path().filename();
         struct stat info {};
         if (::lstat(entry->path().c_str(), &info) != 0) return false;
-        std::optional<bool> one;
-        if (S_ISDIR(info.st_mode)) {
-            one = compare(other, entry->path(), first_only);
-        } else if (S_ISREG(info.st_mode)) {
-            one = is_same_file(info, other);
-        }
-        if (one && (first_only || !*one)) return one;
-        if (one) same = true;
+        if (S_ISREG(info.st_mode)) return is_same_file(info, other);
+        if (!S_ISDIR(info.st_mode)) continue;
+        if (const auto below = shares_first_file(other, entry->path())) return below;
     }
-    return error ? std::optional(false) : same;
+    return error ? std::optional(false) : std::nullopt;
 }
 
 }  // namespace
@@ -75,11 +70,27 @@ void make_linked_tree(const fs::path& content, const fs::path& tree) {
 }
 
 bool is_linked_tree(const fs::path& tree, const fs::path& content) {
-    return compare(tree, content, false).value_or(false);
+    std::error_code error;
+    if (!fs::is_directory(fs::symlink_status(tree, error))) return false;
+    auto unmatched = std::distance(fs::directory_iterator(tree, error), fs::directory_iterator());
+    for (fs::directory_iterator entry(content, error), end; !error && entry != end; entry.increment(error)) {
+        if (is_hidden(entry->path().filename())) continue;
+        const fs::path other = tree / entry->path().filename();
+        struct stat info {};
+        if (::lstat(entry->path().c_str(), &info) != 0) return false;
+        std::error_code no_link;
+        const bool same = S_ISDIR(info.st_mode)   ? is_linked_tree(other, entry->path())
+                          : S_ISLNK(info.st_mode) ? fs::read_symlink(other, no_link).native() ==
+                                                        fs::read_symlink(entry->path(), error).native()
+                                                  : is_same_file(info, other);
+        if (!same) return false;
+        --unmatched;
+    }
+    return !error && unmatched == 0;
 }
 
 bool may_be_linked_tree(const fs::path& tree, const fs::path& content) {
-    return compare(tree, content, true).value_or(false);
+    return shares_first_file(tree, content).value_or(false);
 }
 
 }  // namespace shoal::daemon

@@ -9,7 +9,7 @@ namespace shoal::daemon {
 /// Error (kFileSystem).
 void make_linked_tree(const std::filesystem::path& content, const std::filesystem::path& tree);
 
-/// Does `tree` show the files of `content`, each as it is there now?
+/// Does `tree` have the same directories, links and files as `content` has now, and nothing else?
 bool is_linked_tree(const std::filesystem::path& tree, const std::filesystem::path& content);
 
 /// The same, judged by the first file alone: whose tree it is, not whether it is as it was.

@@ -114,6 +114,7 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     request.paused = false;
     request.replace = true;
     request.first = true;
+    request.role = TorrentRole::kRelease;
     request.labels = {channel_};
     const LocalRelease* const start = kept_.current();
     std::error_code error;

@@ -147,6 +147,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"seedRatioLimit", [](FieldSource& s) -> json { return s.view().settings.ratio_limit; }},
         {"seedRatioMode", [](FieldSource& s) { return number(s.view().settings.ratio_source); }},
         {"shoalSlow", slow_json},
+        {"shoalSource", [](FieldSource& s) -> json { return s.view().role == TorrentRole::kSource; }},
         {"sizeWhenDone", [](FieldSource& s) -> json { return s.view().size_wanted; }},
         {"startDate", [](FieldSource& s) -> json { return s.view().started_at; }},
         {"status", [](FieldSource& s) { return number(s.view().state); }},

@@ -87,8 +87,12 @@ json torrent_add(Engine& engine, const json& arguments) {
     request.keep_old = flag_argument(arguments, "keep-old").value_or(false);
     request.own_place = true;
     request.choose = [&arguments](std::uint32_t files) { return file_change(files, arguments); };
+    const bool source = flag_argument(arguments, "source").value_or(false);
+    if (source) request.role = TorrentRole::kSource;
     const AddResult added = engine.add(request);
-    return {{added.duplicate ? "torrent-duplicate" : "torrent-added", brief(engine, added.number)}};
+    json answer{{added.duplicate ? "torrent-duplicate" : "torrent-added", brief(engine, added.number)}};
+    if (source) answer["source"] = true;  // older daemons ignore the argument
+    return answer;
 }
 
 json torrents_add(Engine& engine, const json& arguments) {

@@ -11,8 +11,9 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/content/link_check.hpp"
-#include "client/content/overlap.hpp"
+#include "client/content/mount_points.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
+#include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/swarm/torrent_spec.hpp"
@@ -40,22 +41,57 @@ std::vector<bool> files_of_delivery(const client::StagingFolder& staging, const 
 ContentPlaces::ContentPlaces(const TorrentTable& torrents, StateStore& store, const client::Swarm& swarm)
     : torrents_(torrents), store_(store), swarm_(swarm) {}
 
+client::ContentPlace ContentPlaces::place_of(const Torrent& torrent) const {
+    return {torrent.record.folder, torrent.record.name, [this, &torrent] {
+                std::vector<std::string> files;
+                const auto facts = facts_of(store_, torrent);
+                if (!facts || facts->single_file) return files;
+                for (const manifest::FileEntry& file : facts->files)
+                    if (!file.pad) files.push_back(file.path);
+                return files;
+            }};
+}
+
 Torrent* ContentPlaces::other_owner(const Torrent& torrent) const {
-    const auto place_of = [this](const Torrent& one) {
-        return client::ContentPlace{one.record.folder, one.record.name, [this, &one] {
-                                        std::vector<std::string> files;
-                                        const auto facts = facts_of(store_, one);
-                                        if (!facts || facts->single_file) return files;
-                                        for (const manifest::FileEntry& file : facts->files)
-                                            if (!file.pad) files.push_back(file.path);
-                                        return files;
-                                    }};
-    };
     const client::ContentPlace here = place_of(torrent);
     for (Torrent* const other : torrents_.near(torrent)) {
         if (other->owns_place() && client::overlap(here, place_of(*other))) return other;
     }
     return nullptr;
+}
+
+const Torrent* ContentPlaces::source_at(const Torrent& torrent) const {
+    if (torrent.is_source()) return &torrent;
+    const client::ContentPlace here = place_of(torrent);
+    for (const Torrent* const other : torrents_.near(torrent)) {
+        if (!other->is_source()) continue;
+        const client::ContentPlace there = place_of(*other);
+        if (client::contains(here, there) || client::overlap(here, there)) return other;
+    }
+    return nullptr;
+}
+
+void ContentPlaces::require_replaceable(const Torrent& torrent) const {
+    if (!client::is_there(torrent.place())) return;
+    if (const Torrent* const source = source_at(torrent)) throw source_is_read_only(*source);
+    client::require_no_mount(torrent.place(), torrent.wants_all());
+}
+
+std::string ContentPlaces::difference(const Torrent& torrent) const {
+    auto facts = facts_of(store_, torrent);
+    if (!facts) return "its manifest cannot be read";
+    manifest::Manifest awaited;
+    std::vector<manifest::FileEntry> placed;
+    for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        if (torrent.wants(number))
+            (torrent.record.staged || torrent.placed(number) ? placed : awaited.files).push_back(file);
+    });
+    if (placed.size() < torrent.files) facts->tree_entries.clear();
+    facts->files = std::move(placed);
+    const std::string differs = client::tree_difference(*facts, torrent.content_path(), torrent.match());
+    const auto missing = manifest::compare_tree(awaited, torrent.hidden_folder().content(torrent.record.name),
+                                                manifest::Match::kBytes);
+    return differs.empty() && !missing.empty() ? manifest::describe(missing.front()) : differs;
 }
 
 void ContentPlaces::require_own(const Torrent& torrent) const {
@@ -109,21 +145,6 @@ void ContentPlaces::find_delivered(Torrent& torrent, const manifest::Manifest& f
     }
 }
 
-bool ContentPlaces::has_right_sizes(const Torrent& torrent) const {
-    const auto facts = facts_of(store_, torrent);
-    if (!facts) return false;
-    bool right = true;
-    for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (!right || !torrent.wants(number) || !file.symlink.empty()) return;
-        const bool hidden = !torrent.record.staged && !torrent.placed(number);
-        const fs::path root =
-            hidden ? torrent.hidden_folder().content(torrent.record.name) : torrent.content_path();
-        std::error_code error;
-        right = fs::file_size(client::file_path(*facts, file, root), error) == file.size;
-    });
-    return right;
-}
-
 bool ContentPlaces::has_all_wanted(const Torrent& torrent) const {
     const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.swarm_id);
     const std::uint64_t all_done = std::accumulate(done.begin(), done.end(), std::uint64_t{0});
@@ -139,7 +160,9 @@ bool ContentPlaces::has_all_wanted(const Torrent& torrent) const {
 
 bool ContentPlaces::only_lacks_files(const Torrent& torrent) const {
     const TorrentRecord& record = torrent.record;
-    if (record.done_at == 0 || record.file_choices.empty() || other_owner(torrent) != nullptr) return false;
+    if (record.done_at == 0 || record.file_choices.empty() || source_at(torrent) != nullptr ||
+        other_owner(torrent) != nullptr)
+        return false;
     const auto facts = facts_of(store_, torrent);
     if (!facts) return false;
     const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.swarm_id);
@@ -196,7 +219,7 @@ bool ContentPlaces::pieces_are_behind(const Torrent& torrent, const manifest::Ma
     if (!chosen_and_done || record.staged || record.foreign) return false;
     const std::vector<bool> whole = client::whole_files(facts, have);
     for (std::size_t file = 0; file < whole.size(); ++file)
-        if (torrent.wants(file) && !whole[file]) return has_right_sizes(torrent);
+        if (torrent.wants(file) && !whole[file]) return difference(torrent).empty();
     return false;
 }
 

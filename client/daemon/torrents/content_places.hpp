@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "client/content/overlap.hpp"
 #include "client/daemon/state_store.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
 #include "common/error.hpp"
@@ -27,6 +28,10 @@ class ContentPlaces {
 
     /// The other torrent whose own content would change with this one's; null: there is none.
     [[nodiscard]] Torrent* other_owner(const Torrent& torrent) const;
+    /// Returns the source, possibly this torrent, that a change to this torrent's place would harm, or null.
+    [[nodiscard]] const Torrent* source_at(const Torrent& torrent) const;
+    /// Throws Error if a published source or a mount point is in its place.
+    void require_replaceable(const Torrent& torrent) const;
     /// Of one that is new. Throws Error (kFailed) where another one is on its way to the same path.
     void require_own(const Torrent& torrent) const;
     /// Why this torrent may not touch what lies in its place.
@@ -36,8 +41,9 @@ class ContentPlaces {
                                                                         const manifest::Manifest& facts);
     [[nodiscard]] std::optional<std::filesystem::path> find_link(const Torrent& torrent) const;
 
-    /// Pieces say nothing of bytes behind the content's end, nor of zeros that are missing before it.
-    [[nodiscard]] bool has_right_sizes(const Torrent& torrent) const;
+    /// Describes a difference that pieces do not show, such as a size or a mode, by Torrent::match(). Returns
+    /// an empty string if there is none.
+    [[nodiscard]] std::string difference(const Torrent& torrent) const;
     /// Is every file that is wanted verified?
     [[nodiscard]] bool has_all_wanted(const Torrent& torrent) const;
     /// Was some of its files there before, whole, and were others chosen since?
@@ -61,6 +67,8 @@ class ContentPlaces {
                                          const std::vector<bool>& have) const;
 
   private:
+    [[nodiscard]] client::ContentPlace place_of(const Torrent& torrent) const;
+
     const TorrentTable& torrents_;
     StateStore& store_;
     const client::Swarm& swarm_;

@@ -19,6 +19,7 @@ void keep_wanted(manifest::Manifest& facts, const std::vector<std::int8_t>& choi
     for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
         if (number >= choices.size() || !is_unwanted(choices[number])) wanted.push_back(file);
     });
+    if (wanted.size() < count_files(facts)) facts.tree_entries.clear();
     facts.files = std::move(wanted);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <exception>
 #include <iterator>
@@ -15,6 +16,7 @@
 #include "client/content/letter_case.hpp"
 #include "client/content/link_check.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
+#include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/daemon/trouble_reason.hpp"
@@ -121,6 +123,10 @@ void SwarmEngine::load_one(TorrentNumber number, bool power_failed) {
             if (inserted.record.magnet.empty()) throw;
             manifest_bytes.clear();
         }
+        if (std::exchange(inserted.record.role_missing, false)) {
+            inserted.record.role = infer_role(inserted.record, manifest_bytes);
+            store_.save_soon(inserted.record);
+        }
         join_in_turn(inserted, manifest_bytes);
     });
 }
@@ -167,6 +173,7 @@ bool SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts
     if (places_.pieces_are_behind(torrent, facts, spec.have)) spec.have.clear();
     // Nothing may be downloaded under the final name, also where the content is lost.
     if (!record.staged && !client::is_there(torrent.place())) {
+        if (torrent.is_source()) throw file_error(torrent.place().string(), ENOENT);
         record.staged = true;
         record.foreign = false;
         record.placed.clear();
@@ -199,6 +206,9 @@ bool SwarmEngine::find_content(Torrent& torrent, const manifest::Manifest& facts
         watch(torrent, facts);
         // Somebody was at it while nobody looked.
         if (mark != 0 && mark != record.content_mark) record.foreign = true;
+        // The mark does not cover modes, links and extra files.
+        if (record.role == TorrentRole::kRelease && !places_.difference(torrent).empty())
+            record.foreign = true;
     }
     // Content without bits to it: it was here before the torrent, or the bits were lost.
     const bool unknown = !begun && there;
@@ -297,6 +307,7 @@ void SwarmEngine::join_swarm(Torrent& torrent, const std::string& manifest_bytes
     client::TorrentSpec spec;
     spec.label = record.name;
     spec.paused = !record.started;
+    spec.read_only = torrent.is_source();
     const client::Magnet magnet =
         record.magnet.empty() ? client::Magnet{} : client::parse_magnet(record.magnet);
     std::vector<std::string> hosts;

@@ -245,6 +245,8 @@ class SwarmEngine : public Engine {
     void finish_move(Torrent& torrent, const manifest::Manifest& facts);
     /// @param failure  none: all of it is in the other folder
     void move_finished(Torrent& torrent, const std::exception_ptr& failure);
+    /// Completes a move to `folder` with the links and empty directories that the swarm does not know.
+    void move_tree_entries(const Torrent& torrent, const std::string& folder) const;
     /// Some of them were wrong: goes on with what is good of whole pieces.
     void distrust_held_blocks(Torrent& torrent);
     /// What a delivery does with what it finds in its place.

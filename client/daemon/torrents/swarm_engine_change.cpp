@@ -10,10 +10,12 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
 #include "client/content/link_check.hpp"
 #include "client/content/overlap.hpp"
 #include "client/content/remove_content.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
+#include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
@@ -49,11 +51,19 @@ AddResult SwarmEngine::add(const AddRequest& request) {
     std::string name;
     std::vector<std::string> hashes;
     std::uint32_t files = 0;
+    const bool source = request.role == TorrentRole::kSource;
+    record.folder = request.folder.empty() ? session_.download_folder : request.folder;
+    record.settings.labels = request.labels;
+    record.settings.peer_limit = request.peer_limit;
+    record.settings.priority = request.priority;
+    if (source && !request.magnet.empty())
+        throw Error(ExitCode::kUsage, "source", "needs a manifest, not a magnet link");
     if (request.magnet.empty()) {
         const manifest::Manifest facts = manifest::parse_manifest(request.manifest, "torrent");
         hashes = {facts.info_hash_v1, facts.info_hash_v2};
         name = facts.name;
         files = count_files(facts);
+        if (source) require_servable(request, facts, record.folder);
         if (const std::string remark = manifest::remark_on(facts); !remark.empty())
             log::warning("torrent added with a remark", {{"torrent", name}, {"remark", remark}});
     } else {
@@ -62,24 +72,34 @@ AddResult SwarmEngine::add(const AddRequest& request) {
         name = magnet.name;
         record.magnet = request.magnet;
     }
+    bool duplicate = false;
     for (const std::string& hash : hashes) {
-        if (const auto known = find(hash))
-            return {*known, true,
-                    !request.watched.empty() && torrents_.at(*known).record.watched == request.watched};
+        const auto known = find(hash);
+        if (!known) continue;
+        Torrent& other = torrents_.at(*known);
+        if (!source)
+            return {*known, true, !request.watched.empty() && other.record.watched == request.watched};
+        std::vector<std::string>& labels = other.record.settings.labels;
+        for (const std::string& label : request.labels)
+            if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);
+        if (already_serves(other, record.folder)) {
+            start(*known);
+            return {*known, true};
+        }
+        record.settings = other.record.settings;
+        duplicate = true;
+        remove(*known, false);
     }
     if (!request.reuse.empty() && !client::is_there(request.reuse)) throw file_error(request.reuse, ENOENT);
-    if (request.choose) choose_files(record.file_choices, files, request.choose(files));
+    if (request.choose && !source) choose_files(record.file_choices, files, request.choose(files));
     // As the protocol names a torrent: v1, or the v2 hash cut to the same length (BEP 52).
     record.hash = (hashes.front().empty() ? hashes.back() : hashes.front()).substr(0, 40);
     if (name.empty()) name = record.hash;
     record.number = session_state_.take_number();
     record.name = name;
-    record.folder = request.folder.empty() ? session_.download_folder : request.folder;
+    record.role = request.role;
     record.started = !request.paused.value_or(!session_.start_added);
     record.added_at = clock_();
-    record.settings.labels = request.labels;
-    record.settings.peer_limit = request.peer_limit;
-    record.settings.priority = request.priority;
     record.reuse = request.reuse;
     record.replaces = request.replace || request.keep_old;
     record.keep_old = request.keep_old;
@@ -120,7 +140,7 @@ AddResult SwarmEngine::add(const AddRequest& request) {
     log::info("torrent added", {{"id", std::to_string(added.record.number)},
                                 {"torrent", added.record.name},
                                 {"hash", added.record.hash}});
-    return {added.record.number, false};
+    return {added.record.number, duplicate};
 }
 
 std::map<TorrentNumber, std::string> SwarmEngine::add_together(const std::function<void()>& adds) {
@@ -153,6 +173,8 @@ void SwarmEngine::start(TorrentNumber number) {
         choose_place(torrent, torrent.record.name);
         torrent.record.foreign = !torrent.record.staged;
     }
+    // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
+    if (torrent.is_source() && torrent.record.foreign && !torrent.checking()) leave_swarm(torrent);
     const auto is_out = [&] {
         return torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>();
     };
@@ -177,13 +199,15 @@ void SwarmEngine::start(TorrentNumber number) {
         torrent.activity.paused = false;
         return saver_.touch_soon(torrent);
     }
-    const bool in_doubt = !torrent.complete() && torrent.has_metadata;
+    const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
     const auto link = in_doubt ? places_.find_link(torrent) : std::nullopt;
     if (link && !(torrent.checking() && torrent.record.foreign)) throw client::link_error(*link);
+    const bool updates = !link && !torrent.checking() && torrent.record.foreign && !torrent.is_source();
+    if (updates) places_.require_replaceable(torrent);
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
     torrent.trouble = TroubleKind::kNone;
     torrent.trouble_text.clear();
-    if (!link && !torrent.checking() && torrent.record.foreign) {
+    if (updates) {
         torrent.record.started = true;
         torrent.started_at = clock_();
         return begin_update(torrent);
@@ -255,7 +279,8 @@ void SwarmEngine::remove(TorrentNumber number, bool delete_content) {
     remove_spares();
     copies_.cancel(number);
     // What was there before the torrent is not its content, and what another has too stays for that one.
-    const bool shared = !torrent.record.staged && places_.other_owner(torrent) != nullptr;
+    const bool shared = !torrent.record.staged &&
+                        (places_.other_owner(torrent) != nullptr || places_.source_at(torrent) != nullptr);
     const bool own = !torrent.record.foreign || std::holds_alternative<AskedByUser>(torrent.question);
     const bool deletes =
         delete_content && torrent.has_metadata && own && !shared && !torrent.record.displaced;
@@ -269,8 +294,9 @@ void SwarmEngine::remove(TorrentNumber number, bool delete_content) {
                                   {"with content", delete_content ? "yes" : "no"}});
     removals_.remember(number, clock_());
     if (deletes) {
-        const auto facts = torrent.swarm_id == 0 ? facts_of(store_, torrent) : std::nullopt;
-        if (facts) remove_content(torrent, *facts);
+        if (const auto facts = facts_of(store_, torrent))
+            torrent.swarm_id == 0 ? remove_content(torrent, *facts)
+                                  : client::remove_tree_entries(*facts, torrent.content_path());
         // Nobody has opened it yet where the torrent still waits for its turn.
         if (!torrent.staging && (torrent.record.staged || torrent.awaits_files())) remove_leftovers(torrent);
         removals_.finish(number, torrent.content_path(), std::move(torrent.staging));
@@ -298,6 +324,7 @@ void SwarmEngine::change(TorrentNumber number, const TorrentChange& change) {
     if (change.honors_session_limits == false)
         throw Error(ExitCode::kUsage, "honorsSessionLimits", "every torrent honours the session's limits",
                     "");
+    if (torrent.is_source() && !change.wanted.empty()) throw source_is_read_only(torrent);
     const auto set = [](auto& target, const auto& value) {
         if (value) target = *value;
     };
@@ -327,6 +354,8 @@ void SwarmEngine::relocate(TorrentNumber number, const std::string& folder, bool
     Torrent& torrent = torrents_.at(number);
     if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
         throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
+    if (const Torrent* const source = move && !torrent.record.staged ? places_.source_at(torrent) : nullptr)
+        throw source_is_read_only(*source);
     const bool found_no_room = torrent.swarm_id == 0 && torrent.trouble == TroubleKind::kLocal &&
                                torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
     if (found_no_room && torrent.record.staged && move) {
@@ -334,11 +363,14 @@ void SwarmEngine::relocate(TorrentNumber number, const std::string& folder, bool
         torrent.record.started = false;
         join_swarm(torrent, store_.manifest(number).value_or(""));
     }
-    if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced))
+    if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced && !torrent.is_source()))
         throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
     if (torrent.record.displaced && move)
         throw Error(ExitCode::kUsage, torrent.place().string(), "is not its content any more",
                     "move the torrent without its content");
+    if (const fs::path place = fs::path(folder) / torrent.record.name;
+        torrent.is_source() && !client::is_there(place))
+        throw file_error(place.string(), ENOENT);
     std::error_code error;
     const std::string made = client::first_missing(folder).string();
     fs::create_directories(folder, error);
@@ -350,7 +382,7 @@ void SwarmEngine::relocate(TorrentNumber number, const std::string& folder, bool
     remove_spares();
     if (!move) {
         leave_swarm(torrent);
-        if (std::exchange(torrent.record.displaced, false)) {
+        if (std::exchange(torrent.record.displaced, false) || torrent.is_source()) {
             torrent.trouble = TroubleKind::kNone;
             torrent.trouble_text.clear();
         }

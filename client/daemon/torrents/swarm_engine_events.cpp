@@ -10,6 +10,7 @@
 #include "client/content/file_selection.hpp"
 #include "client/content/finish_move.hpp"
 #include "client/content/link_check.hpp"
+#include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
@@ -196,9 +197,10 @@ void SwarmEngine::recheck(Torrent& torrent) {
 void SwarmEngine::judge_foreign(Torrent& torrent) {
     const bool known = torrent.complete() || torrent.activity.state == TorrentActivity::State::kDownloading;
     if (!known) return;
+    const std::string differs = torrent.complete() ? places_.difference(torrent) : "";
     const Question question = std::exchange(torrent.question, {});
     const auto* const change = std::get_if<SeenToChange>(&question);
-    if (torrent.complete() && places_.has_right_sizes(torrent)) {
+    if (torrent.complete() && differs.empty()) {
         // What was asked for when it was added is settled.
         torrent.record.foreign = torrent.record.replaces = false;
         torrent.record.reuse.clear();
@@ -217,7 +219,10 @@ void SwarmEngine::judge_foreign(Torrent& torrent) {
             remove_leftovers(torrent);
         return saver_.touch(torrent);
     }
-    if (places_.only_lacks_files(torrent)) {
+    if (torrent.is_source())
+        return local_trouble(torrent, TroubleReason::kContentChanged,
+                             source_changed(torrent, change != nullptr ? change->what : differs));
+    if (differs.empty() && places_.only_lacks_files(torrent)) {
         torrent.record.foreign = false;
         choices_changed(torrent);
         swarm_.approve(torrent.swarm_id);
@@ -236,12 +241,12 @@ void SwarmEngine::judge_foreign(Torrent& torrent) {
             torrent, TroubleReason::kContentChanged,
             fmt::format("content changed: {}. Put the old content back, or start the torrent again to "
                         "have what is there replaced when that is complete",
-                        change->what));
+                        differs.empty() ? change->what : differs));
     // Somebody else's file under our name: only the user can say that it may be overwritten.
     local_trouble(torrent, TroubleReason::kPlaceTaken,
-                  fmt::format("{} is there already, with other content: move it away, or start the "
+                  fmt::format("{} is there already, with other content{}: move it away, or start the "
                               "torrent again to have it replaced when that is complete",
-                              torrent.content_path().string()));
+                              torrent.content_path().string(), differs.empty() ? "" : " (" + differs + ")"));
 }
 
 void SwarmEngine::joined(Torrent& torrent) {
@@ -258,7 +263,7 @@ void SwarmEngine::content_complete(Torrent& torrent) {
     const bool looking = torrent.look == Look::kAgain || torrent.look == Look::kJoiningToVerify;
     if ((chosen || looking) && !places_.has_all_wanted(torrent)) return;
     if (!torrent.record.staged) {
-        if (torrent.record.foreign && !places_.has_right_sizes(torrent)) return;
+        if (torrent.record.foreign && !places_.difference(torrent).empty()) return;
         if (!torrent.awaits_files()) return announce_done(torrent);
         if (!torrent.record.foreign) deliver_awaited(torrent);
         return;
@@ -274,12 +279,7 @@ void SwarmEngine::content_complete(Torrent& torrent) {
     }
     std::error_code error;
     if (fs::is_symlink(torrent.place(), error)) throw client::link_error(torrent.place());
-    if (!delivered) {
-        take_over_place(torrent);
-        torrent.work = Delivering{deliver(torrent)};
-    } else {
-        torrent.work = Delivering{};
-    }
+    torrent.work = delivered ? Delivering{} : Delivering{deliver(torrent)};
     swarm_.move(torrent.swarm_id, torrent.record.folder);
 }
 
@@ -305,6 +305,7 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
         }
     } else if (auto* const move = std::get_if<Relocating>(&work)) {
         space_.release(torrent.number());  // of the disk that it has left
+        move_tree_entries(torrent, torrent.record.moving_to);
         client::sync_move(torrent.record.folder, torrent.record.moving_to);
         removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
         torrent.record.folder = std::exchange(torrent.record.moving_to, {});

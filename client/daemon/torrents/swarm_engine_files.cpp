@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
 #include "client/content/link_check.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
+#include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
@@ -101,10 +103,14 @@ void SwarmEngine::deliver_awaited(Torrent& torrent) {
                            torrent.staging->noted_files() == files;
     if (!delivered) {
         // The swarm may not have heard of the choice yet; then the next look finds them.
-        const bool there = std::all_of(files.begin(), files.end(), [&](const std::string& file) {
-            return client::is_there(torrent.staging->content(record.name) / file);
+        manifest::Manifest chosen;
+        for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+            if (awaited.contains(number)) chosen.files.push_back(file);
         });
-        if (!there) return;
+        const fs::path staged = torrent.staging->content(record.name);
+        if (!manifest::compare_tree(chosen, staged, manifest::Match::kBytes).empty()) return;
+        if (const Torrent* const source = places_.source_at(torrent)) throw source_is_read_only(*source);
+        client::finish_tree(chosen, staged, manifest::Match::kTree);
         if (const auto link = client::link_in_the_way(record.folder, {}, *facts))
             throw client::link_error(*link);
         for (const std::string& file : files) {
@@ -116,6 +122,7 @@ void SwarmEngine::deliver_awaited(Torrent& torrent) {
         }
         torrent.staging->deliver_files(record.name, files, old_content(record));
     }
+    if (torrent.wants_all()) client::create_tree_entries(*facts, torrent.place());
     Delivering delivery;
     for (std::uint32_t number = 0; number < torrent.files; ++number)
         delivery.placed.push_back(torrent.placed(number) || awaited.contains(number));

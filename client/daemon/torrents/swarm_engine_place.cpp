@@ -10,6 +10,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_move.hpp"
+#include "client/content/finish_tree.hpp"
 #include "client/content/link_check.hpp"
 #include "client/content/overlap.hpp"
 #include "client/content/remove_content.hpp"
@@ -51,12 +52,14 @@ void SwarmEngine::choose_place(Torrent& torrent, const std::string& name) {
     std::error_code error;
     // New content is made beside its place under a temporary name; content that is there already is checked
     // where it is.
-    torrent.record.staged = !fs::exists(fs::symlink_status(fs::path(torrent.record.folder) / name, error));
+    torrent.record.staged = !torrent.is_source() &&
+                            !fs::exists(fs::symlink_status(fs::path(torrent.record.folder) / name, error));
 }
 
 void SwarmEngine::begin_update(Torrent& torrent) {
     TorrentRecord& record = torrent.record;
     if (const auto link = places_.find_link(torrent)) throw client::link_error(*link);
+    places_.require_replaceable(torrent);
     leave_swarm(torrent);
     record.have = {};
     record.swarm_state = {};
@@ -131,6 +134,7 @@ void SwarmEngine::move_finished(Torrent& torrent, const std::exception_ptr& fail
         TorrentRecord& record = torrent.record;
         const std::string to = std::exchange(record.moving_to, {});
         if (!failure) {
+            move_tree_entries(torrent, to);
             torrent.hidden_folder().remove_leftovers();
             removals_.leave_made_folders(record.folder, std::exchange(record.made_folder, {}));
             record.folder = to;
@@ -143,6 +147,12 @@ void SwarmEngine::move_finished(Torrent& torrent, const std::exception_ptr& fail
         join_swarm(torrent, store_.manifest(record.number).value_or(""));
         if (failure) std::rethrow_exception(failure);
     });
+}
+
+void SwarmEngine::move_tree_entries(const Torrent& torrent, const std::string& folder) const {
+    if (torrent.record.staged || !torrent.record.placed.empty()) return;
+    if (const auto facts = facts_of(store_, torrent))
+        client::move_tree_entries(*facts, torrent.place(), fs::path(folder) / torrent.record.name);
 }
 
 void SwarmEngine::distrust_held_blocks(Torrent& torrent) {
@@ -163,17 +173,21 @@ client::OldContent SwarmEngine::old_content(const TorrentRecord& record) const {
 std::vector<bool> SwarmEngine::deliver(Torrent& torrent) {
     const TorrentRecord& record = torrent.record;
     const client::OldContent old = old_content(record);
-    if (std::none_of(record.file_choices.begin(), record.file_choices.end(), is_unwanted)) {
+    places_.require_replaceable(torrent);
+    manifest::Manifest wanted =
+        manifest::parse_manifest(store_.manifest(record.number).value_or(""), record.name);
+    keep_wanted(wanted, record.file_choices);
+    client::finish_tree(wanted, torrent.content_path(),
+                        torrent.wants_all() ? manifest::Match::kExact : manifest::Match::kTree);
+    take_over_place(torrent);
+    if (torrent.wants_all()) {
         torrent.staging->deliver(record.name, old, client::Durable::kLater);
         return {};
     }
     std::vector<bool> placed;
     for (std::size_t file = 0; file < torrent.files; ++file) placed.push_back(torrent.wants(file));
     std::vector<std::string> files;
-    if (auto facts = facts_of(store_, torrent)) {
-        keep_wanted(*facts, record.file_choices);
-        for (const manifest::FileEntry& file : facts->files) files.push_back(file.path);
-    }
+    for (const manifest::FileEntry& file : wanted.files) files.push_back(file.path);
     torrent.staging->deliver_files(record.name, files, old);
     return placed;
 }
@@ -181,7 +195,8 @@ std::vector<bool> SwarmEngine::deliver(Torrent& torrent) {
 void SwarmEngine::watch(Torrent& torrent, const manifest::Manifest& facts) {
     manifest::Manifest wanted = facts;
     keep_wanted(wanted, torrent.record.file_choices);
-    torrent.watch = std::make_unique<client::ContentWatch>(wanted, torrent.place());
+    torrent.watch = std::make_unique<client::ContentWatch>(wanted, torrent.place(),
+                                                           torrent.record.role == TorrentRole::kRelease);
     const std::uint64_t now = torrent.watch->mark();
     if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
 }
@@ -195,6 +210,9 @@ void SwarmEngine::watch(Torrent& torrent) {
 
 void SwarmEngine::content_touched(TorrentNumber number) {
     Torrent& torrent = torrents_.at(number);
+    const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
+    if (const std::string differs = release ? places_.difference(torrent) : ""; !differs.empty())
+        return doubt(torrent, differs);
     torrent.watch.reset();
     watch(torrent);
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/daemon/torrents/manifest_files.hpp"
+
 namespace shoal::daemon {
 
 namespace fs = std::filesystem;
@@ -10,6 +12,21 @@ using client::TorrentActivity;
 
 bool Torrent::wants(std::size_t file) const {
     return file >= record.file_choices.size() || record.file_choices[file] >= -1;
+}
+
+bool Torrent::wants_all() const {
+    return std::none_of(record.file_choices.begin(), record.file_choices.end(), is_unwanted);
+}
+
+manifest::Match Torrent::match() const {
+    using manifest::Match;
+    if (is_source() || record.staged) return Match::kBytes;
+    if (record.role == TorrentRole::kRelease || record.replaces)
+        return wants_all() ? Match::kExact : Match::kTree;
+    // A user who changes a mode or a link after the download does not stop the seeding by that.
+    const bool asked = std::holds_alternative<AskedByUser>(question) ||
+                       (trouble == TroubleKind::kLocal && trouble_reason == TroubleReason::kPlaceTaken);
+    return record.done_at == 0 || asked ? Match::kTree : Match::kBytes;
 }
 
 bool Torrent::placed(std::size_t file) const {

@@ -18,6 +18,7 @@
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/swarm/torrent_activity.hpp"
 #include "client/webseed/web_seeds.hpp"
+#include "torrentgen/manifest/tree.hpp"
 
 namespace shoal::daemon {
 
@@ -140,7 +141,11 @@ struct Torrent {
     /// Are its files made ready before it joins the swarm?
     [[nodiscard]] bool preparing() const { return is<Copying>() || is<FinishingMove>(); }
     [[nodiscard]] bool joining() const { return look == Look::kJoining || look == Look::kJoiningToVerify; }
+    [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
     [[nodiscard]] bool wants(std::size_t file) const;
+    [[nodiscard]] bool wants_all() const;
+    /// How closely what is in its place must match the manifest to count as its content.
+    [[nodiscard]] manifest::Match match() const;
     /// Of content that is not staged.
     [[nodiscard]] bool placed(std::size_t file) const;
     /// @param placed  as record.placed, one a file

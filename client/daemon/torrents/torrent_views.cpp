@@ -82,6 +82,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
             if (peer.rate_up > 0) ++view.peers_receiving;
         }
     }
+    view.role = torrent.record.role;
     view.displaced = torrent.record.displaced;
     view.trouble = torrent.trouble;
     if (torrent.trouble == TroubleKind::kLocal)

@@ -3,11 +3,16 @@
 #include <libtorrent/disk_interface.hpp>
 #include <libtorrent/fwd.hpp>
 #include <libtorrent/io_context.hpp>
+#include <libtorrent/storage_defs.hpp>
 #include <memory>
 
 #include "client/swarm/disk/disk_times.hpp"
 
 namespace shoal::client::disk {
+
+/// As a torrent's storage mode, this makes every write to its files fail with EROFS. The mode is the only
+/// setting that libtorrent passes through to the disk, and this disk never preallocates.
+inline constexpr lt::storage_mode_t kReadOnly = lt::storage_mode_allocate;
 
 /// For lt::session_params::disk_io_constructor, with the counters that it fills. How it differs from
 /// libtorrent's own:

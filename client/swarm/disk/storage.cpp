@@ -9,6 +9,8 @@
 #include <climits>
 #include <cstring>
 
+#include "client/swarm/disk/disk_io.hpp"
+
 namespace shoal::client::disk {
 namespace {
 
@@ -54,6 +56,7 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
     : files_(params.files),
       renamed_(params.mapped_files ? std::make_unique<lt::file_storage>(*params.mapped_files) : nullptr),
       open_files_(open_files),
+      read_only_(params.mode == kReadOnly),
       folder_(params.path),
       parts_name_(fmt::format(".{}.parts", hex(params.info_hash))),
       choices_(params.priorities) {}
@@ -97,6 +100,10 @@ std::string Storage::parts_path() const {
 }
 
 OpenFiles::File Storage::open(lt::file_index_t file, bool for_writing, lt::storage_error& error) {
+    if (for_writing && read_only_) {
+        fail(error, EROFS, file, lt::operation_t::file_open);
+        return {};
+    }
     const int index = static_cast<int>(file);
     if (OpenFiles::File known = open_files_.find(this, index, for_writing)) return known;
     const bool executable = bool(files_.file_flags(file) & lt::file_storage::flag_executable);

@@ -54,7 +54,7 @@ class Storage {
     /// Tells the kernel that this will be read soon and in order.
     void will_read(std::int64_t offset, std::int64_t bytes);
 
-    /// Makes what needs no content (empty files, links) and compares what is there with the resume data.
+    /// Compares what is there with the resume data. Empty files and links are left to the owner.
     lt::status_t check(const lt::add_torrent_params* resume, const std::vector<std::string>& links,
                        lt::storage_error& error);
     lt::status_t move(const std::string& folder, lt::move_flags_t flags, lt::storage_error& error);
@@ -92,7 +92,6 @@ class Storage {
 
     // storage_files.cpp: everything but reading and writing
     lt::status_t prepare(lt::storage_error& error);
-    bool make_empty(lt::file_index_t file, lt::storage_error& error) const;
     bool link_files(const std::vector<std::string>& links, bool& linked, lt::storage_error& error) const;
     bool as_recorded(const lt::add_torrent_params& resume, lt::storage_error& error) const;
     [[nodiscard]] bool has_any_file() const;
@@ -111,6 +110,7 @@ class Storage {
     const lt::file_storage& files_;
     std::unique_ptr<lt::file_storage> renamed_;
     OpenFiles& open_files_;
+    const bool read_only_;
     std::string folder_;
     std::string parts_name_;
     lt::aux::vector<lt::download_priority_t, lt::file_index_t> choices_;

@@ -80,7 +80,7 @@ lt::status_t Storage::prepare(lt::storage_error& error) {
     in_parts_.clear();
     lt::status_t result{};
     for (const lt::file_index_t file : files().file_range()) {
-        if (files().pad_file_at(file)) continue;
+        if (files().pad_file_at(file) || (files().file_size(file) == 0 && wanted(file))) continue;
         const std::int64_t size = size_of(path_of(file));
         if (size == -2) {
             fail(error, errno, file, lt::operation_t::file_stat);
@@ -88,8 +88,7 @@ lt::status_t Storage::prepare(lt::storage_error& error) {
         }
         if (size > files().file_size(file)) result = result | lt::status_t::oversized_file;
         if (wanted(file)) {
-            if (files().file_size(file) == 0 && !make_empty(file, error)) return result;
-            if (size >= 0 || !left_in_parts(file)) continue;
+            if (size >= 0 || read_only_ || !left_in_parts(file)) continue;
             // Killed when it was chosen. Which of its pieces were there, its owner may not know.
             if (!take_out_of_parts(file, error)) return result;
             result = result | lt::status_t::need_full_check;
@@ -100,31 +99,6 @@ lt::status_t Storage::prepare(lt::storage_error& error) {
         }
     }
     return result;
-}
-
-bool Storage::make_empty(lt::file_index_t file, lt::storage_error& error) const {
-    const std::string path = path_of(file);
-    if (exists(path)) return true;
-    if (const auto reason = make_parents(path)) {
-        fail(error, reason.value(), file, lt::operation_t::mkdir);
-        return false;
-    }
-    if (files().file_flags(file) & lt::file_storage::flag_symlink) {
-        const fs::path link = files().file_path(file);
-        const std::string to =
-            fs::path(files().symlink(file)).lexically_relative(link.parent_path()).string();
-        if (::symlink(to.c_str(), path.c_str()) == 0) return true;
-        fail(error, errno, file, lt::operation_t::symlink);
-        return false;
-    }
-    const bool executable = bool(files().file_flags(file) & lt::file_storage::flag_executable);
-    const int made = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, executable ? 0777 : 0666);
-    if (made < 0) {
-        fail(error, errno, file, lt::operation_t::file_open);
-        return false;
-    }
-    ::close(made);
-    return true;
 }
 
 bool Storage::link_files(const std::vector<std::string>& links, bool& linked,
@@ -268,8 +242,7 @@ void Storage::choose(lt::aux::vector<lt::download_priority_t, lt::file_index_t>&
         const bool is_wanted = choices[file] != lt::dont_download;
         bool moved = true;
         if (!was_wanted && is_wanted) {
-            moved = (!in_parts(file) || take_out_of_parts(file, error)) &&
-                    (files().file_size(file) > 0 || make_empty(file, error));
+            moved = !in_parts(file) || take_out_of_parts(file, error);
         } else if (was_wanted && !is_wanted && size_of(path_of(file)) < 0) {
             mark_in_parts(file);
         } else if (was_wanted && !is_wanted && hidden(file)) {
