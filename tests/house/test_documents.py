@@ -6,8 +6,8 @@ import unittest
 
 import house
 
-# Dated pages tell what was there on that day.
-DATED = re.compile(r"docs/measurements/\d{4}-\d\d-\d\d-")
+# 2026-12-26, 2026_12_26, 2026.12.26 or 20261226, but no digits within a hash.
+DATE = re.compile(r"(?<![0-9a-f])20\d\d([-_.]?)(0[1-9]|1[0-2])\1(0[1-9]|[12]\d|3[01])(?![0-9a-f])")
 # Pages that explain code name its classes; the others name what a user sees.
 OF_CODE = ("docs/architecture.md", "docs/fan-out.md")
 FOLDERS = ("bench", "channel", "client", "cmake", "common", "docs", "examples", "packaging", "tests", "torrentgen", "tracker")
@@ -59,8 +59,6 @@ class Documents(unittest.TestCase):
 
     def test_named_files_are_there(self):
         for path in documents():
-            if DATED.match(str(path)):
-                continue
             for name in re.findall(r"`((?:%s)/[\w./*{},-]*)`" % "|".join(FOLDERS), text_of(path)):
                 with self.subTest(f"{path}: {name}"):
                     self.assertTrue(any(glob.glob(str(house.ROOT / one)) for one in alternatives(name)), "it is not there")
@@ -73,13 +71,8 @@ class Documents(unittest.TestCase):
                 with self.subTest(f"{path}: {name}"):
                     self.assertEqual(set(name.split("::")) - words, set(), "no source knows it")
 
-    def test_measurements_say_where_they_come_from(self):
-        pages = [path for path in documents() if DATED.match(str(path))]
-        self.assertGreater(len(pages), 5)
-        for path in pages:
-            heads = set(re.findall(r"^\| ([a-z ]+?)s? \| \S.* \|$", text_of(path), re.MULTILINE))
-            with self.subTest(str(path)):
-                self.assertEqual({"date", "machine", "written down in", "command"} - heads, set())
+    def test_no_file_has_a_date_in_its_name(self):
+        self.assertEqual([str(path) for path in house.files() if DATE.search(str(path))], [])
 
 
 def alternatives(name):

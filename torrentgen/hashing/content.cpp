@@ -96,6 +96,8 @@ bool ContentReader::read_from_file(std::byte* out, std::size_t size, std::uint64
     return size == 0;
 }
 
+// mmap would save at most a tenth of the processor time, and a file that is truncated while it is mapped
+// would end the program with SIGBUS instead of an error that names the file.
 ssize_t ContentReader::read_some(std::byte* out, std::size_t size, std::uint64_t offset) {
     if (!policy_.cold.load(std::memory_order_relaxed)) {
         iovec part{out, size};

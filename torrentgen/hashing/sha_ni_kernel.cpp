@@ -1,6 +1,8 @@
 // Compiled with -msha -msse4.1; called only where the processor has both. One message keeps the SHA unit
 // waiting for its own last result (6 clocks for four rounds of SHA-1, of which the unit is busy 2); more of
 // them fill those gaps. Never -mavx: 256-bit instructions among these made a Zen 3 a hundred times slower.
+// On that processor SHA-1 is fastest with five lanes. SHA-256 is about as fast with three as with four, and
+// four divide the blocks of a step evenly.
 #include <immintrin.h>
 
 #include <utility>

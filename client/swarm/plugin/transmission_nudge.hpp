@@ -15,8 +15,8 @@
 /// Twice a second Transmission looks whether there is something to send, and sends what it had there the time
 /// before. So its requests leave once a second, six times as many each time, and a fast link idles for
 /// seconds. They leave at once where something waits already. So it is asked for metadata that does not exist
-/// (BEP 9): it says no to one question each time it looks, and its requests leave twice a second. Measured:
-/// docs/measurements/2026-12-20-clients.md.
+/// (BEP 9): it says no to one question each time it looks, and its requests leave twice a second. See
+/// docs/interop.md.
 namespace shoal::client {
 
 class TransmissionNudge : public libtorrent::torrent_plugin {
