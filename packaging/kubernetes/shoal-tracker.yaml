@@ -63,7 +63,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: tracker
-          image: shoal-tracker:0.1.0
+          image: shoal-tracker:0.2.0
           ports:
             - {name: http, containerPort: 6969, protocol: TCP}
             - {name: udp, containerPort: 6969, protocol: UDP}

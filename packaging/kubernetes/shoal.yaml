@@ -59,7 +59,7 @@ spec:
             - {name: state, mountPath: /state}
       containers:
         - name: daemon
-          image: shoal:0.1.0
+          image: shoal:0.2.0
           ports:
             - {name: peers, containerPort: 6881, hostPort: 6881, protocol: TCP}
             - {name: metrics, containerPort: 9190, hostPort: 9190, protocol: TCP}
