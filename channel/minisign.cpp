@@ -9,6 +9,8 @@
 
 #include "common/base64.hpp"
 #include "common/error.hpp"
+#include "common/text.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::channel {
 namespace {
@@ -44,7 +46,7 @@ class Fields {
     std::string_view rest_;
 };
 
-/// The lines of a file; nothing where it has another number of them or one is not ended.
+/// The lines of a signature; nothing where it has another number of them or one is not ended.
 std::optional<std::vector<std::string_view>> lines_of(std::string_view text, std::size_t count) {
     std::vector<std::string_view> out;
     while (!text.empty() && out.size() <= count) {
@@ -65,9 +67,22 @@ std::optional<std::string> decoded(std::string_view line, std::size_t size) {
     return bytes;
 }
 
+/// The key in a .pub or .key file. Unlike a signature, such a file may have been through an editor.
+std::optional<std::string> key_bytes(std::string_view file, std::string_view source, std::size_t size) {
+    std::string text = decode_text(file, source);
+    std::vector<std::string_view> lines;
+    for_each_entry(text, [&lines](const TextLine& line) { lines.push_back(line.text); });
+    const bool well_formed = lines.size() == 2 && lines.front().starts_with(trimmed(kUntrusted));
+    auto bytes = well_formed ? decoded(lines.back(), size) : std::nullopt;
+    forget(text.data(), text.size());
+    return bytes;
+}
+
+/// Tabs are allowed because minisign's default trusted comment has them.
 bool one_clean_line(std::string_view text) {
-    return text.size() <= kMostComment &&
-           std::none_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
+    return text.size() <= kMostComment && std::none_of(text.begin(), text.end(), [](char c) {
+               return c != '\t' && static_cast<unsigned char>(c) < ' ';
+           });
 }
 
 std::string with_comment(const Signature& signature, std::string_view comment) {
@@ -126,9 +141,7 @@ std::string write_public_key(const PublicKey& key) {
 
 PublicKey read_public_key(std::string_view text, std::string_view source) {
     constexpr std::size_t kSize = 2 + 8 + 32;
-    const auto lines = lines_of(text, 2);
-    const auto bytes =
-        lines && lines->front().starts_with(kUntrusted) ? decoded(lines->back(), kSize) : std::nullopt;
+    const auto bytes = key_bytes(text, source, kSize);
     if (!bytes)
         refuse_key(source, "it is not a public key of minisign's form",
                    "name the .pub file that 'shoal key new' or 'minisign -G' has written");
@@ -158,9 +171,7 @@ std::string write_secret_key(const SecretKey& key) {
 
 SecretKey read_secret_key(std::string_view text, std::string_view source) {
     constexpr std::size_t kSize = 2 + 2 + 2 + kSaltAndLimits + 8 + 32 + 32 + kChecksum;
-    const auto lines = lines_of(text, 2);
-    auto bytes =
-        lines && lines->front().starts_with(kUntrusted) ? decoded(lines->back(), kSize) : std::nullopt;
+    auto bytes = key_bytes(text, source, kSize);
     if (!bytes)
         refuse_key(source, "it is not a secret key of minisign's form",
                    "name the .key file that 'shoal key new' or 'minisign -G -W' has written");

@@ -28,6 +28,7 @@ add_library(shoal_common STATIC
   stop_signal.cpp
   sync_file_systems.cpp
   text.cpp
+  text_file.cpp
   url_secrets.cpp
   units.cpp
   wake_event.cpp

@@ -13,6 +13,8 @@
 #include "common/bencode_writer.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/text.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::client {
 
@@ -34,16 +36,26 @@ fs::path file_of(const std::string& name_or_path) {
     return path;
 }
 
+/// A channel file is bencoded, so only what an editor adds around it can be undone.
+std::string read_channel_bytes(const fs::path& path) {
+    const std::string bytes = read_file(path, channel::kMaxChannelFileBytes);
+    if (is_utf16(bytes) || bytes.find("minisign secret key\r") != std::string::npos)
+        throw Error(ExitCode::kRefused, path.string(),
+                    is_utf16(bytes) ? "it was converted to UTF-16" : "its line breaks were converted",
+                    "it is a binary file: copy it again without conversion");
+    return std::string(trimmed(without_byte_order_mark(bytes)));
+}
+
 }  // namespace
 
 DraftFile load_draft(const std::string& name_or_path) {
     const fs::path path = file_of(name_or_path);
-    return {path, channel::RootDraft(read_file(path, channel::kMaxChannelFileBytes), path.string())};
+    return {path, channel::RootDraft(read_channel_bytes(path), path.string())};
 }
 
 ChannelFile load_channel(const std::string& name_or_path) {
     const fs::path path = file_of(name_or_path);
-    return {path, channel::read_signed_root(read_file(path, channel::kMaxChannelFileBytes), path.string())};
+    return {path, channel::read_signed_root(read_channel_bytes(path), path.string())};
 }
 
 ChannelFile load_newest_channel(const std::string& name_or_path,

@@ -5,7 +5,7 @@
 #include "client/source/resolve.hpp"
 #include "common/cli/options.hpp"
 #include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::client {
 
@@ -59,7 +59,7 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
 
 std::string read_pem(const std::filesystem::path& path, const std::string& what) {
     constexpr std::size_t kMaxBytes = 1u << 20;
-    std::string text = read_file(path, kMaxBytes);
+    std::string text = read_text_file(path, kMaxBytes);
     if (text.find(what + "-----") == std::string::npos)
         throw Error(ExitCode::kUsage, path.string(), "holds no " + what, "a PEM file is needed");
     return text;

@@ -9,8 +9,10 @@
 #include <cstring>
 #include <exception>
 
+#include "client/source/magnet.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -24,6 +26,28 @@ constexpr std::size_t kAtOnce = 8;  // whoever waits for the caller's thread get
 /// "model.torrent" -> "model.reuse"
 std::string reuse_name(const std::string& name) {
     return fs::path(name).stem().string() + ".reuse";
+}
+
+/// The one entry of a .magnet or .reuse file.
+std::string only_entry(const fs::path& file, std::string_view what) {
+    constexpr std::size_t kMaxBytes = 1U << 20U;
+    const std::string name = file.filename().string();
+    std::string entry;
+    for_each_entry(decode_text(read_file(file, kMaxBytes), name), [&](const TextLine& line) {
+        if (!entry.empty())
+            throw Error(ExitCode::kUsage, fmt::format("{}:{}", name, line.number),
+                        fmt::format("the file has more than one {}", what), "write one in each file");
+        entry = listed_path(line, file.parent_path());
+    });
+    if (entry.empty()) throw Error(ExitCode::kUsage, name, fmt::format("the file has no {}", what));
+    return entry;
+}
+
+std::string watched_content(const fs::path& file) {
+    if (file.extension() != ".magnet") return read_file(file, kMostManifestBytes);
+    const std::string entry = only_entry(file, "magnet link");
+    const std::string link = client::as_magnet(entry);
+    return link.empty() ? entry : link;
 }
 
 void write_reason(const fs::path& folder, const std::string& name, const std::string& reason) {
@@ -101,7 +125,7 @@ std::vector<WatchResult> WatchFolder::take_settled(SystemTime now, const Take& t
 WatchResult WatchFolder::take_one(const std::string& name, const Take& take) {
     WatchResult result{name, {}, {}};
     try {
-        take(name, read_file(folder_ / name, kMostManifestBytes));
+        take(name, watched_content(folder_ / name));
     } catch (const std::exception& error) {
         result.refused = error.what();
     }
@@ -126,8 +150,7 @@ std::string WatchFolder::older_version(const std::string& name) const {
     const fs::path path = reuse_name(name);
     std::error_code error;
     if (fs::symlink_status(folder_ / path, error).type() != fs::file_type::regular) return {};
-    std::string older = read_file(folder_ / path, PATH_MAX);
-    older.erase(older.find_last_not_of(" \t\r\n") + 1);
+    std::string older = only_entry(folder_ / path, "path");
     if (!fs::path(older).is_absolute())
         throw Error(ExitCode::kUsage, path.string(), "does not hold an absolute path");
     return older;

@@ -3,21 +3,18 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <set>
 #include <sstream>
 #include <thread>
+#include <utility>
 
-#include "common/file_io.hpp"
+#include "common/text.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::remote {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string trimmed(const std::string& text) {
-    const auto begin = text.find_first_not_of(" \t\r");
-    if (begin == std::string::npos) return {};
-    return text.substr(begin, text.find_last_not_of(" \t\r") + 1 - begin);
-}
 
 /// The path that `text` names a file of hosts by; empty where it is an address.
 fs::path hosts_file(const std::string& text) {
@@ -31,7 +28,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
     std::vector<std::string> parts;
     std::istringstream stream(text);
     for (std::string part; std::getline(stream, part, separator);) {
-        if (std::string word = trimmed(part); !word.empty()) parts.push_back(std::move(word));
+        if (const std::string_view word = trimmed(part); !word.empty()) parts.emplace_back(word);
     }
     return parts;
 }
@@ -44,11 +41,11 @@ struct Line {
 std::vector<Line> addresses_in(const fs::path& file) {
     constexpr std::size_t kMaxBytes = 16u << 20;
     std::vector<Line> addresses;
-    for (const std::string& line : split(read_file(file, kMaxBytes), '\n')) {
-        const std::string words = trimmed(line.substr(0, line.find('#')));
-        const auto blank = std::min(words.find_first_of(" \t"), words.size());
-        if (!words.empty()) addresses.push_back({words.substr(0, blank), trimmed(words.substr(blank))});
-    }
+    for_each_entry(read_text_file(file, kMaxBytes), [&](const TextLine& line) {
+        const std::string_view words = line.text.substr(0, line.text.find('#'));
+        const std::string_view address = words.substr(0, words.find_first_of(" \t"));
+        addresses.push_back({std::string(address), std::string(trimmed(words.substr(address.size())))});
+    });
     if (addresses.empty())
         throw Error(ExitCode::kUsage, file.string(), "names no daemon", "write one address a line");
     return addresses;
@@ -58,13 +55,11 @@ std::vector<Line> addresses_in(const fs::path& file) {
 
 std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
     std::vector<RpcAddress> daemons;
+    std::set<std::pair<std::string, std::string>> seen;
     const auto add = [&](const std::string& text, const std::string& site = {}) {
         RpcAddress address = parse_rpc_address(text);
         address.site = site;
-        const auto same = [&](const RpcAddress& one) {
-            return one.url == address.url && one.unix_socket == address.unix_socket;
-        };
-        if (std::none_of(daemons.begin(), daemons.end(), same)) daemons.push_back(std::move(address));
+        if (seen.emplace(address.url, address.unix_socket).second) daemons.push_back(std::move(address));
     };
     for (const std::string& text : texts) {
         if (const fs::path file = hosts_file(text); !file.empty()) {

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
-#include <sstream>
 #include <system_error>
 #include <unordered_set>
 #include <utility>
 
 #include "client/source/torrent_source.hpp"
 #include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/text_file.hpp"
 #include "torrentgen/manifest/find_manifests.hpp"
 #include "torrentgen/manifest/manifest.hpp"
 
@@ -30,11 +29,8 @@ std::vector<std::string> named_torrents(const std::vector<std::string>& torrents
     for (const std::string& torrent : torrents) add(torrent);
     if (!list.empty()) {
         constexpr std::size_t kMaxBytes = 256u << 20;
-        std::istringstream lines(read_file(list, kMaxBytes));
-        for (std::string line; std::getline(lines, line);) {
-            if (line.ends_with('\r')) line.pop_back();
-            if (!line.empty() && !line.starts_with('#')) add(line);
-        }
+        for_each_entry(read_text_file(list, kMaxBytes),
+                       [&](const TextLine& line) { add(std::string(listed_path(line))); });
     }
     if (all.empty())
         throw Error(ExitCode::kUsage, "TORRENT", "is missing",

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::http {
 namespace {
@@ -31,8 +31,8 @@ void narrow(CertificateValidity& validity, const X509* certificate) {
 std::shared_ptr<boost::asio::ssl::context> make_tls_context(const TlsFiles& files) {
     namespace ssl = boost::asio::ssl;
     constexpr std::size_t kMostBytes = 1 << 20;
-    const std::string chain = read_file(files.certificate, kMostBytes);
-    const std::string key = read_file(files.key, kMostBytes);
+    const std::string chain = read_text_file(files.certificate, kMostBytes);
+    const std::string key = read_text_file(files.key, kMostBytes);
     auto context = std::make_shared<ssl::context>(ssl::context::tls_server);
     context->set_options(ssl::context::default_workarounds | ssl::context::no_sslv2 | ssl::context::no_sslv3 |
                          ssl::context::no_tlsv1 | ssl::context::no_tlsv1_1 | ssl::context::no_compression);

@@ -73,6 +73,22 @@ TEST(Minisign, ASignatureWithAnyBitChangedVerifiesNothing) {
     });
 }
 
+TEST(Minisign, ReadsKeysAsEditorsSaveThem) {
+    const auto edited = [](std::string text) {
+        text.insert(text.size() - 1, " \t");
+        return "\xef\xbb\xbf# of the fleet\r\n" + text + "\r\n\n";
+    };
+    EXPECT_EQ(write_public_key(read_public_key(edited(kPublicFile), "a.pub")), kPublicFile);
+    EXPECT_EQ(write_public_key(read_secret_key(edited(kSecretFile), "a.key").public_key()), kPublicFile);
+}
+
+TEST(Minisign, TakesTheTabsOfItsProgramsDefaultComment) {
+    const std::string comment = "timestamp:1700000000\tfile:root\thashed";
+    const FileSignature read = read_signature(write_signature(sign_file("x", comment, key(1))), "it");
+    EXPECT_EQ(read.trusted_comment, comment);
+    EXPECT_TRUE(verifies("x", read, key(1).public_key()));
+}
+
 TEST(Minisign, RefusesWhatIsNoKey) {
     for (const std::string text :
          {"", "\n\n", "untrusted comment: x\n",

@@ -42,6 +42,19 @@ TEST_F(SecretFile, IsTheFirstLine) {
     EXPECT_EQ(read_secret(write("c", "no line end", 0440)), "no line end");
 }
 
+TEST_F(SecretFile, IsNeverACommentOrItsSurroundingBlanks) {
+    EXPECT_EQ(read_secret(write("a", "# user:password\n\n fleet:s3cret \t\r\n")), "fleet:s3cret");
+    EXPECT_EQ(read_secret(write("b", "#old-token\nnew-token\n")), "new-token");
+    for (const char* text : {"# user:password\n", "#put the token here\n", "####\n# token\n", "\n#x\n"})
+        refused(write("c", text), ExitCode::kUsage, "nothing but blank lines and comments");
+}
+
+TEST_F(SecretFile, MayContainOrBeginWithAHash) {
+    EXPECT_EQ(read_secret(write("a", "fleet:a # b#c\n")), "fleet:a # b#c");
+    EXPECT_EQ(read_secret(write("b", "#s3cret\n")), "#s3cret");
+    EXPECT_EQ(read_secret(write("c", "#s3cret\n# of the fleet\n")), "#s3cret");
+}
+
 TEST_F(SecretFile, MustHoldSomethingThatNotEverybodyMayRead) {
     refused(write("a", "s3cret\n", 0644), ExitCode::kUsage, "everybody");
     refused(write("b", " \n"), ExitCode::kUsage, "nothing");

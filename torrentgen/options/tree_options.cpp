@@ -6,6 +6,7 @@
 #include "common/cli/choice.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::torrentgen {
 namespace {
@@ -13,14 +14,20 @@ namespace {
 using manifest::Symlinks;
 
 /// One path a line, or separated by NUL as `find -print0` writes them.
-std::vector<std::string> read_list(const std::string& file) {
+std::vector<std::string> read_list(const std::string& file, const std::filesystem::path& content) {
     constexpr std::size_t kMaxBytes = 256u << 20;
     const std::string text = read_file(file, kMaxBytes);
-    const char separator = text.find('\0') == std::string::npos ? '\n' : '\0';
     std::vector<std::string> paths;
+    if (is_utf16(text) || text.find('\0') == std::string::npos) {
+        for_each_line(decode_text(text, file), [&](const TextLine& line) {
+            if (const std::string_view path = listed_path(line, content); !path.empty())
+                paths.emplace_back(path);
+        });
+        return paths;
+    }
     std::size_t start = 0;
     while (start < text.size()) {
-        const std::size_t end = std::min(text.find(separator, start), text.size());
+        const std::size_t end = std::min(text.find('\0', start), text.size());
         if (end > start) paths.push_back(text.substr(start, end - start));
         start = end + 1;
     }
@@ -79,7 +86,7 @@ void apply_tree_options(const TreeOptions& options, Selects selects, manifest::C
     create.symlinks = options.symlinks.value_or(create.whole_tree ? Symlinks::kKeep : Symlinks::kSkip);
     create.include = options.include;
     create.exclude = options.exclude;
-    if (listed) create.only = read_list(options.from_list);
+    if (listed) create.only = read_list(options.from_list, create.content);
 }
 
 }  // namespace shoal::torrentgen

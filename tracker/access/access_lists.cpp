@@ -10,13 +10,13 @@
 #include <utility>
 
 #include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::tracker {
 namespace {
 
 constexpr std::size_t kMaxFile = std::size_t{256} << 20;
-constexpr std::string_view kSpace = " \t\r";
+constexpr std::string_view kSpace = " \t";
 
 std::string_view take_word(std::string_view& line) {
     line.remove_prefix(std::min(line.size(), line.find_first_not_of(kSpace)));
@@ -29,22 +29,14 @@ std::string_view take_word(std::string_view& line) {
 /// @param take  gets the first word and the rest; returns what is wrong, or an empty text
 void read_lines(const std::filesystem::path& file,
                 const std::function<std::string_view(std::string_view, std::string_view)>& take) {
-    const std::string content = read_file(file, kMaxFile);
-    std::string_view rest(content);
-    constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";  // which some editors write
-    if (rest.starts_with(kByteOrderMark)) rest.remove_prefix(kByteOrderMark.size());
-    for (std::size_t number = 1; !rest.empty(); ++number) {
-        const auto end = std::min(rest.size(), rest.find('\n'));
-        std::string_view line = rest.substr(0, end);
-        rest.remove_prefix(std::min(rest.size(), end + 1));
-        line = line.substr(0, line.find('#'));
-        const std::string_view word = take_word(line);
-        if (word.empty()) continue;
-        const std::string_view problem = take(word, line);
-        if (problem.empty()) continue;
-        throw Error(ExitCode::kUsage, fmt::format("{}:{}", file.native(), number), problem,
+    for_each_entry(read_text_file(file, kMaxFile), [&](const TextLine& line) {
+        std::string_view rest = line.text.substr(0, line.text.find('#'));
+        const std::string_view word = take_word(rest);
+        const std::string_view problem = take(word, rest);
+        if (problem.empty()) return;
+        throw Error(ExitCode::kUsage, fmt::format("{}:{}", file.native(), line.number), problem,
                     "correct the line, or remove it");
-    }
+    });
 }
 
 bool key_is_well_formed(std::string_view key) {
@@ -82,6 +74,7 @@ std::unordered_map<std::string, std::string> read_keys(const std::filesystem::pa
 
 std::vector<Token> read_tokens(const std::filesystem::path& file) {
     std::vector<Token> tokens;
+    std::unordered_set<std::string> secrets;
     read_lines(file, [&](std::string_view word, std::string_view rest) -> std::string_view {
         Token token;
         if (word == "read") token.role = Role::kRead;
@@ -92,9 +85,7 @@ std::vector<Token> read_tokens(const std::filesystem::path& file) {
         if (!key_is_well_formed(token.secret)) return "a token has 8 to 64 letters, digits, '-' or '_'";
         token.name = take_word(rest);
         if (token.name.empty()) return "a token needs a name behind it";
-        const bool twice = std::any_of(tokens.begin(), tokens.end(),
-                                       [&](const Token& other) { return other.secret == token.secret; });
-        if (twice) return "this token is there twice";
+        if (!secrets.insert(token.secret).second) return "this token is there twice";
         tokens.push_back(std::move(token));
         return {};
     });
