@@ -49,6 +49,38 @@ std::optional<double> byte_factor(std::string_view unit) {
     return prefix_factor(unit, true);
 }
 
+/// A rate's unit ("MB/s", "Mbps", "Gbit") -> factor in bytes a second.
+std::optional<double> rate_factor(std::string_view written) {
+    std::string unit = lower_case(written);
+    const bool bps = written.ends_with("bps");
+    for (const std::string_view suffix : {"/s", "/sec", "ps"}) {
+        if (!unit.ends_with(suffix)) continue;
+        unit.resize(unit.size() - suffix.size());
+        break;
+    }
+    written = written.substr(0, unit.size());
+    // The b of "mb/s" says nothing, because its writer does not use capitals at all.
+    const bool small_b = written.ends_with('b') && (bps || written != unit);
+    if (!small_b && !unit.ends_with("bit") && !unit.ends_with("bits")) return byte_factor(unit);
+    const auto factor = prefix_factor(std::string_view(unit).substr(0, unit.rfind('b')), false);
+    if (!factor) return std::nullopt;
+    return *factor / 8;
+}
+
+/// The length of a unit of time in milliseconds.
+std::optional<double> time_factor(const std::string& unit) {
+    constexpr std::array<std::pair<std::string_view, double>, 5> kUnits{
+        {{" ms msec millisecond milliseconds ", 1},
+         {" s sec secs second seconds ", 1000},
+         {" m min mins minute minutes ", 60'000},
+         {" h hr hrs hour hours ", 3'600'000},
+         {" d day days ", 86'400'000}}};
+    for (const auto& [names, factor] : kUnits) {
+        if (names.find(" " + unit + " ") != std::string_view::npos) return factor;
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::uint64_t> parse_size(std::string_view text) {
@@ -65,46 +97,32 @@ std::optional<std::uint64_t> parse_rate(std::string_view text) {
     if (lower_case(text) == "unlimited") return 0;
     const auto number = take_number(text);
     if (!number) return std::nullopt;
-    std::string unit = lower_case(trimmed(text));
-    for (std::string_view suffix : {"/s", "ps"}) {
-        if (unit.ends_with(suffix)) {
-            unit.resize(unit.size() - suffix.size());
-            break;
-        }
-    }
-    std::optional<double> factor;
-    if (unit.ends_with("bit")) {
-        factor = prefix_factor(std::string_view(unit).substr(0, unit.size() - 3), false);
-        if (factor) *factor /= 8;
-    } else {
-        factor = byte_factor(unit);
-    }
+    const auto factor = rate_factor(trimmed(text));
     if (!factor) return std::nullopt;
-    return to_bytes(*number * *factor);
+    // A limit that was rounded down to 0 would mean no limit.
+    return to_bytes(*number > 0 ? std::max(1.0, *number * *factor) : 0);
 }
 
 std::optional<std::chrono::milliseconds> parse_duration(std::string_view text) {
     text = trimmed(text);
     if (text.empty()) return std::nullopt;
-    constexpr std::array<std::pair<std::string_view, double>, 5> kUnits{
-        {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}}};
     double total = 0;
     bool first = true;
     while (!text.empty()) {
         const auto number = take_number(text);
         if (!number) return std::nullopt;
+        text = trimmed(text);
         std::size_t letters = 0;
         while (letters < text.size() && std::isalpha(static_cast<unsigned char>(text[letters]))) ++letters;
         const std::string unit = lower_case(text.substr(0, letters));
-        text.remove_prefix(letters);
+        text = trimmed(text.substr(letters));
         if (unit.empty()) {
             if (!first || !text.empty()) return std::nullopt;
             total = *number * 1000;
         } else {
-            const auto* const found =
-                std::find_if(kUnits.begin(), kUnits.end(), [&](const auto& u) { return u.first == unit; });
-            if (found == kUnits.end()) return std::nullopt;
-            total += *number * found->second;
+            const auto factor = time_factor(unit);
+            if (!factor) return std::nullopt;
+            total += *number * *factor;
         }
         first = false;
     }

@@ -45,6 +45,28 @@ TEST(ParseDuration, TakesSumsAndBareSeconds) {
         EXPECT_EQ(parse_duration(bad), std::nullopt) << bad;
 }
 
+TEST(ParseRate, ReadsASmallBAsBits) {
+    for (const char* text :
+         {"100Mbps", "100 mbps", "100Mb/s", "100Mb", "100 Mbits/sec", "100000kbps", "0.1Gbps"})
+        EXPECT_EQ(parse_rate(text), 12'500'000U) << text;
+    for (const char* text : {"100MBps", "100MB/s", "100MB/sec", "100mb/s", "100mb", "100MBPS"})
+        EXPECT_EQ(parse_rate(text), 100'000'000U) << text;
+    EXPECT_EQ(parse_rate("10Gbps"), 1'250'000'000U);
+    EXPECT_EQ(parse_rate("8Mib/s"), 1U << 20U);
+    EXPECT_EQ(parse_rate("1bps"), 1U) << "0 would be no limit";
+    EXPECT_EQ(parse_rate("0bps"), 0U);
+    EXPECT_EQ(parse_rate("5Xbps"), std::nullopt);
+}
+
+TEST(ParseDuration, TakesBlanksAndLongerUnits) {
+    for (const char* text :
+         {"90min", "90 min", "1h 30m", "1 hour 30 Minutes", "1.5 hrs", "5400sec", "5400 s"})
+        EXPECT_EQ(parse_duration(text), 90min) << text;
+    EXPECT_EQ(parse_duration("2 days"), 48h);
+    for (const char* bad : {"1 30", "1h 30", "1 30s", "1 month", "1,5h", "1 m s", "1h -5m"})
+        EXPECT_EQ(parse_duration(bad), std::nullopt) << bad;
+}
+
 TEST(Format, WritesWhatPeopleRead) {
     EXPECT_EQ(format_size(17), "17 B");
     EXPECT_EQ(format_size(5242880), "5.00 MiB");
