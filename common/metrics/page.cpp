@@ -27,7 +27,7 @@ std::string escaped(std::string_view text) {
         if (character == "\n")
             out += "\\n";
         else
-            out += character;
+            out += printable(character) == character ? character : "?";
     }
     return out;
 }

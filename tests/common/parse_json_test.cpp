@@ -20,6 +20,18 @@ TEST(ParseJson, KeepsWholeNumbersOfAnySize) {
     EXPECT_EQ(parse_json("[9007199254740993]")[0].get<std::int64_t>(), 9'007'199'254'740'993);
 }
 
+TEST(ParseJson, LimitsNesting) {
+    EXPECT_TRUE(parse_json(std::string(kMaxJsonDepth, '[') + std::string(kMaxJsonDepth, ']')).is_array());
+    EXPECT_THROW(parse_json(std::string(kMaxJsonDepth + 1, '[') + std::string(kMaxJsonDepth + 1, ']')),
+                 nlohmann::json::exception);
+}
+
+TEST(ParseJson, MeasuresOnlyWhatIsOutsideOfStrings) {
+    const JsonSize size = measure_json(R"({"a\"[[,": ["\\", 2, {"b": ",{"}], "c": [3]})");
+    EXPECT_EQ(size.depth, 3U);
+    EXPECT_EQ(size.values, 7U);
+}
+
 TEST(ParseJson, ThrowsAtWhatIsNone) {
     EXPECT_THROW(parse_json("{"), nlohmann::json::exception);
 }

@@ -12,6 +12,12 @@
 namespace shoal::manifest {
 namespace {
 
+void check_path_length(std::string_view path, std::string_view source_name) {
+    constexpr std::size_t kMaxPathBytes = 4095;  // Linux's PATH_MAX, less the final NUL
+    if (path.size() > kMaxPathBytes)
+        throw bad_torrent(source_name, fmt::format("a path is longer than {} bytes", kMaxPathBytes));
+}
+
 /// "path", "symlink path": a list of elements, each fit for a file system.
 std::string join_elements(const lt::bdecode_node& list, std::string_view source_name) {
     std::string path;
@@ -23,6 +29,7 @@ std::string join_elements(const lt::bdecode_node& list, std::string_view source_
         check_element(text_of(element), source_name);
         if (i > 0) path += '/';
         path += text_of(element);
+        check_path_length(path, source_name);
     }
     return path;
 }
@@ -65,6 +72,7 @@ void walk_tree(const lt::bdecode_node& tree, const std::string& folder, ParsedFi
         }
         check_element(name, source_name);
         std::string path = folder.empty() ? std::string(name) : folder + "/" + std::string(name);
+        check_path_length(path, source_name);
         const lt::bdecode_node leaf = node.dict_find("");
         if (!leaf) {
             walk_tree(node, path, out, source_name);

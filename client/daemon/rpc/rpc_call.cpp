@@ -8,6 +8,7 @@
 #include "client/source/magnet.hpp"
 #include "common/base64.hpp"
 #include "common/error.hpp"
+#include "common/parse_json.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -73,13 +74,14 @@ struct RpcCall::State {
 
     /// What the reader of `body` may rely on: a known method, and arguments that are an object.
     void parse(std::string_view body) {
-        // Each copy of a value goes as deep into the stack as that is nested.
-        const auto shallow = [](int depth, json::parse_event_t, const json&) {
-            constexpr int kDeepest = 32;
-            if (depth > kDeepest) throw Error(ExitCode::kUsage, "request", "nested too deeply");
-            return true;
-        };
-        const json request = json::parse(body, shallow, false);
+        constexpr std::size_t kMaxValues = 2'000'000;  // Each takes up to about 100 bytes of memory.
+        const JsonSize size = measure_json(body);
+        if (size.depth > kMaxJsonDepth) throw Error(ExitCode::kUsage, "request", "nested too deeply");
+        if (size.values > kMaxValues)
+            throw Error(ExitCode::kUsage, "request",
+                        "has more than " + std::to_string(kMaxValues) + " values",
+                        "send several smaller requests");
+        json request = json::parse(body, nullptr, false);
         if (!request.is_object()) throw Error(ExitCode::kUsage, "request", "not a JSON object");
         if (const auto found = request.find("tag"); found != request.end() && found->is_number())
             tag = *found;
@@ -91,7 +93,7 @@ struct RpcCall::State {
             throw Error(ExitCode::kUsage, "method name not recognized", "");
         if (const auto found = request.find("arguments"); found != request.end() && !found->is_null()) {
             if (!found->is_object()) throw Error(ExitCode::kUsage, "arguments", "must be an object");
-            arguments = *found;
+            arguments = std::move(*found);
         }
     }
 

@@ -47,6 +47,13 @@ TEST(MetricsText, KeepsStrangersWordsInTheirLabel) {
     EXPECT_THAT(page.take(), HasSubstr("\nd{name=\"a\\\\b \\\"c\\\"\\nd ? \xc3\xa9 ?\"} 1\n"));
 }
 
+TEST(MetricsText, HasNoControlCharacters) {
+    Page page;
+    page.metric("d", "gauge", "A name.");
+    page.sample({{"name", "v\x1b[2J\a\r\t\x7fw\xc2\x9bx\xe2\x80\xa8y"}}, 1);
+    EXPECT_THAT(page.take(), HasSubstr("\nd{name=\"v?[2J????w?x?y\"} 1\n"));
+}
+
 TEST(MetricsText, TellsOfThisProcess) {
     Page page;
     write_process(page);
