@@ -109,7 +109,7 @@ class Get : public DownloadListener {
         facts.downloaded = result.downloaded;
         facts.seconds = result.elapsed.count() / 1000;
         daemon::HookVariables variables = daemon::hook_variables(facts);
-        // What version 0.1 called them, for one version more.
+        // What version 0.1 called them.
         variables.merge(daemon::HookVariables{{"SHOAL_DONE_PATH", facts.path},
                                               {"SHOAL_DONE_NAME", facts.name},
                                               {"SHOAL_DONE_INFO_HASH", facts.hash},

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cstdlib>
 
@@ -26,6 +27,62 @@ bool in_a_hook() {
     return is_set(std::string(kHookPrefix) + "EVENT");
 }
 
+struct OldOptions {
+    std::string_view commands;  ///< words as in `options`
+    std::string_view options;   ///< long names, each between blanks
+};
+
+/// The options of version 0.1. Those that address a daemon are left out: SHOAL_RPC and SHOAL_RPC_AUTH apply
+/// to every command that has them.
+constexpr std::array<OldOptions, 18> kOldOptions{{
+    {" shoal/get shoal/seed shoal/share shoal/daemon ",
+     " profile rack listen limit-up limit-down no-dht no-lsd no-pex dht-bootstrap peers-from encryption cert"
+     " key seed-for "},
+    {" shoal/get shoal/seed shoal/share ", " peer json quiet "},
+    {" shoal/get ", " output files tracker seed-ratio until-peers-done timeout on-done reuse force sync "},
+    {" shoal/share ", " tracker web-seed output piece-size force "},
+    {" shoal/daemon ",
+     " download-dir state-dir watch-dir add-paused on-done on-error hook-timeout rate seed-ratio seed-idle"
+     " max-peers max-peers-per-torrent rpc-listen no-rpc-port rpc-socket rpc-host-name metrics-listen"
+     " log-format log-level "},
+    {" shoal/dht-node ", " listen dht-bootstrap json quiet "},
+    {" shoal/doctor ", " tracker dht-bootstrap listen to json "},
+    {" shoal/add shoal/list shoal/status shoal/pause shoal/resume shoal/verify shoal/remove shoal/limit ",
+     " json "},
+    {" shoal/add ", " dir paused label files "},
+    {" shoal/remove ", " delete-content "},
+    {" shoal/limit ", " down up "},
+    {" shoal/top ", " interval once "},
+    {" torrentgen/create torrentgen/edit ",
+     " output announce web-seed dht-node private name comment source date force dry-run json "},
+    {" torrentgen/create ",
+     " piece-size format ssl-ca include exclude from-list hidden symlinks executable similar collection"
+     " threads "},
+    {" torrentgen/edit ",
+     " add-announce remove-announce no-announce no-web-seed no-dht-node no-comment no-date public"
+     " new-info-hash "},
+    {" torrentgen/magnet ", " peer "},
+    {" torrentgen/show torrentgen/verify ", " json threads "},
+    {" shoal-tracker/ ",
+     " listen db threads no-udp tls-cert tls-key max-connections max-header-size idle-timeout allow-list"
+     " key-file trusted-proxy external-address max-requests-per-second max-swarms max-peers-per-swarm"
+     " max-peers-per-address interval max-interval numwant max-peers site site-share tracker-id admin-token"
+     " log-format verbose "},
+}};
+
+/// Whether version 0.1 had this option, but only in other commands. A script sets its variable for those.
+bool belongs_to_other_commands(std::string_view program, std::string_view command,
+                               const std::string& option) {
+    const std::string own = " " + std::string(program) + "/" + std::string(command) + " ";
+    bool known = false;
+    for (const OldOptions& old : kOldOptions) {
+        if (old.options.find(" " + option + " ") == std::string_view::npos) continue;
+        if (old.commands.find(own) != std::string_view::npos) return false;
+        known = true;
+    }
+    return known;
+}
+
 void bind_options(CLI::App& app, std::string_view program, std::string_view command) {
     const bool hook = in_a_hook();
     for (CLI::Option* option : app.get_options()) {
@@ -35,7 +92,9 @@ void bind_options(CLI::App& app, std::string_view program, std::string_view comm
         const std::string old = old_environment_name(name);
         const bool fact = hook && std::find(kOldHookVariables.begin(), kOldHookVariables.end(), old) !=
                                       kOldHookVariables.end();
-        option->envname(is_set(old) && !is_set(now) && !fact ? old : now);
+        const bool use_old =
+            is_set(old) && !is_set(now) && !fact && !belongs_to_other_commands(program, command, name);
+        option->envname(use_old ? old : now);
     }
     for (CLI::App* one : app.get_subcommands([](CLI::App*) { return true; }))
         bind_options(*one, program, one->get_name());

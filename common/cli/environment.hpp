@@ -17,9 +17,9 @@ std::string environment_name(std::string_view program, std::string_view command,
 /// What version 0.1 called it, whatever the command: "SHOAL_LIMIT_UP".
 std::string old_environment_name(std::string_view option);
 
-/// Lets every option of `app` and its commands be set by its variable. The old name works too, for one
-/// version, where the new one is not set. Not inside a hook: there SHOAL_NAME is a fact of version 0.1 about
-/// a torrent, and no --name.
+/// Lets every option of `app` and its commands be set by its variable. The old name works too, where the
+/// new one is not set. A name of version 0.1 applies only to the commands that had the option then. It does
+/// not apply inside a hook if it is a fact about the torrent, as SHOAL_NAME is.
 void bind_environment(CLI::App& app, std::string_view program);
 
 /// Throws CLI::ParseError if a variable has an invalid value for an option of the parsed command. CLI11 2.4

@@ -11,18 +11,20 @@ namespace {
 class Environment : public testing::Test {
   protected:
     void TearDown() override {
-        for (const char* name : {"SHOAL_GET_NAME", "SHOAL_NAME", "SHOAL_LIMIT", "SHOAL_HOOK_EVENT"})
+        for (const char* name : {"SHOAL_TORRENTGEN_CREATE_NAME", "SHOAL_NAME", "SHOAL_LIMIT",
+                                 "SHOAL_HOOK_EVENT", "SHOAL_LABEL", "SHOAL_RPC"})
             ::unsetenv(name);
     }
-    /// What --name of `shoal get` is.
-    static std::string name_of_get(const char* option = "--name") {
-        CLI::App app("", "shoal");
-        CLI::App* get = app.add_subcommand("get");
+    static std::string value_of(const char* program, const char* command, const char* option) {
+        CLI::App app("", program);
         std::string value;
-        get->add_option(option, value);
-        bind_environment(app, "shoal");
-        app.parse("get");
+        app.add_subcommand(command)->add_option(option, value);
+        bind_environment(app, program);
+        app.parse(command);
         return value;
+    }
+    static std::string name_of_create(const char* option = "--name") {
+        return value_of("torrentgen", "create", option);
     }
 };
 
@@ -35,19 +37,28 @@ TEST_F(Environment, NamesAreThoseOfOneCommand) {
 
 TEST_F(Environment, TheNewNameWinsOverTheOldOne) {
     ::setenv("SHOAL_NAME", "old", 1);
-    EXPECT_EQ(name_of_get(), "old");
-    ::setenv("SHOAL_GET_NAME", "new", 1);
-    EXPECT_EQ(name_of_get(), "new");
+    EXPECT_EQ(name_of_create(), "old");
+    ::setenv("SHOAL_TORRENTGEN_CREATE_NAME", "new", 1);
+    EXPECT_EQ(name_of_create(), "new");
+}
+
+TEST_F(Environment, AnOldNameAppliesOnlyToTheCommandsThatHadTheOption) {
+    ::setenv("SHOAL_LABEL", "nightly", 1);
+    EXPECT_EQ(value_of("shoal", "add", "--label"), "nightly");
+    EXPECT_EQ(value_of("shoal", "list", "--label"), "");
+    EXPECT_EQ(value_of("shoal", "follow", "--label"), "");
+    ::setenv("SHOAL_RPC", "node1", 1);
+    EXPECT_EQ(value_of("shoal", "follow", "--rpc"), "node1");
 }
 
 TEST_F(Environment, AHooksFactsAreNoOptions) {
     ::setenv("SHOAL_HOOK_EVENT", "done", 1);
     ::setenv("SHOAL_NAME", "model.bin", 1);
-    EXPECT_EQ(name_of_get(), "");
+    EXPECT_EQ(name_of_create(), "");
     ::setenv("SHOAL_LIMIT", "5", 1);
-    EXPECT_EQ(name_of_get("--limit"), "5") << "no fact has this name";
-    ::setenv("SHOAL_GET_NAME", "mine", 1);
-    EXPECT_EQ(name_of_get(), "mine");
+    EXPECT_EQ(name_of_create("--limit"), "5") << "no fact has this name";
+    ::setenv("SHOAL_TORRENTGEN_CREATE_NAME", "mine", 1);
+    EXPECT_EQ(name_of_create(), "mine");
 }
 
 }  // namespace
