@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <limits>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "common/error.hpp"
+#include "common/log.hpp"
 #include "common/secret_file.hpp"
 #include "tracker/model/address_scope.hpp"
 #include "tracker/shared/redis_address.hpp"
@@ -24,6 +26,11 @@ constexpr std::uint32_t kMostPeers = 256;  // in one answer
 
 [[noreturn]] void refuse(std::string_view option, std::string_view why, std::string_view advice) {
     throw Error(ExitCode::kUsage, option, why, advice);
+}
+
+/// For values that are probably a mistake, but with which version 0.1 started.
+void warn_of(std::string_view option, std::string_view why) {
+    log::warning("the configuration should be corrected", {{"reason", fmt::format("{}: {}", option, why)}});
 }
 
 UnixSeconds to_seconds(std::chrono::milliseconds duration) {
@@ -44,9 +51,9 @@ void check_range(std::string_view option, Value value, Value least, Value most, 
         refuse(option, fmt::format("it must be {}", text), "see 'shoal-tracker --help'");
 }
 
-void check_duration(std::string_view option, std::chrono::milliseconds value) {
-    check_range<std::chrono::milliseconds>(option, value, std::chrono::seconds(1), std::chrono::hours(24),
-                                           "from 1s to 24h");
+template <class Value>
+void advise_range(std::string_view option, Value value, Value least, Value most, std::string_view text) {
+    if (value < least || value > most) warn_of(option, fmt::format("it should be {}", text));
 }
 
 /// NAME=CIDR[,CIDR]
@@ -65,25 +72,29 @@ Site parse_site(const std::string& text) {
     }
 }
 
-/// A name or a network that stands in two sites is a slip of the pen: one of them would never count.
+/// Sites of the same name are merged.
 std::vector<Site> parse_sites(const std::vector<std::string>& texts) {
     if (texts.size() > kMostSites)
         refuse("--site", fmt::format("there are {}", texts.size()),
                fmt::format("{} are the most", kMostSites));
     std::vector<Site> sites;
-    std::set<std::string> names;
     std::set<IpNetwork> networks;
     for (const std::string& text : texts) {
         Site site = parse_site(text);
-        if (!names.insert(site.name).second)
-            refuse("--site", fmt::format("'{}' is there twice", site.name),
-                   "write all networks of a site behind one name: NAME=CIDR,CIDR");
         for (const IpNetwork& network : site.networks) {
             if (!networks.insert(network).second)
-                refuse("--site", fmt::format("{} is there twice", network.to_string()),
-                       "leave it in one site only");
+                warn_of("--site",
+                        fmt::format("{} is there twice: leave it in one site only", network.to_string()));
         }
-        sites.push_back(std::move(site));
+        const auto same = std::find_if(sites.begin(), sites.end(),
+                                       [&](const Site& other) { return other.name == site.name; });
+        if (same == sites.end()) {
+            sites.push_back(std::move(site));
+            continue;
+        }
+        warn_of("--site",
+                fmt::format("'{}' is there twice: write its networks as NAME=CIDR,CIDR", site.name));
+        same->networks.insert(same->networks.end(), site.networks.begin(), site.networks.end());
     }
     return sites;
 }
@@ -134,22 +145,26 @@ void check_values(const Config& config) {
     if (config.admin_token->empty())
         refuse("--admin-token", "it is empty", "choose a long one, or leave the option out");
     if (!can_stand_in_a_header(*config.admin_token))
-        refuse("--admin-token", "it has blanks or letters that no HTTP header can carry",
-               "use letters, digits and signs of ASCII");
+        warn_of("--admin-token",
+                "it has blanks or characters that HTTP clients may not send: use visible ASCII");
 }
 
 SwarmOptions swarm_options_of(const Config& config) {
-    check_duration("--interval", config.interval);
-    check_duration("--max-interval", config.max_interval);
-    check_range("--numwant", config.numwant, 1U, kMostPeers, "from 1 to 256");
-    check_range("--max-peers", config.max_peers, 1U, kMostPeers, "from 1 to 256");
+    using std::chrono::milliseconds;
+    constexpr milliseconds kSecond = std::chrono::seconds(1);
+    constexpr milliseconds kDay = std::chrono::hours(24);
+    check_range("--interval", config.interval, kSecond, kDay, "from 1s to 24h");
+    check_range("--max-interval", config.max_interval, milliseconds(0), kDay, "24h at most");
+    advise_range("--max-interval", config.max_interval, kSecond, kDay, "from 1s to 24h");
+    advise_range("--numwant", config.numwant, 1U, kMostPeers, "from 1 to 256");
+    advise_range("--max-peers", config.max_peers, 1U, kMostPeers, "from 1 to 256");
     check_range("--site-share", config.site_share, 0.0, 0.9,
                 "from 0 to 0.9: a site needs peers from elsewhere too");
     SwarmOptions options;
     options.interval = to_seconds(config.interval);
     options.max_interval = std::max(options.interval, to_seconds(config.max_interval));
-    options.numwant = std::min(config.numwant, config.max_peers);
-    options.max_peers = config.max_peers;
+    options.max_peers = std::min(config.max_peers, kMostPeers);
+    options.numwant = std::min(config.numwant, options.max_peers);
     options.sites = parse_sites(config.sites);
     options.site_share = config.site_share;
     options.max_swarms = config.max_swarms;
@@ -169,9 +184,8 @@ AccessOptions access_options_of(const Config& config) {
         options.trusted_proxies.push_back(parse_network("--trusted-proxy", proxy));
     options.requests_per_second = config.requests_per_second;
     if (config.external_address && !is_dialable(*config.external_address))
-        refuse("--external-address",
-               fmt::format("no other machine can dial {}", config.external_address->to_string()),
-               "name this machine's address on its network");
+        warn_of("--external-address",
+                fmt::format("no other machine can dial {}", config.external_address->to_string()));
     options.external_address = config.external_address;
     return options;
 }
@@ -207,13 +221,15 @@ http::ServerOptions server_options_of(const Config& config) {
         if (endpoint.port != 0 && !doubled.insert(endpoint).second)
             refuse("--listen", fmt::format("{} is there twice", endpoint.to_string()), "name it once");
     }
-    check_range("--max-connections", config.max_connections, std::size_t{1}, std::size_t{10'000'000},
-                "from 1 to 10000000");
-    check_range("--max-header-size", config.max_header_size, kLeastHeader, kMostHeader,
-                "from 1KiB to 1MiB: an announce needs about 500 bytes, a scrape of 100 torrents 7.1 KB");
-    check_duration("--idle-timeout", config.idle_timeout);
+    advise_range("--max-connections", config.max_connections, std::size_t{1}, std::size_t{10'000'000},
+                 "from 1 to 10000000");
+    advise_range("--max-header-size", config.max_header_size, kLeastHeader, kMostHeader,
+                 "from 1KiB to 1MiB: an announce needs about 500 bytes, a scrape of 100 torrents 7.1 KB");
+    advise_range<std::chrono::milliseconds>("--idle-timeout", config.idle_timeout, std::chrono::seconds(1),
+                                            std::chrono::hours(24), "from 1s to 24h");
     options.threads = threads_of(config);
-    options.header_limit = config.max_header_size;
+    options.header_limit =
+        std::min<std::uint64_t>(config.max_header_size, std::numeric_limits<std::uint32_t>::max());
     options.max_connections = config.max_connections;
     options.idle_timeout = config.idle_timeout;
     if (config.tls_certificate) options.tls = http::TlsFiles{*config.tls_certificate, *config.tls_key};

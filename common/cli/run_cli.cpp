@@ -19,6 +19,7 @@
 #include "common/cli/hide_secrets.hpp"
 #include "common/cli/libtorrent_version.hpp"
 #include "common/error.hpp"
+#include "common/log.hpp"
 #include "common/standard_error.hpp"
 #include "common/version.hpp"
 
@@ -61,6 +62,25 @@ void add_generator(CLI::App& app) {
         ->group("");  // for the build, not for people
 }
 
+bool logs_json(const CLI::App* app) {
+    const CLI::Option* format = app->get_option_no_throw("--log-format");
+    return format != nullptr && format->results() == std::vector<std::string>{"json"};
+}
+
+/// @param running  whether the program has configured its log already
+void report_config_warnings(const CLI::App& app, std::string_view program, const ConfigFile& file,
+                            bool running) {
+    const std::vector<CLI::App*> commands = app.get_subcommands();
+    const bool json = logs_json(&app) || std::any_of(commands.begin(), commands.end(), logs_json);
+    for (const std::string& warning : file.warnings()) {
+        if (json && !running) log::configure(log::Level::kInfo, log::Format::kJson);
+        if (json || running)
+            log::warning("the configuration should be corrected", {{"reason", warning}});
+        else
+            report(program, "warning: " + warning);
+    }
+}
+
 std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program,
                                          const std::function<void(CLI::App&)>& setup,
                                          ConfigFile::Tables tables) {
@@ -78,9 +98,10 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
     for (CLI::App* command : app.get_subcommands({})) command->fallthrough();
     bind_environment(app, program);
     // This runs before any command, but not for --help and --version.
-    app.parse_complete_callback([&app] {
+    app.parse_complete_callback([&app, program, file, tables] {
         require_compiled_libtorrent_version();
         validate_environment(app);
+        report_config_warnings(app, program, *file, tables == ConfigFile::Tables::kAny);
     });
     return file;
 }

@@ -5,7 +5,9 @@
 #include <cstdlib>
 #include <fstream>
 #include <memory>
+#include <sstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/cli/run_cli.hpp"
@@ -57,6 +59,7 @@ class ConfigFileTest : public testing::Test {
         CLI::App app;
         Options options;
         app.set_config("--config");
+        app.allow_config_extras(CLI::config_extras_mode::error);
         app.config_formatter(std::make_shared<ConfigFile>(app, tables));
         set_up(app, options);
         try {
@@ -69,6 +72,20 @@ class ConfigFileTest : public testing::Test {
             return what.substr(std::min(what.size(), place.size()));
         }
         return "";
+    }
+
+    /// The warnings about the text, one a line, each from the line's number on.
+    std::string warnings_of(const std::string& text) {
+        CLI::App app;
+        Options options;
+        app.set_config("--config", "f");
+        set_up(app, options);
+        const ConfigFile file(app, ConfigFile::Tables::kKnown);
+        std::istringstream input(text);
+        file.from_config(input);
+        std::string all;
+        for (const std::string& warning : file.warnings()) all += warning.substr(2) + "\n";
+        return all;
     }
 
     test::TemporaryFolder folder_;
@@ -101,20 +118,20 @@ TEST_F(ConfigFileTest, TakesOneValueForAListAndAnEmptyListForNone) {
 
 TEST_F(ConfigFileTest, StandsBelowCommandLineAndEnvironment) {
     const std::string file = "name = \"file\"\ncount = 1\nshare = 1\n";
-    ASSERT_EQ(::setenv("SHOAL_NAME", "environment", 1), 0);
-    ASSERT_EQ(::setenv("SHOAL_SHARE", "", 1), 0);
+    ASSERT_EQ(::setenv("SHOAL_TEST_NAME", "environment", 1), 0);
+    ASSERT_EQ(::setenv("SHOAL_TEST_SHARE", "", 1), 0);
     const Options options = read(file, {"--count", "2"});
-    ::unsetenv("SHOAL_NAME");
-    ::unsetenv("SHOAL_SHARE");
+    ::unsetenv("SHOAL_TEST_NAME");
+    ::unsetenv("SHOAL_TEST_SHARE");
     EXPECT_EQ(options.name, "environment");
     EXPECT_EQ(options.count, 2);
     EXPECT_EQ(options.share, 1) << "an empty variable says nothing";
 }
 
 TEST_F(ConfigFileTest, TheEnvironmentWinsUnderAnOptionsOtherNameToo) {
-    ASSERT_EQ(::setenv("SHOAL_NAME", "environment", 1), 0);
+    ASSERT_EQ(::setenv("SHOAL_TEST_NAME", "environment", 1), 0);
     const Options options = read("title = \"file\"\n");
-    ::unsetenv("SHOAL_NAME");
+    ::unsetenv("SHOAL_TEST_NAME");
     EXPECT_EQ(options.name, "environment");
 }
 
@@ -127,8 +144,8 @@ TEST_F(ConfigFileTest, NamesUnknownKeysWithTheNearestOne) {
               "1: there is no option 'weather': a key is the long name of an option without its dashes, see "
               "--help");
     EXPECT_EQ(
-        error_of("n = 1\n"),
-        "1: there is no option 'n': a key is the long name of an option without its dashes, see --help");
+        error_of("x = 1\n"),
+        "1: there is no option 'x': a key is the long name of an option without its dashes, see --help");
 }
 
 TEST_F(ConfigFileTest, SaysWhereAKeyOfAnotherSectionBelongs) {
@@ -146,9 +163,8 @@ TEST_F(ConfigFileTest, NamesUnknownTables) {
 }
 
 TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
-    for (const char* line : {"count = 5s", "name = none", "name = \"open", "nonsense", "count: 5", "[list",
-                             "count =", "count = 1", "\"count\" = 2", "name = 'a' 'b'"}) {
-        const std::string error = error_of("count = 1\n" + std::string(line) + "\n");
+    for (const char* line : {"name = \"open", "some nonsense", "count: 5", "[list", "site = [a", "= 5"}) {
+        const std::string error = error_of("count = 1\n" + std::string(line));
         EXPECT_TRUE(error.starts_with("2: ")) << line << ": " << error;
         EXPECT_NE(error.find("key = \"text\""), std::string::npos) << error;
         EXPECT_EQ(error.find('\n'), std::string::npos) << error;
@@ -157,7 +173,7 @@ TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
 
 TEST_F(ConfigFileTest, RefusesLettersThatNoKeyHas) {
     EXPECT_NE(error_of("\xc3\xa9 = true\n"), "");
-    EXPECT_NE(error_of("name = \xc5\xac\n"), "");
+    EXPECT_EQ(read("name = \xc5\xac\n").name, "\xc5\xac");
     EXPECT_EQ(read("name = \"\xc3\xa9\" # \xc3\xa9\n").name, "\xc3\xa9");
 }
 
@@ -166,17 +182,69 @@ TEST_F(ConfigFileTest, RefusesTablesWithoutAName) {
 }
 
 TEST_F(ConfigFileTest, RefusesValuesOfAnotherKind) {
-    EXPECT_EQ(error_of("quiet = \"yes\"\n"),
+    EXPECT_EQ(error_of("quiet = \"maybe\"\n"),
               "1: 'quiet' is switched on or off: write true or false, without quotes");
-    EXPECT_EQ(error_of("quiet = 1\n"),
-              "1: 'quiet' is switched on or off: write true or false, without quotes");
-    EXPECT_EQ(error_of("name = true\n"), "1: 'name' takes a text or a number: write a text in \"quotes\"");
-    EXPECT_EQ(error_of("name = 2026-01-01\n"),
-              "1: 'name' takes a text or a number: write a text in \"quotes\"");
+    EXPECT_EQ(error_of("name = a b\n"), "1: 'name' takes one value: write it once, and a text in \"quotes\"");
+    EXPECT_EQ(error_of("count = 1\ncount = 2\n"),
+              "1: 'count' takes one value: write it once, and a text in \"quotes\"");
     EXPECT_EQ(error_of("site = [\"a\", {b = 1}]\n"),
               "1: 'site' takes a text or a number: write a text in \"quotes\"");
     EXPECT_EQ(error_of("count = [1, 2]\n"), "1: 'count' takes one value: write it without the brackets");
     EXPECT_EQ(error_of("check = true\n"), "1: 'check' cannot be set in a file: give it on the command line");
+}
+
+TEST_F(ConfigFileTest, ReadsAllOfTomlWithoutAWarning) {
+    const std::string text =
+        "name = \"\"\"\n[list]\n; \\\"\"\" # \"x\"\"\"\"\n"
+        "site = [ # it's [\n  'a\\', \"b]\\\"\",\n]\n"
+        "list = { list-name = \"y\" }\n"
+        "'show'.width = 3\n";
+    const Options options = read(text);
+    EXPECT_EQ(options.name, "[list]\n; \"\"\" # \"x\"");
+    EXPECT_EQ(options.sites, (std::vector<std::string>{"a\\", "b]\""}));
+    EXPECT_EQ(options.list_name, "y");
+    EXPECT_EQ(options.count, 3);
+    EXPECT_EQ(warnings_of(text), "");
+    EXPECT_TRUE(error_of(text + "x = 1\n").starts_with("9: "));
+}
+
+TEST_F(ConfigFileTest, ReadsTheTextsOfTheFirstVersionWithAWarning) {
+    const std::vector<std::pair<std::string, std::string>> forms{{"name = a.db # note", "a.db"},
+                                                                 {"n = \"a\"", "a"},
+                                                                 {"name = true", "true"},
+                                                                 {"name = 2026-01-01", "2026-01-01"},
+                                                                 {"name = [\"a\"]", "a"},
+                                                                 {"name = \"C:\\path\"", "C:\\path"},
+                                                                 {"; it's [\nname = \"a # b\"", "a # b"},
+                                                                 {"[default]\nname = 'a'", "a"},
+                                                                 {"name = 'a'\ncount = 1\nname = 'b'", "a"}};
+    for (const auto& [text, name] : forms) {
+        EXPECT_EQ(read(text).name, name) << text;
+        EXPECT_NE(warnings_of(text), "") << text;
+    }
+    EXPECT_EQ(read("list.list-name = a").list_name, "a");
+}
+
+TEST_F(ConfigFileTest, ReadsTheListsOfTheFirstVersionWithAWarning) {
+    for (const char* text : {"site = a b", "site = a, \"b\"", "site = [a,\n b]", "site = 'a'\nsite = 'b'"}) {
+        EXPECT_EQ(read(text).sites, (std::vector<std::string>{"a", "b"})) << text;
+        EXPECT_NE(warnings_of(text), "") << text;
+    }
+}
+
+TEST_F(ConfigFileTest, ReadsTheFlagsOfTheFirstVersionWithAWarning) {
+    for (const char* text : {"quiet", "quiet = 1", "quiet = \"true\"", "quiet = yes", "quiet = On"})
+        EXPECT_TRUE(read(text).quiet) << text;
+    for (const char* text : {"quiet = 0", "quiet = \"false\"", "quiet = no"})
+        EXPECT_FALSE(read(text).quiet) << text;
+    EXPECT_EQ(warnings_of("\nquiet = 1"),
+              "2: 'quiet' is switched on or off: write true or false, without quotes\n");
+}
+
+TEST_F(ConfigFileTest, WarnsOfUnknownKeysUnlessTheProgramRefusesThem) {
+    EXPECT_EQ(warnings_of("cuont = 1\n[daemon]\nx = 1\n"),
+              "1: there is no option 'cuont', so it is ignored: did you mean 'count'?\n"
+              "2: [daemon] belongs to another program, so it is ignored: give each program its own file\n");
 }
 
 TEST_F(ConfigFileTest, PlacesTheErrorsOfOptions) {

@@ -39,11 +39,8 @@ class ConfigurationTest(unittest.TestCase):
 class EveryProgram(ConfigurationTest):
     # (what to write below the table, with a fault in its second line; what is said behind "a.toml:LINE: ")
     FAULTS = (
-        ("# a comment\nnope = 1\n", "there is no option 'nope'"),
-        ("# a comment\n[nonsense]\n", "there is no "),
         ("# a comment\nsome nonsense\n", "Error while parsing key-value pair: expected '=', saw 'n'"),
-        ("# a comment\ninterval = 30s\n", "Error while parsing decimal integer: expected digit, saw 's'"),
-        ("# a comment\ncomment = text\n", "Error while parsing "),
+        ("# a comment\ncomment = \"text\n", "Error while parsing "),
         ("# a comment\nhelp = true\n", "'help' cannot be set in a file"),
     )
 
@@ -76,20 +73,30 @@ class EveryProgram(ConfigurationTest):
                 ("shoal", "[deamon]\n", "a.toml:1: there is no command 'deamon': did you mean [daemon]?")):
             with self.subTest(text=text):
                 self.write(text)
-                self.assertEqual(self.refusal(name, *COMMANDS[name][0]), says)
+                if name == "shoal-tracker":
+                    self.assertEqual(self.refusal(name, *COMMANDS[name][0]), says)
+                    continue
+                done = self.run_it(name, *COMMANDS[name][0], "--config", "a.toml")
+                self.assertEqual(done.stderr.splitlines()[0], f"{name}: warning: " + says.replace("': ", "', so it is ignored: "))
+                self.assertEqual(done.returncode, self.run_it(name, *COMMANDS[name][0]).returncode)
+
+    def test_the_daemons_check_refuses_unknown_keys(self):
+        self.write("[daemon]\nlimit-upp = '1MB/s'\n")
+        self.assertEqual(self.refusal("shoal", "daemon", "--check-config"),
+                         "a.toml:2: there is no option 'limit-upp': did you mean 'limit-up'?")
 
     def test_values_of_the_wrong_kind_are_named_with_their_line(self):
         for name, text, says in (
                 ("torrentgen", "[create]\npiece-size = 'large'\n",
                  "a.toml:2: --piece-size: 'large' is not understood, write it like 5MiB, 5MB or 1G"),
-                ("torrentgen", "[create]\nforce = 'yes'\n",
+                ("torrentgen", "[create]\nforce = 'maybe'\n",
                  "a.toml:2: 'force' is switched on or off: write true or false, without quotes"),
                 ("torrentgen", "[create]\nname = ['a', 'b']\n",
                  "a.toml:2: 'name' takes one value: write it without the brackets"),
                 ("shoal-tracker", "interval = 'soon'\n",
                  "a.toml:1: --interval: 'soon' is not understood, write it like 30s, 10m or 2h"),
                 ("shoal-tracker", "\ninterval = '25h'\n", "a.toml:2: --interval: it must be from 1s to 24h"),
-                ("shoal-tracker", "db = true\n",
+                ("shoal-tracker", "db = [[1]]\n",
                  "a.toml:1: 'db' takes a text or a number: write a text in \"quotes\""),
                 ("shoal", "[seed]\nlimit-up = 'fast'\n",
                  "a.toml:2: --limit-up: 'fast' is not understood, write it like 300MB/s or 40Gbit/s"),

@@ -52,33 +52,44 @@ class ConfigTest(unittest.TestCase):
 class Values(ConfigTest):
     # (options, what is said of them)
     REFUSED = (
-        (["--max-peers", "0"], "--max-peers: it must be from 1 to 256"),
-        (["--max-peers", "100000"], "--max-peers: it must be from 1 to 256"),
         (["--max-peers", "-1"], "Could not convert: --max-peers = -1"),
-        (["--numwant", "0"], "--numwant: it must be from 1 to 256"),
-        (["--max-connections", "0"], "--max-connections: it must be from 1 to 10000000"),
-        (["--max-header-size", "10"], "--max-header-size: it must be from 1KiB to 1MiB"),
-        (["--max-header-size", "1TiB"], "--max-header-size: it must be from 1KiB to 1MiB"),
-        (["--idle-timeout", "0"], "--idle-timeout: it must be from 1s to 24h"),
         (["--interval", "0s"], "--interval: it must be from 1s to 24h"),
-        (["--max-interval", "0s"], "--max-interval: it must be from 1s to 24h"),
         (["--site-share", "nan"], "--site-share: it must be from 0 to 0.9"),
         (["--site-share", "1"], "--site-share: it must be from 0 to 0.9"),
         (["--admin-token", ""], "--admin-token: it is empty"),
-        (["--admin-token", "two words"], "--admin-token: it has blanks"),
         (["--db", ""], "--db: it is empty"),
         (["--allow-list", ""], "--allow-list: is empty"),
         (["--key-file", ""], "--key-file: is empty"),
         (["--trusted-proxy", ""], "--trusted-proxy: '' is no network"),
+        (["--site", "=10.0.0.0/8"], "--site: '=10.0.0.0/8' has no name"),
+        (["--site", "a="], "--site: '' is no network"),
+        (["--listen", "127.0.0.1:6969", "--listen", "127.0.0.1:6969"], "--listen: 127.0.0.1:6969 is there twice"),
+    )
+
+    # Version 0.1 started with these.
+    WARNED = (
+        (["--max-peers", "0"], "--max-peers: it should be from 1 to 256"),
+        (["--max-peers", "100000"], "--max-peers: it should be from 1 to 256"),
+        (["--numwant", "0"], "--numwant: it should be from 1 to 256"),
+        (["--max-connections", "0"], "--max-connections: it should be from 1 to 10000000"),
+        (["--max-header-size", "10"], "--max-header-size: it should be from 1KiB to 1MiB"),
+        (["--max-header-size", "1TiB"], "--max-header-size: it should be from 1KiB to 1MiB"),
+        (["--idle-timeout", "0"], "--idle-timeout: it should be from 1s to 24h"),
+        (["--max-interval", "0s"], "--max-interval: it should be from 1s to 24h"),
+        (["--admin-token", "two words"], "--admin-token: it has blanks"),
         (["--external-address", "0.0.0.0"], "--external-address: no other machine can dial 0.0.0.0"),
         (["--external-address", "127.0.0.1"], "--external-address: no other machine can dial 127.0.0.1"),
         (["--external-address", "ff02::1"], "--external-address: no other machine can dial ff02::1"),
         (["--site", "a=10.0.0.0/8", "--site", "a=11.0.0.0/8"], "--site: 'a' is there twice"),
         (["--site", "a=10.0.0.0/8", "--site", "b=11.0.0.0/8,10.0.0.0/8"], "--site: 10.0.0.0/8 is there twice"),
-        (["--site", "=10.0.0.0/8"], "--site: '=10.0.0.0/8' has no name"),
-        (["--site", "a="], "--site: '' is no network"),
-        (["--listen", "127.0.0.1:6969", "--listen", "127.0.0.1:6969"], "--listen: 127.0.0.1:6969 is there twice"),
     )
+
+    def test_doubtful_values_are_valid_with_a_warning(self):
+        for options, says in self.WARNED:
+            with self.subTest(options=options):
+                done = self.check(*options)
+                self.assertEqual((done.returncode, done.stdout), (0, "the configuration is valid\n"), done.stderr)
+                self.assertIn(f'warning the configuration should be corrected reason="{says}', done.stderr)
 
     def test_zero_absurd_empty_and_doubled_values_are_refused(self):
         for options, says in self.REFUSED:

@@ -1,0 +1,128 @@
+"""Files as editors save them give the same result as clean ones, in every command that reads one."""
+
+import base64
+import json
+import unittest
+import urllib.error
+import urllib.request
+
+from daemon_support import DaemonTest, wait_until
+from shoal_testing.processes import PATIENCE, run
+from shoal_testing.tools import program
+
+
+def saved_forms(*lines):
+    """The bytes of a file with these lines, by the way in which it was saved."""
+    windows = "\ufeff" + "".join(line + "\r\n" for line in lines)
+    return {"BOM and CRLF": windows.encode(),
+            "UTF-16": windows.encode("utf-16-le"),
+            "CR": "\r".join(lines).encode(),
+            "blanks and comments": ("# user:password\n" + "".join(f" {line} \t\n  \n" for line in lines) + "# the end\n").encode()}
+
+
+def magnet(number):
+    return f"magnet:?xt=urn:btih:{number:040}&dn=name-{number}"
+
+
+class TextFiles(DaemonTest):
+    def write(self, name, content):
+        path = self.folder / name
+        path.write_bytes(content)
+        path.chmod(0o600)
+        return path
+
+    def output(self, name, *arguments):
+        done = run([program(name), *arguments], cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+    def test_lists_of_hosts_and_torrents(self):
+        daemon = self.daemon()
+        for form, content in saved_forms(f"127.0.0.1:{daemon.port}", f"localhost:{daemon.port}").items():
+            with self.subTest(form):
+                self.shoal(daemon, "add", "--paused", "--from-list", self.write("list", saved_forms(magnet(1), magnet(2))[form]))
+                rows = json.loads(self.output("shoal", "list", "--json", "--rpc", f"@{self.write('hosts', content)}"))
+                self.assertEqual([row["name"] for row in rows], ["name-1", "name-2"] * 2)
+                self.shoal(daemon, "remove", "all")
+
+    def test_list_of_files(self):
+        (self.folder / "tree").mkdir()
+        for name in ("a", "é", "#b", "c ", "unlisted"):
+            self.write(f"tree/{name}", b"content")
+        cases = [(content, ["a", "é"]) for content in saved_forms("a", "é").values()] + [(b"#b\nc \n", ["#b", "c "])]
+        for content, paths in cases:
+            with self.subTest(content):
+                made = self.output("torrentgen", "create", "tree", "--from-list", self.write("list", content), "--dry-run", "--json")
+                self.assertEqual([file["path"] for file in json.loads(made)["files"]], paths)
+
+    def test_the_trackers_configuration_and_lists(self):
+        for form, content in saved_forms("no-udp = true", "key-file = 'keys'").items():
+            with self.subTest(form):
+                self.write("keys", saved_forms("first-key hall1", "first-key hall2")[form])
+                done = run([program("shoal-tracker"), "--check-config", "--config", self.write("a.toml", content)], cwd=self.folder)
+                self.assertRegex(done.stderr, r"^shoal-tracker: keys:\d: this key is there twice")
+
+    def test_a_comment_is_no_secret(self):
+        daemon = self.daemon("--rpc-auth-file", self.write("auth", saved_forms("fleet:pass#word")["blanks and comments"]),
+                             "--rpc-token-file", self.write("token", saved_forms("a-long-token")["UTF-16"]))
+
+        def status(authorization):
+            request = urllib.request.Request(f"http://127.0.0.1:{daemon.port}/metrics", headers={"Authorization": authorization})
+            try:
+                with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
+                    return answer.status
+            except urllib.error.HTTPError as error:
+                with error:
+                    return error.code
+
+        self.assertEqual(status("Basic " + base64.b64encode(b"fleet:pass#word").decode()), 200)
+        self.assertEqual(status("Bearer a-long-token"), 200)
+        self.assertEqual(status("Basic " + base64.b64encode(b"# user:password").decode()), 401)
+
+    def test_watched_magnet_files(self):
+        watch = self.folder / "watch"
+        daemon = self.daemon("--watch-dir", watch, "--add-paused")
+        for number, form in enumerate(saved_forms(), start=1):
+            self.write(f"watch/{number}.magnet", saved_forms(magnet(number))[form])
+        self.write("watch/hash.magnet", f"{5:040}\n".encode())
+        self.write("watch/two.magnet", f"{magnet(6)}\n{magnet(7)}\n".encode())
+        wait_until(lambda: not list(watch.glob("*.magnet")), "all files to be moved")
+        self.assertEqual(sorted(int(row["info_hash"]) for row in self.rows(daemon)), [1, 2, 3, 4, 5])
+        self.assertIn("two.magnet:2: the file has more than one magnet link", (watch / "refused/two.magnet.reason.txt").read_text())
+
+    def test_keys_and_channel_files(self):
+        self.output("shoal", "key", "new", "k")
+        lines, public = ((self.folder / name).read_text().splitlines() for name in ("k.key", "k.pub"))
+        for number, content in enumerate(saved_forms(*lines).values()):
+            self.output("shoal", "channel", "create", f"c{number}/latest", "--root", self.write("k.key", content),
+                        "--publisher", self.write("k.pub", list(saved_forms(*public).values())[number]),
+                        "--tracker", f"http://127.0.0.1:{self.tracker_port}/announce")
+        path = next(self.folder.glob("c0*.channel"))
+        clean, shown = path.read_bytes(), self.output("shoal", "channel", "show", path)
+        path.write_bytes(b"\xef\xbb\xbf" + clean + b"\r\n\n")
+        self.assertEqual(self.output("shoal", "channel", "show", path), shown)
+        path.write_bytes(clean.replace(b"\n", b"\r\n"))
+        done = run([program("shoal"), "channel", "show", path])
+        self.assertEqual(done.returncode, 9)
+        self.assertIn("its line breaks were converted", done.stderr)
+
+
+class FirstVersion(DaemonTest):
+    def test_a_daemon_starts_with_its_configuration_and_warns_in_the_log_format(self):
+        config = self.folder / "daemon.toml"
+        config.write_text('; of the fleet\n[daemon]\nlimit-up = 100Mbps\nadd-paused = yes\nwatch-dir = ""\nhook-timeout = 48h\n'
+                          'typo = 1\n[create]\nprivate = true\n')
+        daemon = self.daemon("--config", config)
+        session = self.call(daemon, "session-get")
+        self.assertEqual((session["speed-limit-up"], session["start-added-torrents"]), (12_500, False))
+        log = (self.folder / "daemon.log").read_text()
+        for line in (1, 3, 4, 5, 6, 7, 8):
+            self.assertIn(f"shoal: warning: {config}:{line}: ", log)
+        config.write_text("log-format = json\n")
+        done = run([program("shoal-tracker"), "--config", config, "--check-config"])
+        self.assertEqual(done.returncode, 0)
+        self.assertIn(f"{config}:1: the value of 'log-format' is not TOML", json.loads(done.stderr)["reason"])
+
+
+if __name__ == "__main__":
+    unittest.main()
