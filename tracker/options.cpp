@@ -122,8 +122,12 @@ bool can_stand_in_a_header(std::string_view text) {
 }  // namespace
 
 void read_secrets(Config& config) {
+    const bool token_from_option = config.admin_token.has_value();
     read_secret_into(config.admin_token, config.admin_token_file, "--admin-token",
                      "shoal-tracker.admin-token");
+    if (!token_from_option && config.admin_token && !can_stand_in_a_header(*config.admin_token))
+        refuse("--admin-token", "it has blanks or letters that no HTTP header can carry",
+               "use letters, digits and signs of ASCII");
     read_secret_into(config.shared, config.shared_file, "--shared", "shoal-tracker.shared");
     for (auto [file, credential] : {std::pair(&config.key_file, "shoal-tracker.keys"),
                                     std::pair(&config.token_file, "shoal-tracker.tokens")}) {
