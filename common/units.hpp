@@ -15,10 +15,11 @@ namespace shoal {
 std::optional<std::uint64_t> parse_size(std::string_view text);
 
 /// "300MB/s", "40Gbit/s", "2.5MiB/s", "300M" -> bytes a second. Without "/s" the same; bits are divided by 8.
+/// A small b means bits ("Mbps", "Mb/s"), except in a unit with no capitals and no "ps" ("mb/s").
 /// "0" and "unlimited" are 0: no limit.
 std::optional<std::uint64_t> parse_rate(std::string_view text);
 
-/// "30s", "10m", "2h", "1d", "500ms", "1h30m", "30" (seconds) -> milliseconds.
+/// "30s", "10m", "2h", "1d", "500ms", "1h 30min", "30" (seconds) -> milliseconds.
 std::optional<std::chrono::milliseconds> parse_duration(std::string_view text);
 
 /// 5242880 -> "5.00 MiB"; bytes below 1024 as "17 B".
