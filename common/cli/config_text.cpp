@@ -73,6 +73,8 @@ std::vector<ConfigStatement> split_statements(std::string_view text) {
 
 std::optional<std::vector<std::string>> ini_values(std::string_view text) {
     text = trimmed(text);
+    // A no-break space, pasted from a web page, would invisibly become part of the value.
+    if (text.find("\xc2\xa0") != std::string_view::npos) return std::nullopt;
     if (text.empty()) return std::vector<std::string>{""};
     const bool list = text.starts_with('[');
     if (list && !text.ends_with(']')) return std::nullopt;

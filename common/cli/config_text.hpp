@@ -22,7 +22,8 @@ struct ConfigStatement {
 std::vector<ConfigStatement> split_statements(std::string_view text);
 
 /// The values in what follows the '=' of an INI line. They are separated by commas, or else by blanks, and
-/// quotes and brackets are optional. Returns nothing if a quote or a bracket is not closed.
+/// quotes and brackets are optional. Returns nothing if a quote or a bracket is not closed, and for a
+/// no-break space.
 std::optional<std::vector<std::string>> ini_values(std::string_view text);
 
 /// Reads "true", "yes", "on", "1" and their opposites as version 0.1 did.

@@ -163,7 +163,8 @@ TEST_F(ConfigFileTest, NamesUnknownTables) {
 }
 
 TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
-    for (const char* line : {"name = \"open", "some nonsense", "count: 5", "[list", "site = [a", "= 5"}) {
+    for (const char* line :
+         {"name = \"open", "some nonsense", "count: 5", "[list", "site = [a", "= 5", "name =\xc2\xa0'a'"}) {
         const std::string error = error_of("count = 1\n" + std::string(line));
         EXPECT_TRUE(error.starts_with("2: ")) << line << ": " << error;
         EXPECT_NE(error.find("key = \"text\""), std::string::npos) << error;
