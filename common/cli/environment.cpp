@@ -71,16 +71,23 @@ constexpr std::array<OldOptions, 18> kOldOptions{{
 }};
 
 /// Whether version 0.1 had this option, but only in other commands. A script sets its variable for those.
+/// Commands that came later have always read the old variables of their own program.
 bool belongs_to_other_commands(std::string_view program, std::string_view command,
                                const std::string& option) {
-    const std::string own = " " + std::string(program) + "/" + std::string(command) + " ";
+    const std::string prefix = " " + std::string(program) + "/";
+    const std::string own = prefix + std::string(command) + " ";
+    bool old_command = false;
+    bool in_this_program = false;
     bool known = false;
     for (const OldOptions& old : kOldOptions) {
+        const bool is_own = old.commands.find(own) != std::string_view::npos;
+        old_command = old_command || is_own;
         if (old.options.find(" " + option + " ") == std::string_view::npos) continue;
-        if (old.commands.find(own) != std::string_view::npos) return false;
+        if (is_own) return false;
         known = true;
+        in_this_program = in_this_program || old.commands.find(prefix) != std::string_view::npos;
     }
-    return known;
+    return known && (old_command || !in_this_program);
 }
 
 void bind_options(CLI::App& app, std::string_view program, std::string_view command) {

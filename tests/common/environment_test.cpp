@@ -46,7 +46,9 @@ TEST_F(Environment, AnOldNameAppliesOnlyToTheCommandsThatHadTheOption) {
     ::setenv("SHOAL_LABEL", "nightly", 1);
     EXPECT_EQ(value_of("shoal", "add", "--label"), "nightly");
     EXPECT_EQ(value_of("shoal", "list", "--label"), "");
-    EXPECT_EQ(value_of("shoal", "follow", "--label"), "");
+    EXPECT_EQ(value_of("shoal", "follow", "--label"), "nightly") << "it has always read this variable";
+    ::setenv("SHOAL_NAME", "for torrentgen", 1);
+    EXPECT_EQ(value_of("shoal", "publish", "--name"), "");
     ::setenv("SHOAL_RPC", "node1", 1);
     EXPECT_EQ(value_of("shoal", "follow", "--rpc"), "node1");
 }
