@@ -15,12 +15,12 @@ namespace {
 constexpr std::size_t kMostBytes = kMaxManifestOfRelease + (std::size_t{64} << 10);
 
 /// The tracker's own words: {"error": "..."}
-std::string words_of(long status, const std::string& body) {
+std::optional<std::string> words_of(const std::string& body) {
     const auto answer = nlohmann::json::parse(body, nullptr, false);
     constexpr std::size_t kShown = 300;
     if (answer.is_object() && answer.contains("error") && answer["error"].is_string())
         return printable(answer["error"].get<std::string>(), kShown);
-    return fmt::format("HTTP status {}", status);
+    return std::nullopt;
 }
 
 }  // namespace
@@ -33,25 +33,37 @@ std::string channels_url(std::string_view announce_url) {
            "/api/v1/channels";
 }
 
+fetch::HttpRequest tracker_request(std::string url) {
+    fetch::HttpRequest request;
+    request.url = std::move(url);
+    request.redirects = false;
+    request.route = fetch::Route::kTrackerApi;
+    return request;
+}
+
 ChannelTracker::ChannelTracker(std::string_view announce_url, std::string token)
     : url_(channels_url(announce_url)), token_(std::move(token)) {}
 
 ChannelTracker::Answer ChannelTracker::call(const std::string& method, const std::string& path,
                                             std::string_view body) const {
-    fetch::HttpRequest request;
+    fetch::HttpRequest request = tracker_request(url_ + path);
     request.method = method;
-    request.url = url_ + path;
     request.body = body;
     request.headers = {"Content-Type: application/octet-stream"};
     if (!token_.empty()) request.headers.push_back("Authorization: Bearer " + token_);
-    request.redirects = false;
     request.advice = "is shoal-tracker running there? The channel's file names the address";
     fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
+    // The tracker explains its errors, so this one is the proxy's: it must not count as a refused signature.
+    constexpr long kFirstError = 400;
+    if (answer.head.status >= kFirstError && !words_of(answer.body) &&
+        !fetch::proxy_in_use(request.route, request.url).empty())
+        throw Error(ExitCode::kNoPeer, url_, "the answer is " + answer.head.reason,
+                    "correct SHOAL_PROXY, or add the tracker's host to no_proxy");
     return {answer.head.status, std::move(answer.body)};
 }
 
 void ChannelTracker::refuse(const Answer& answer) const {
-    const std::string words = words_of(answer.status, answer.body);
+    const std::string words = words_of(answer.body).value_or(fmt::format("HTTP status {}", answer.status));
     switch (answer.status) {
         case 401:
             throw Error(ExitCode::kUsage, url_, words,
@@ -90,6 +102,16 @@ std::string ChannelTracker::root(const std::string& name, std::optional<std::int
     if (answer.status == 404) return {};
     if (answer.status != 200) refuse(answer);
     return std::move(answer.body);
+}
+
+std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) const {
+    const std::string api = url_.substr(0, url_.rfind('/'));
+    const fetch::HttpAnswer answer =
+        fetch::send_for_answer(tracker_request(api + "/torrents/" + info_hash + "?limit=1"), kMostBytes);
+    const auto swarm = nlohmann::json::parse(answer.body, nullptr, false);
+    if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())
+        return std::nullopt;
+    return swarm["seeds"].get<std::int64_t>();
 }
 
 void ChannelTracker::send_root(std::string_view file) const {

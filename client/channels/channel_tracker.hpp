@@ -8,11 +8,15 @@
 #include <vector>
 
 #include "channel/publication.hpp"
+#include "common/fetch/http_request.hpp"
 
 namespace shoal::client {
 
 /// "http://10.0.0.1:6969/announce" -> "http://10.0.0.1:6969/api/v1/channels". Throws Error (kUsage).
 std::string channels_url(std::string_view announce_url);
+
+/// A GET of a tracker's API. It follows no redirect and uses only the proxy that may see a token.
+fetch::HttpRequest tracker_request(std::string url);
 
 /// The channels' part of a tracker's API. What it answers is signed, and for the caller to verify.
 class ChannelTracker {
@@ -36,6 +40,9 @@ class ChannelTracker {
     /// The `.channel` file of that version, or the newest one; empty: the tracker does not have it.
     [[nodiscard]] std::string root(const std::string& name,
                                    std::optional<std::int64_t> version = std::nullopt) const;
+    /// How many hosts announce that they have the whole torrent; nothing where the tracker does not say.
+    /// @param info_hash  40 hex digits
+    [[nodiscard]] std::optional<std::int64_t> seeds(const std::string& info_hash) const;
     void send_root(std::string_view file) const;
     void send_publication(const std::string& name, std::string_view bytes) const;
     /// A channel::Package, for a head that comes later.

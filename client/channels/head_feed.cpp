@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "client/channels/channel_tracker.hpp"
 #include "common/base64.hpp"
 
 namespace shoal::client {
@@ -63,15 +64,11 @@ HeadFeed::~HeadFeed() {
 void HeadFeed::tick(Time now) {
     if (const auto* const resting = std::get_if<Resting>(&state_)) {
         if (now < resting->until) return;
-        fetch::HttpRequest request;
-        request.redirects = false;
         if (asks_left_ > 0) {
             --asks_left_;
-            request.url = url_ + "?events=once";
-            state_ = Asking{http_.ask(std::move(request), kMostNews)};
+            state_ = Asking{http_.ask(tracker_request(url_ + "?events=once"), kMostNews)};
         } else {
-            request.url = url_ + "?events";
-            state_ = Listening{http_.listen(std::move(request)), now, {}, false};
+            state_ = Listening{http_.listen(tracker_request(url_ + "?events")), now, {}, false};
         }
     } else if (const auto* const listening = std::get_if<Listening>(&state_)) {
         if (now < listening->heard_at + kSilence) return;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/channels/channel_tracker.hpp"
+
 namespace shoal::client {
 namespace {
 
@@ -38,10 +40,8 @@ void HostReports::tell(const std::string& report, Time now) {
     for (Tracker& tracker : trackers_) {
         const bool news = !tracker.refused && tracker.sent != report;
         if (tracker.request != 0 || (!news && now < tracker.again_at)) continue;
-        fetch::HttpRequest request;
+        fetch::HttpRequest request = tracker_request(tracker.url);
         request.method = "PUT";
-        request.url = tracker.url;
-        request.redirects = false;
         request.body = tracker.sent = report;
         request.headers = {"Content-Type: application/json"};
         tracker.request = http_.ask(std::move(request), kMostAnswer);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "channel/root.hpp"
+#include "client/channels/channel_tracker.hpp"
 
 namespace shoal::client {
 namespace {
@@ -17,10 +18,8 @@ void RootFeed::look(std::int64_t newest, std::int64_t known, Time now) {
     if (newest <= known) trouble_.clear();
     if (newest <= known || request_ != 0 || now < rests_until_) return;
     asked_ = known + 1;
-    fetch::HttpRequest request;
-    request.url = fmt::format("{}?part=root&version={}", url_, asked_);
-    request.redirects = false;
-    request_ = http_.ask(std::move(request), channel::kMaxChannelFileBytes);
+    request_ = http_.ask(tracker_request(fmt::format("{}?part=root&version={}", url_, asked_)),
+                         channel::kMaxChannelFileBytes);
 }
 
 std::optional<std::string> RootFeed::take(const fetch::HttpLoop::News& news, std::int64_t known, Time now) {

@@ -125,6 +125,7 @@ std::vector<Check> examine(const DoctorOptions& options) {
     for (const std::string& url : subject.trackers) {
         const doctor::TrackerCheck tracker = doctor::check_tracker(url, subject.info_hash, strangers);
         trackers.push_back(tracker.check);
+        if (const auto proxy = doctor::check_tracker_proxy(url)) trackers.push_back(*proxy);
         if (tracker.clock) clocks.push_back(*tracker.clock);
     }
     checks.push_back(doctor::check_clock(clocks, static_cast<std::int64_t>(std::time(nullptr))));

@@ -10,16 +10,16 @@
 #include <array>
 #include <chrono>
 #include <cstdlib>
-#include <memory>
 #include <sstream>
 
 #include "client/source/resolve.hpp"
 #include "client/source/tracker_words.hpp"
 #include "common/error.hpp"
+#include "common/fetch/curl_handle.hpp"
+#include "common/fetch/http_request.hpp"
 #include "common/file_descriptor.hpp"
 #include "common/socket_address.hpp"
 #include "common/text.hpp"
-#include "common/version.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -108,25 +108,18 @@ bool has_announce_parameters(const std::string& url) {
 
 TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers) {
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
-    static const CURLcode global = curl_global_init(CURL_GLOBAL_DEFAULT);
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), &curl_easy_cleanup);
-    if (global != CURLE_OK || !curl) throw Error(ExitCode::kFailed, url, "libcurl does not start");
     const std::string request = fmt::format(
         "{}{}info_hash={}&peer_id=-SH0000-doctor000000&port=6881&uploaded=0&downloaded=0&left=1&compact=1&"
         "event=stopped&numwant=0",
         url, url.find('?') == std::string::npos ? "?" : "&", escaped_hash(info_hash));
     Answer answer;
-    const std::string agent = fmt::format("shoal/{}", version());
     std::array<char, CURL_ERROR_SIZE> detail{};
-    curl_easy_setopt(curl.get(), CURLOPT_URL, request.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_USERAGENT, agent.c_str());
+    const fetch::CurlHandle curl = fetch::open_curl(request, fetch::Route::kDirect);
     curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, kPatienceSeconds);
-    // As a download asks it: redirects are followed, compressed answers are read, no proxy is used.
+    // As a download asks it: redirects are followed, compressed answers are read.
     curl_easy_setopt(curl.get(), CURLOPT_FOLLOWLOCATION, 1L);
     curl_easy_setopt(curl.get(), CURLOPT_MAXREDIRS, kMaxRedirects);
     curl_easy_setopt(curl.get(), CURLOPT_ACCEPT_ENCODING, "");
-    curl_easy_setopt(curl.get(), CURLOPT_PROXY, "");
-    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl.get(), CURLOPT_ERRORBUFFER, detail.data());
     curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, &take_body);
     curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &answer);
@@ -140,8 +133,9 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
         return result;
     }
     if (code != CURLE_OK && code != CURLE_WRITE_ERROR) {
+        const std::string why = detail[0] != '\0' ? detail.data() : curl_easy_strerror(code);
         result.check = {result.check.name, State::kFail,
-                        detail[0] != '\0' ? detail.data() : curl_easy_strerror(code), kUnreachable};
+                        fetch::with_proxy_note(why, fetch::Route::kDirect, url), kUnreachable};
         return result;
     }
     long status = 0;
@@ -228,6 +222,28 @@ TrackerCheck check_tracker(const std::string& url, const std::string& info_hash,
     }
     return {{"tracker " + url, State::kFail, "not a tracker", "write it like http://host:6969/announce"},
             std::nullopt};
+}
+
+std::optional<Check> check_tracker_proxy(const std::string& url) {
+    const std::string proxy = fetch::is_http(url) ? fetch::proxy_in_use(fetch::Route::kTrackerApi, url) : "";
+    if (proxy.empty()) return std::nullopt;
+    const std::string server = url.substr(0, url.find_first_of("/?#", url.find("://") + 3));
+    fetch::HttpRequest request;
+    request.url = server + "/api/v1/torrents?limit=1";
+    request.route = fetch::Route::kTrackerApi;
+    request.advice = "";
+    request.timeout = std::chrono::seconds(kPatienceSeconds);
+    Check check{"proxy " + proxy, State::kFail, "",
+                "correct SHOAL_PROXY, or add the tracker's host to no_proxy"};
+    try {
+        constexpr long kFound = 200;
+        const fetch::HttpHead head = fetch::send(request, {});
+        if (head.status == kFound) return Check{check.name, State::kOk, "reaches the API of " + server, ""};
+        check.found = fmt::format("the API of {} answers {}", server, head.reason);
+    } catch (const Error& error) {
+        check.found = error.what();
+    }
+    return check;
 }
 
 Check check_clock(const std::vector<std::int64_t>& theirs, std::int64_t ours) {

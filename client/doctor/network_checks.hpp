@@ -23,6 +23,9 @@ struct TrackerCheck {
 /// @param strangers  libtorrent's rule against forged requests holds, as with --profile internet
 TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers);
 
+/// One request to the tracker's API through SHOAL_PROXY, as channels send them. Nothing without that proxy.
+std::optional<Check> check_tracker_proxy(const std::string& url);
+
 /// One look at what it has of this manifest, its first piece included.
 Check check_web_seed(const std::string& url, std::string_view manifest, const webseed::Rules& rules);
 

@@ -34,7 +34,7 @@ void read_pages(const std::string& path, const char* list, std::chrono::millisec
     while (!next.is_null()) {
         fetch::HttpRequest request;
         request.url = fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>());
-        request.proxy = false;  // the tracker is ours, not out on the web
+        request.route = fetch::Route::kTrackerApi;
         request.timeout = patience;
         const json page = parse_json(fetch::get_text(request, kMost));
         for (const json& one : page.at(list)) take(one);

@@ -53,7 +53,7 @@ Error no_torrent(const std::string& url, const std::string& why) {
 
 std::string fetch_torrent(const std::string& url, std::size_t max_bytes,
                           const std::function<bool()>& stopped) {
-    const fetch::CurlHandle curl = fetch::open_curl(url);
+    const fetch::CurlHandle curl = fetch::open_curl(url, fetch::Route::kFile);
     Transfer transfer;
     transfer.max_bytes = max_bytes;
     transfer.stopped = &stopped;
@@ -76,10 +76,12 @@ std::string fetch_torrent(const std::string& url, std::size_t max_bytes,
         constexpr std::size_t kShown = 20;
         throw no_torrent(url, fmt::format("begins with '{}'", printable(transfer.body.substr(0, kShown))));
     }
-    const std::string why = detail[0] != '\0' ? detail.data() : curl_easy_strerror(result);
+    const std::string why =
+        fetch::with_proxy_note(detail[0] != '\0' ? detail.data() : curl_easy_strerror(result),
+                               fetch::Route::kFile, fetch::last_url(curl.get(), url));
     const bool unreachable = result == CURLE_COULDNT_CONNECT || result == CURLE_COULDNT_RESOLVE_HOST ||
                              result == CURLE_OPERATION_TIMEDOUT || result == CURLE_RECV_ERROR ||
-                             result == CURLE_GOT_NOTHING;
+                             result == CURLE_GOT_NOTHING || result == CURLE_COULDNT_RESOLVE_PROXY;
     throw Error(unreachable ? ExitCode::kNoPeer : ExitCode::kFailed, url, why,
                 "check the URL and its server");
 }

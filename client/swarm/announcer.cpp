@@ -138,7 +138,7 @@ fetch::HttpRequests::Id Announcer::ask(const std::string& url, const std::string
     fetch::HttpRequest request;
     request.url = url;
     request.advice = "";
-    request.proxy = false;
+    request.route = fetch::Route::kDirect;
     request.redirects = options_.redirects;
     request.timeout = kAnnounceTimeout;
     request.source = source;

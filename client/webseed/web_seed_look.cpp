@@ -11,15 +11,13 @@
 #include <array>
 #include <bit>
 #include <map>
-#include <memory>
 #include <string_view>
 
 #include "client/webseed/web_seed_files.hpp"
-#include "common/error.hpp"
+#include "common/fetch/curl_handle.hpp"
 #include "common/ip_address.hpp"
 #include "common/text.hpp"
 #include "common/units.hpp"
-#include "common/version.hpp"
 #include "torrentgen/hashing/merkle.hpp"
 
 namespace shoal::webseed {
@@ -109,9 +107,7 @@ curl_socket_t open_socket(void* user, curlsocktype, curl_sockaddr* to) {
 }
 
 Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>& stopped) {
-    static const CURLcode global = curl_global_init(CURL_GLOBAL_DEFAULT);
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), &curl_easy_cleanup);
-    if (global != CURLE_OK || !curl) throw Error(ExitCode::kFailed, part.url, "libcurl does not start");
+    const fetch::CurlHandle curl = fetch::open_curl(part.url, fetch::Route::kDirect);
     Answer answer;
     answer.rules = &rules;
     answer.stopped = &stopped;
@@ -119,21 +115,11 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
     answer.most = part.length;
     std::array<char, CURL_ERROR_SIZE> detail{};
     const std::string range = fmt::format("{}-{}", part.offset, part.offset + part.length - 1);
-    const std::string agent = fmt::format("shoal/{}", version());
     const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(curl.get(), option, value); };
-#if LIBCURL_VERSION_NUM >= 0x075500
-    set(CURLOPT_PROTOCOLS_STR, "http,https");
-    set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
-#endif
-    set(CURLOPT_URL, part.url.c_str());
     set(CURLOPT_RANGE, range.c_str());
-    set(CURLOPT_USERAGENT, agent.c_str());
-    set(CURLOPT_PROXY, "");  // a download uses none either
     set(CURLOPT_FOLLOWLOCATION, 1L);
     set(CURLOPT_MAXREDIRS, kMaxRedirects);
-    set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
-    set(CURLOPT_LOW_SPEED_LIMIT, 1L);
     set(CURLOPT_LOW_SPEED_TIME, kSilenceSeconds);
     set(CURLOPT_ERRORBUFFER, detail.data());
     set(CURLOPT_WRITEFUNCTION, &take_body);
@@ -147,9 +133,7 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
     set(CURLOPT_XFERINFODATA, &answer);
     answer.code = curl_easy_perform(curl.get());
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &answer.status);
-    char* landed = nullptr;
-    curl_easy_getinfo(curl.get(), CURLINFO_EFFECTIVE_URL, &landed);
-    answer.landed = landed == nullptr ? part.url : landed;
+    answer.landed = fetch::last_url(curl.get(), part.url);
     answer.detail = detail[0] != '\0' ? detail.data() : curl_easy_strerror(answer.code);
     // All that was wanted came, and the rest was not waited for.
     if (answer.code == CURLE_WRITE_ERROR && answer.body.size() == answer.most) answer.code = CURLE_OK;
@@ -201,7 +185,8 @@ Finding judge_failure(const Answer& answer) {
             return bad("closes the connection before it has sent what it promised: " + answer.detail,
                        "look into the server's log");
         default:
-            return bad("cannot be asked: " + answer.detail,
+            return bad(fetch::with_proxy_note("cannot be asked: " + answer.detail, fetch::Route::kDirect,
+                                              answer.landed),
                        "check the URL, its server and the firewalls between");
     }
 }
@@ -239,8 +224,8 @@ Finding judge(const Answer& answer, const FilePart& part) {
 }
 
 /// The bytes of a piece, padding included; nothing where it did not come whole.
-std::optional<std::string> fetch(const std::vector<FilePart>& parts, const Rules& rules,
-                                 const std::function<bool()>& stopped) {
+std::optional<std::string> fetch_piece(const std::vector<FilePart>& parts, const Rules& rules,
+                                       const std::function<bool()>& stopped) {
     std::string piece;
     for (const FilePart& part : parts) {
         if (part.pad) {
@@ -281,7 +266,7 @@ bool has_other_bytes(const std::string& web_seed, const manifest::Manifest& mani
     if (piece >= (v1 ? expected.v1.size() : expected.v2.size())) return false;
     if (!v1 && !expected.v2[piece]) return false;
     const std::vector<FilePart> parts = parts_of_piece(web_seed, manifest, piece);
-    const auto bytes = parts.empty() ? std::nullopt : fetch(parts, rules, stopped);
+    const auto bytes = parts.empty() ? std::nullopt : fetch_piece(parts, rules, stopped);
     if (!bytes) return false;
     if (v1) return digest_of<hashing::Sha1Digest>(*bytes, EVP_sha1()) != expected.v1[piece];
     const bool whole_file = parts.front().file_size <= manifest.piece_size;

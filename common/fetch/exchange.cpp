@@ -47,6 +47,7 @@ ExitCode code_of(CURLcode result) {
             return ExitCode::kUsage;
         case CURLE_COULDNT_CONNECT:
         case CURLE_COULDNT_RESOLVE_HOST:
+        case CURLE_COULDNT_RESOLVE_PROXY:
         case CURLE_OPERATION_TIMEDOUT:
         case CURLE_RECV_ERROR:
         case CURLE_SEND_ERROR:
@@ -61,7 +62,7 @@ ExitCode code_of(CURLcode result) {
 }  // namespace
 
 Exchange::Exchange(HttpRequest request, HttpSink sink)
-    : request_(std::move(request)), sink_(std::move(sink)), curl_(open_curl(request_.url)) {
+    : request_(std::move(request)), sink_(std::move(sink)), curl_(open_curl(request_.url, request_.route)) {
     for (const std::string& header : request_.headers) add_header(header);
     // Otherwise libcurl asks first whether a large body may come, and waits a second for the answer.
     if (request_.method != "GET") add_header("Expect:");
@@ -76,7 +77,6 @@ Exchange::Exchange(HttpRequest request, HttpSink sink)
         set(CURLOPT_AWS_SIGV4, request_.sigv4.c_str());
         set(CURLOPT_USERPWD, request_.credentials.c_str());
     }
-    if (!request_.proxy) set(CURLOPT_PROXY, "");
     if (!request_.source.empty()) set(CURLOPT_INTERFACE, ("host!" + request_.source).c_str());
     // While there is a limit libcurl looks at the speed of each connection once a second, and then at all
     // others.
@@ -101,9 +101,10 @@ void Exchange::add_header(const std::string& header) {
 bool Exchange::give_head() {
     if (head_given_) return true;
     head_given_ = true;
-    char* url = nullptr;
-    curl_easy_getinfo(curl_.get(), CURLINFO_EFFECTIVE_URL, &url);
-    head_.url = url == nullptr ? "" : url;
+    head_.url = last_url(curl_.get(), request_.url);
+    constexpr long kFirstError = 400;
+    if (head_.status >= kFirstError && !proxy_in_use(request_.route, head_.url).empty())
+        head_.reason = with_proxy_note(head_.reason, request_.route, head_.url);
     enough_ = sink_.head && !sink_.head(head_);
     return !enough_;
 }
@@ -141,8 +142,10 @@ HttpHead Exchange::finish(CURLcode result) {
     if (failed_) std::rethrow_exception(failed_);
     if (result == CURLE_ABORTED_BY_CALLBACK) throw Error(ExitCode::kInterrupted, request_.url, "interrupted");
     if (result != CURLE_OK && !enough_) {
+        const std::string why = detail_[0] != '\0' ? detail_.data() : curl_easy_strerror(result);
         throw Error(code_of(result), request_.url,
-                    detail_[0] != '\0' ? detail_.data() : curl_easy_strerror(result), request_.advice);
+                    with_proxy_note(why, request_.route, last_url(curl_.get(), request_.url)),
+                    request_.advice);
     }
     give_head();  // of an answer without a body
     return head_;

@@ -53,7 +53,7 @@ class HttpLoop::Worker {
             curl_multi_wakeup(multi_.get());
             return;
         }
-        open_curl("http://localhost");  // libcurl itself must be started first
+        open_curl("http://localhost", Route::kDirect);  // libcurl itself must be started first
         multi_.reset(curl_multi_init());
         if (!multi_) throw Error(ExitCode::kFailed, "libcurl", "does not start");
         curl_multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);

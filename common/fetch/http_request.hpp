@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/fetch/route.hpp"
+
 /// Asks HTTP servers, by libcurl.
 namespace shoal::fetch {
 
@@ -26,7 +28,7 @@ struct HttpRequest {
     std::string advice = "check the URL and its server";  ///< where that cannot be reached
     bool redirects = true;                                ///< followed, to http and https only
     std::string source;                                   ///< own address that it comes from; empty: any
-    bool proxy = true;                                    ///< as http_proxy and its like say; false: none
+    Route route = Route::kFile;                           ///< decides on the proxy
     bool may_be_silent = false;  ///< a server that sends nothing for long is not stuck
     /// For all of it; zero: as long as bytes come. A server that is silent for 20 s is stuck in any case.
     std::chrono::milliseconds timeout{0};
@@ -35,7 +37,7 @@ struct HttpRequest {
 /// What stands before the body of the last answer, behind all redirects.
 struct HttpHead {
     long status = 0;
-    std::string reason;  ///< "404 Not Found"
+    std::string reason;  ///< "404 Not Found"; an error also names the proxy that it came through
     std::string url;     ///< that answered
     std::optional<std::uint64_t> length;
     std::string etag;

@@ -14,7 +14,7 @@ namespace {
 bool tells_of_a_failure(HttpLoop& loop) {
     HttpRequest request;
     request.url = "http://127.0.0.1:1/";
-    request.proxy = false;
+    request.route = Route::kDirect;
     loop.ask(request, 1);
     pollfd news{loop.file_descriptor(), POLLIN, 0};
     return ::poll(&news, 1, 30'000) == 1 && loop.take().at(0).error.has_value();

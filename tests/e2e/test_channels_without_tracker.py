@@ -13,7 +13,7 @@ from shoal_testing.processes import Background, wait_until
 from shoal_testing.tools import program
 from tracker_program import bdecode
 
-NO_WAY = {"http_proxy": "http://127.0.0.1:1"}  # to the tracker's API; its announces go another way
+NO_WAY = {"SHOAL_PROXY": "http://127.0.0.1:1", "no_proxy": "", "NO_PROXY": ""}  # to the tracker's API; its announces go another way
 
 
 def stored_item(node, key, salt):

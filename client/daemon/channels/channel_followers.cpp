@@ -28,13 +28,6 @@ constexpr std::size_t kMostPackage = client::kMaxManifestOfRelease + (std::size_
 constexpr long kFound = 200;
 constexpr std::int64_t kReportEvery = 15;  // ticks; what is not new is sent less often
 
-fetch::HttpRequest get(std::string url) {
-    fetch::HttpRequest request;
-    request.url = std::move(url);
-    request.redirects = false;
-    return request;
-}
-
 std::string what_of(const std::exception_ptr& failure) {
     try {
         std::rethrow_exception(failure);
@@ -148,14 +141,15 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
     one.fetches = !all && view.state == FollowState::kFetching;
     if (one.fetches) return;
     constexpr std::size_t kMostWhy = 100;  // characters
-    const nlohmann::json out{{"host", host_},
-                             {"name", host_name_},
-                             {"labels", view.labels},
-                             {"state", name_of(view.state)},
-                             {"why", printable(view.why, kMostWhy)},
-                             {"current", view.current},
-                             {"newest", view.newest},
-                             {"sequence", view.sequence}};
+    const nlohmann::json out{
+        {"host", host_},
+        {"name", host_name_},
+        {"labels", view.labels},
+        {"state", name_of(view.state)},
+        {"why", printable(view.why, kMostWhy)},
+        {"current", view.current},
+        {"newest", view.newest},
+        {"sequence", view.sequence}};
     one.reports->tell(out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), now);
 }
 
@@ -244,7 +238,8 @@ const std::string& ChannelFollowers::url_to_ask(const Followed& one) {
 
 void ChannelFollowers::ask_tracker(Followed& one) {
     const std::string digest = hex(channel::view(one.wish->digest));
-    one.release_request = http_.ask(get(url_to_ask(one) + "?release=" + digest), kMostPackage);
+    one.release_request =
+        http_.ask(client::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
 }
 
 void ChannelFollowers::follow(const FollowRequest& request) {
