@@ -365,6 +365,7 @@ components:
       properties:
         host: {type: string, minLength: 1, maxLength: 64, description: "chosen by the host, and its own"}
         name: {type: string, maxLength: 255, description: of the machine}
+        place: {type: string, maxLength: 64, description: "only in reports: a digest of the channel's directory. A new host replaces the one with the same name, place and address"}
         labels: {type: array, maxItems: 8, items: {type: string}}
         state: {type: string, enum: [waiting, fetching, fetched, switched, healthy, failed]}
         why: {type: string, maxLength: 500}

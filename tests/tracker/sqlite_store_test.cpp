@@ -89,7 +89,7 @@ TEST(SqliteStore, KeepsWhatBelongsToAChannelAsLongAsThat) {
     const test::TemporaryFolder folder;
     const ReleaseRecord first{"camera", "\x01", 100, "package"};
     const ReleaseRecord waits{"camera", "\x03", 0, "next"};  // no head has named it yet: the newest one
-    const HostRecord host{"camera", "id", "node1", "a,b", "failed", "why", 1, 2, 3, 4, 5};
+    const HostRecord host{"camera", "id", "node1", "a,b", "failed", "why", 1, 2, 3, 4, 5, "10.0.0.1 srv"};
     Changes changes;
     changes.channels = {{"camera", "root", "", ""}};
     changes.releases = {{"camera", "\x02", 101, "other"}, waits, first};

@@ -77,7 +77,10 @@ void leave_out(Changes& news, const Changes& heard) {
     leave_out(news.releases, heard.releases, [](const ReleaseRecord& one, const ReleaseRecord& other) {
         return one.channel == other.channel && one.digest == other.digest;
     });
-    leave_out(news.hosts, heard.hosts, kEqual);
+    leave_out(news.hosts, heard.hosts, [](HostRecord one, const HostRecord& other) {
+        one.place = other.place;
+        return one == other;
+    });
     leave_out(news.events, heard.events, kEqual);
 }
 

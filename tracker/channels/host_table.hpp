@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,9 @@ namespace shoal::tracker {
 
 /// What the hosts that follow channels say of themselves. Whoever reaches the tracker can say anything: it
 /// tells an operator what is going on, and nobody acts on it alone. Thread-safe.
+///
+/// A reinstalled host has a new id. Its first report hides the one record with the same name and place. Only
+/// first reports hide anything, so a hidden host that reports again is listed beside the other from then on.
 class HostTable final : public ChangeSource {
   public:
     /// @param most  hosts of all channels together
@@ -39,7 +43,7 @@ class HostTable final : public ChangeSource {
     void expire(std::int64_t now);
 
     /// What another tracker was told: of two reports of one host the later one counts.
-    void merge(const HostRecord& record);
+    void merge(HostRecord record);
 
     void take_changes(Changes& changes) override;
     /// Everything counts as changed: for a store that lost it.
@@ -50,9 +54,19 @@ class HostTable final : public ChangeSource {
   private:
     using Key = std::pair<std::string, std::string>;  ///< channel, host
 
+    using Identity = std::tuple<std::string, std::string, std::string>;  ///< channel, name, place
+    using Hosts = std::map<Key, HostRecord>;
+
+    void put(HostRecord record) SHOAL_REQUIRES(mutex_);
+    Hosts::iterator erase(Hosts::iterator host) SHOAL_REQUIRES(mutex_);
+    void unlist(const HostRecord& record) SHOAL_REQUIRES(mutex_);
+    void hide_predecessor(const HostRecord& report) SHOAL_REQUIRES(mutex_);
+
     const std::size_t most_;
     mutable Mutex mutex_;
-    std::map<Key, HostRecord> hosts_ SHOAL_GUARDED_BY(mutex_);
+    Hosts hosts_ SHOAL_GUARDED_BY(mutex_);
+    /// The ids of the hosts that have a place and are not hidden.
+    std::map<Identity, std::set<std::string>> ids_ SHOAL_GUARDED_BY(mutex_);
     std::set<Key> changed_ SHOAL_GUARDED_BY(mutex_);
 };
 

@@ -111,6 +111,9 @@ struct HostRecord {
     std::int64_t sequence = 0;  ///< of the head that it knows
     std::int64_t since = 0;     ///< in this state with this release; seconds since 1970
     std::int64_t seen_at = 0;
+    /// The address that it reports from and a digest of its channel directory; empty: unknown. Trackers do
+    /// not share it with each other.
+    std::string place{};
 
     bool operator==(const HostRecord&) const = default;
 };

@@ -15,7 +15,7 @@ namespace shoal::tracker {
 namespace {
 
 // Step i leads from version i to i + 1. A step that was released is never edited: add another one.
-constexpr std::array<const char*, 6> kMigrations{
+constexpr std::array<const char*, 7> kMigrations{
     R"(
 CREATE TABLE tracker (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -93,6 +93,9 @@ CREATE INDEX channel_events ON channel_event (channel, number);
 )",
     R"(
 ALTER TABLE channel ADD COLUMN earlier BLOB NOT NULL DEFAULT x'';  -- the .channel files before the root
+)",
+    R"(
+ALTER TABLE channel_host ADD COLUMN place TEXT NOT NULL DEFAULT '';
 )"};
 
 }  // namespace

@@ -177,12 +177,12 @@ void SqliteStore::load_hosts(const std::function<void(const HostRecord&)>& host)
     try {
         SQLite::Statement hosts(impl_->database,
                                 "SELECT channel, host, name, labels, state, why, current, newest, sequence, "
-                                "since, seen_at FROM channel_host");
+                                "since, seen_at, place FROM channel_host");
         while (hosts.executeStep()) {
             const auto text = [&](int column) { return hosts.getColumn(column).getString(); };
             const auto number = [&](int column) { return hosts.getColumn(column).getInt64(); };
             host({text(0), text(1), text(2), text(3), text(4), text(5), number(6), number(7), number(8),
-                  number(9), number(10)});
+                  number(9), number(10), text(11)});
         }
     } catch (const SQLite::Exception& failure) {
         throw start_failure(failure, impl_->file.path());
@@ -331,7 +331,7 @@ void SqliteStore::write_hosts(const Changes& changes) {
         removal.reset();
     }
     SQLite::Statement statement(
-        impl_->database, "INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+        impl_->database, "INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     for (const HostRecord& record : changes.hosts) {
         int column = 0;
         for (const std::string* const text :
@@ -340,6 +340,7 @@ void SqliteStore::write_hosts(const Changes& changes) {
         for (const std::int64_t number :
              {record.current, record.newest, record.sequence, record.since, record.seen_at})
             statement.bind(++column, number);
+        statement.bindNoCopy(++column, record.place);
         statement.exec();
         statement.reset();
     }

@@ -300,6 +300,7 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
     try {
         HostRecord host = read_host_report(name, request.body);
         host.seen_at = calls_.now();
+        if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
         if (!channels_.hosts.report(std::move(host)))
             return answer_error(response, 503, "there are too many hosts already");
     } catch (const Error& failure) {

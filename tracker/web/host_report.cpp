@@ -53,6 +53,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
     host.host = text_of(from, "host", kMostHost);
     if (host.host.empty()) throw refused("host", "is empty");
     host.name = text_of(from, "name", kMostName);
+    if (from.contains("place")) host.place = text_of(from, "place", kMostHost);  // older followers send none
     host.state = text_of(from, "state", kMostHost);
     if (std::find(kStates.begin(), kStates.end(), host.state) == kStates.end())
         throw refused("state", "is none of those that are known");

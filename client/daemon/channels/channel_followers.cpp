@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "channel/ed25519.hpp"
 #include "channel/release_item.hpp"
 #include "channel/wave.hpp"
 #include "client/channels/channel_tracker.hpp"
@@ -141,9 +142,11 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
     one.fetches = !all && view.state == FollowState::kFetching;
     if (one.fetches) return;
     constexpr std::size_t kMostWhy = 100;  // characters
+    constexpr std::size_t kPlaceDigits = 16;
     const nlohmann::json out{
         {"host", host_},
         {"name", host_name_},
+        {"place", hex(channel::view(channel::sha256(view.folder))).substr(0, kPlaceDigits)},
         {"labels", view.labels},
         {"state", name_of(view.state)},
         {"why", printable(view.why, kMostWhy)},

@@ -326,6 +326,58 @@ TEST(HostTable, KnowsWhatEachHostSaidLast) {
     EXPECT_EQ(changes.removed_hosts.size(), 2u);
 }
 
+HostRecord report_of(const std::string& id, const std::string& name, const std::string& place) {
+    return {"camera", id, name, "", "healthy", "", 1, 1, 1, 0, 100, place};
+}
+
+std::string listed_ids(const HostTable& table) {
+    std::string ids;
+    for (const HostRecord& host : table.of("camera")) ids += host.host;
+    return ids;
+}
+
+TEST(HostTable, ANewIdReplacesOnlyTheHostWithTheSameNameAndPlace) {
+    HostTable table;
+    table.report(report_of("a", "node1", "10.0.0.1 srv"));
+    table.report(report_of("b", "node1", "10.0.0.1 data"));
+    table.report(report_of("c", "node1", "10.0.0.2 srv"));
+    table.report(report_of("d", "node1", ""));
+    table.report(report_of("e", "node1", ""));
+    table.report(report_of("f", "node2", "10.0.0.1 srv"));
+    EXPECT_EQ(listed_ids(table), "abcdef");
+    table.report(report_of("g", "node1", "10.0.0.1 srv"));
+    table.report(report_of("h", "node1", "10.0.0.1 srv"));
+    EXPECT_EQ(listed_ids(table), "bcdehf");
+    EXPECT_EQ(table.counts().front().hosts, 6U);
+}
+
+TEST(HostTable, HostsThatLookAlikeAndKeepReportingAreAllListed) {
+    HostTable table;
+    for (const char* const id : {"a", "b", "a", "b", "c", "a"})
+        table.report(report_of(id, "localhost", "10.0.0.1 srv"));
+    EXPECT_EQ(listed_ids(table), "abc");
+}
+
+TEST(HostTable, AReplacedHostStaysHiddenAfterARestartAndAtOtherTrackers) {
+    HostTable table;
+    HostTable restarted;
+    HostTable other;
+    other.report(report_of("a", "node1", "10.0.0.1 srv"));
+    table.restore(report_of("a", "node1", "10.0.0.1 srv"));
+    table.report(report_of("b", "node1", "10.0.0.1 srv"));
+    Changes changes;
+    table.take_changes(changes);
+    for (HostRecord record : changes.hosts) {
+        restarted.restore(record);
+        record.place.clear();
+        other.merge(record);
+    }
+    EXPECT_EQ(listed_ids(restarted), "b");
+    EXPECT_EQ(listed_ids(other), "b");
+    restarted.report(report_of("a", "node1", "10.0.0.1 srv"));
+    EXPECT_EQ(listed_ids(restarted), "ab");
+}
+
 TEST(ChannelLog, ForgetsTheOldestEntries) {
     ChannelLog log;
     for (std::size_t entry = 0; entry <= ChannelLog::kMost; ++entry)
