@@ -101,6 +101,20 @@ ChannelTrackers::History ChannelTrackers::history() const {
     return history;
 }
 
+bool ChannelTrackers::has_no_seed(const channel::Release& release) const {
+    constexpr std::size_t kDigits = 40;  // a v2 hash is truncated in announces (BEP 52)
+    const std::string hash = release.info_hash_v1
+                                 ? hex(channel::view(*release.info_hash_v1))
+                                 : hex(channel::view(release.info_hash_v2.value())).substr(0, kDigits);
+    return std::all_of(trackers_.begin(), trackers_.end(), [&](const ChannelTracker& tracker) {
+        try {
+            return tracker.seeds(hash) == 0;
+        } catch (const Error&) {
+            return false;
+        }
+    });
+}
+
 channel::Package ChannelTrackers::package(const channel::ReleaseName& name) const {
     std::optional<channel::Package> found;
     std::optional<Error> refused;

@@ -58,6 +58,9 @@ class ChannelTrackers {
     /// (kRefused).
     [[nodiscard]] channel::Package package(const channel::ReleaseName& name) const;
 
+    /// Whether every tracker says that no host has all of the release. False where one cannot tell.
+    [[nodiscard]] bool has_no_seed(const channel::Release& release) const;
+
     void publish(const channel::Publication& publication) const;
     /// A release that waits for a head.
     void offer(const channel::SignedRelease& release, std::string_view manifest) const;

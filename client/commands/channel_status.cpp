@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ctime>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -45,6 +46,10 @@ std::string state_text(const json& host, std::int64_t now) {
     return "silent " + ago(host.value("seen_at", std::int64_t{0}), now);
 }
 
+bool needs_attention(const json& host, std::int64_t now) {
+    return host.value("state", "") != "healthy" || is_silent(host, now) || !text_of(host, "why").empty();
+}
+
 Table host_table(const json& hosts, std::int64_t now, bool only_behind) {
     Table table({{"HOST", Table::Align::kLeft, 8},
                  {"CURRENT", Table::Align::kRight},
@@ -53,7 +58,7 @@ Table host_table(const json& hosts, std::int64_t now, bool only_behind) {
                  {"LABELS", Table::Align::kLeft, 6, 2},
                  {"WHY", Table::Align::kLeft, 12}});
     for (const json& host : hosts) {
-        if (only_behind && host.value("state", "") == "healthy" && !is_silent(host, now)) continue;
+        if (only_behind && !needs_attention(host, now)) continue;
         std::string labels;
         for (const json& label : host.value("labels", json::array()))
             labels += (labels.empty() ? "" : ",") + printable(label.get<std::string>());
@@ -111,7 +116,9 @@ void print_status(const channel::Root& root, const json& status, const json& hos
         fmt::print("it is for {} of them; the others stay with {}\n", who, others);
     }
     fmt::print("{}", release_table(status, std::move(users)).text(width));
-    if (healthy != hosts.size()) fmt::print("\n{}", host_table(hosts, now, true).text(width));
+    if (healthy != hosts.size() ||
+        std::any_of(hosts.begin(), hosts.end(), [&](const json& host) { return needs_attention(host, now); }))
+        fmt::print("\n{}", host_table(hosts, now, true).text(width));
 }
 
 void show(const channel::Root& root, const ChannelTrackers& trackers, const std::string& what, bool as_json) {

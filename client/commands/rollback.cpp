@@ -136,6 +136,12 @@ void run_rollback(const RollbackOptions& options) {
     publisher.point(head);
     tell(options.json, head.head, begun.after, false);
     fs::remove(note, ignored);
+    // No refusal: a tracker that has just lost its swarms knows no seed either.
+    if (publisher.trackers().has_no_seed(release.release))
+        print_warning(
+            fmt::format("release {}: the trackers know no host that has it, and hosts without it keep their "
+                        "current release: publish its content again, or name another one with --release",
+                        back.number));
 }
 
 }  // namespace

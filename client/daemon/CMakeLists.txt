@@ -40,6 +40,7 @@ add_library(shoal_swarm_engine STATIC
   channels/local_releases.cpp
   channels/release_fetch.cpp
   channels/release_folders.cpp
+  channels/release_marker.cpp
   channels/release_request.cpp
   channels/trusted_head.cpp
   daemon.cpp

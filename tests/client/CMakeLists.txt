@@ -90,6 +90,7 @@ shoal_unit_test(follow_tests
     channels/rollout_waves_test.cpp
     channels/root_feed_test.cpp
     daemon/channels/follow_store_test.cpp
+    daemon/channels/follower_repair_test.cpp
     daemon/channels/follower_test.cpp
     daemon/channels/kept_releases_test.cpp
     daemon/channels/release_fetch_test.cpp

@@ -44,13 +44,15 @@ ReleaseName name_from(const json& from) {
     return name;
 }
 
-/// Names of content are a publisher's words, and any bytes.
+}  // namespace
+
+// Names of content are a publisher's words, and any bytes.
 json release_json(const LocalRelease& release) {
     return {{"name", name_json(release.name)},     {"hash", release.hash},
             {"publisher", release.publisher},      {"folder", release.folder},
             {"root", encode_base64(release.root)}, {"single_file", release.single_file},
             {"complete", release.complete},        {"healthy", release.healthy},
-            {"used_at", release.used_at}};
+            {"used_at", release.used_at},          {"adopted", release.adopted}};
 }
 
 LocalRelease release_from(const json& from) {
@@ -63,6 +65,7 @@ LocalRelease release_from(const json& from) {
     release.single_file = from.at("single_file").get<bool>();
     release.complete = from.at("complete").get<bool>();
     release.healthy = from.at("healthy").get<bool>();
+    release.adopted = from.value("adopted", false);  // older ones lack it
     release.used_at = from.at("used_at").get<std::int64_t>();
     // It is deleted one day: it must be one below the channel's.
     if (release.folder.empty() || release.folder.find('/') != std::string::npos ||
@@ -70,8 +73,6 @@ LocalRelease release_from(const json& from) {
         throw damaged("folder");
     return release;
 }
-
-}  // namespace
 
 std::string write_record(const FollowRecord& record) {
     json releases = json::array();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,5 +32,9 @@ struct FollowRecord {
 /// JSON. Reading throws Error (kFailed) for what is not such a record.
 std::string write_record(const FollowRecord& record);
 FollowRecord read_follow_record(const std::string& text);
+
+/// One release of a record. Reading throws Error or nlohmann::json::exception.
+nlohmann::json release_json(const LocalRelease& release);
+LocalRelease release_from(const nlohmann::json& from);
 
 }  // namespace shoal::daemon

@@ -30,7 +30,7 @@ Follower::Follower(FollowRecord record, FollowHooks hooks, std::string host, Fol
       host_(std::move(host)),
       calls_(calls),
       trust_(record_),
-      kept_(trust_.root().name, record_, calls_.engine(),
+      kept_(trust_.root(), record_, calls_.engine(),
             {[this] { save(); }, [this](const fs::path& folder) { calls_.delete_later(folder); }}),
       fetch_(trust_.root().name, *this, calls_, record_, kept_, [this] { save(); }) {}
 
@@ -99,7 +99,7 @@ void Follower::go_on() {
         // Where that failed before, nobody may act on what was not saved.
         if (unsaved_) save();
         calls_.changed(*this);
-        kept_.folders().open();
+        if (kept_.open()) save();
         for (const fs::path& folder : kept_.folders().hidden()) calls_.delete_later(folder);
         step();
     });
@@ -114,7 +114,8 @@ void Follower::step() {
     const auto wish = goal();
     if (wish) {
         LocalRelease* const release = record_.releases.find(*wish);
-        if (release != nullptr && kept_.was_changed(*release)) return fetch_again(*release);
+        if (release != nullptr && (release->adopted || kept_.was_changed(*release)))
+            return fetch_again(*release);
         if (release == nullptr || !release->complete) return obtain(*wish);
         const LocalRelease* const used = kept_.current();
         if (used == nullptr || used->name != release->name) {
@@ -126,7 +127,36 @@ void Follower::step() {
     // What is not to be used here yet is fetched, so that its wave finds it here.
     if (!head()) return;
     const LocalRelease* const next = record_.releases.find(head()->head.newest());
+    if (next != nullptr && next->adopted) return fetch_again(*next);
     if (next == nullptr || !next->complete) obtain(head()->head.newest());
+}
+
+bool Follower::is_behind() const {
+    const auto wish = goal();
+    const LocalRelease* const release = wish ? record_.releases.find(*wish) : nullptr;
+    return release != nullptr && release->complete && release != kept_.current();
+}
+
+void Follower::inspect() {
+    const LocalRelease* const used = kept_.current();
+    const bool obstructed = used == nullptr && kept_.current_holds_data();
+    if (std::exchange(obstructed_, obstructed) != obstructed) calls_.changed(*this);
+    if (!obstructed && is_behind()) {
+        log::warning("'current' does not lead to the release that is due: it is repaired",
+                     {{"channel", name()}});
+        kept_.note_vanishing();
+        return step();
+    }
+    // The release that is due is still to come, so the one that was in use stays until then.
+    const LocalRelease* const last = record_.told ? record_.releases.find(*record_.told) : nullptr;
+    if (!obstructed && used == nullptr && last != nullptr && last->complete && !kept_.was_changed(*last)) {
+        log::warning("'current' is gone: it is restored", {{"channel", name()}});
+        kept_.switch_to(*last);
+        calls_.changed(*this);
+    }
+    if (!std::holds_alternative<Idle>(state_)) return;
+    if (used != nullptr && kept_.was_changed(*used)) return fetch_again(*used);
+    tidy(static_cast<std::size_t>(root().keep));
 }
 
 std::string Follower::take_head(std::string_view bytes) {
@@ -172,6 +202,7 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
     }
     record_.given_up = 0;
     record_.failure.clear();
+    kept_.forget_vanishing();
     hooks_ = std::move(hooks);
     save();
     calls_.stop_hook(*this);
@@ -280,25 +311,25 @@ void Follower::give_up(const std::string& why) {
 void Follower::tick() {
     look();
     const std::int64_t now = calls_.engine().now();
-    if (fetch_.asks_again(now)) {
-        guarded([this] { step(); });
-    } else if (std::holds_alternative<Idle>(state_) && now >= again_at_) {
+    const auto calm = [this] {
+        return std::holds_alternative<Idle>(state_) || std::holds_alternative<Obtaining>(state_);
+    };
+    // Before the next request, which puts the inspection off.
+    const bool asks_again = fetch_.asks_again(now);
+    if (calm() && (asks_again || now >= again_at_)) {
         again_at_ = now + kTidyEvery;
-        if (!trouble_.empty()) return go_on();
-        guarded([this] {
-            const LocalRelease* const used = kept_.current();
-            if (used != nullptr && kept_.was_changed(*used)) return fetch_again(*used);
-            tidy(static_cast<std::size_t>(root().keep));
-        });
+        if (!trouble_.empty() || kept_.was_replaced()) return go_on();
+        guarded([this] { inspect(); });
     }
+    if (fetch_.asks_again(now)) guarded([this] { step(); });
     // While a program runs it can wait: a full disk must not end that. After trouble go_on() does it.
-    const bool calm = std::holds_alternative<Idle>(state_) || std::holds_alternative<Obtaining>(state_);
-    if (unsaved_ && calm && trouble_.empty()) guarded([this] { save(); });
+    if (unsaved_ && calm() && trouble_.empty()) guarded([this] { save(); });
 }
 
 void Follower::fetch_again(const LocalRelease& release) {
-    log::warning("somebody has changed a release: it is fetched again",
-                 {{"channel", name()}, {"release", std::to_string(release.name.number)}});
+    if (!release.adopted)
+        log::warning("somebody has changed a release: it is fetched again",
+                     {{"channel", name()}, {"release", std::to_string(release.name.number)}});
     if (record_.told == release.name) record_.told_ended = false;  // who uses it has read the wrong one
     kept_.reopen(release);
     obtain(release.name);
@@ -322,9 +353,13 @@ FollowView Follower::view() const {
     view.placement = record_.placement;
     view.labels = record_.labels;
     view.why = trouble_.empty() ? fetch_.trouble() : trouble_;
+    if (view.why.empty() && kept_.has_vanished())
+        view.why = "its directory had vanished: mount its disk, or 'shoal follow' it again to accept that";
     view.refused = trust_.refused();
     const LocalRelease* const used = kept_.current();
     view.current = used == nullptr ? 0 : used->name.number;
+    if (view.why.empty() && obstructed_ && used == nullptr)
+        view.why = "'current' holds files of no release: move it away";
     for (const LocalRelease& release : record_.releases.all())
         if (release.complete) view.kept.push_back(release.name.number);
     if (!head()) return view;

@@ -106,6 +106,10 @@ class Follower {
     /// without a tracker only its peers can tell of that.
     void drop_overtaken();
     void step();
+    /// Compares the channel's directory with what it should hold, every few seconds.
+    void inspect();
+    /// Whether `current` leads to another release than the due one, or to none, although that one is here.
+    [[nodiscard]] bool is_behind() const;
     /// The release that the head wants here; none: the first one is for others.
     [[nodiscard]] std::optional<channel::ReleaseName> due() const;
     [[nodiscard]] bool gave_up() const { return head() && record_.given_up == sequence(); }
@@ -119,7 +123,7 @@ class Follower {
     void tell(LocalRelease& release);
     void told(LocalRelease& release);
     void give_up(const std::string& why);
-    /// Somebody has changed its files.
+    /// Somebody has changed its files, or nobody has verified them yet.
     void fetch_again(const LocalRelease& release);
 
     FollowRecord record_;
@@ -130,7 +134,8 @@ class Follower {
     KeptReleases kept_;
     ReleaseFetch fetch_;
     std::variant<Idle, Obtaining, Checking, Telling> state_;
-    std::string trouble_;  ///< what holds it up, beside fetch_'s own
+    std::string trouble_;      ///< what holds it up, beside fetch_'s own
+    bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data
     bool unsaved_ = false;
     bool overtaken_ = false;  ///< a new head came, and drop_overtaken() is still to be done
     std::int64_t again_at_ = 0;

@@ -1,21 +1,133 @@
 #include "client/daemon/channels/kept_releases.hpp"
 
+#include <sys/stat.h>
+
+#include <algorithm>
 #include <system_error>
 #include <utility>
+#include <vector>
 
+#include "client/content/existing_content.hpp"
+#include "client/daemon/channels/release_marker.hpp"
 #include "client/daemon/channels/release_request.hpp"
 #include "client/daemon/trouble_reason.hpp"
+#include "common/error.hpp"
 #include "common/hex.hpp"
 #include "common/log.hpp"
 
 namespace shoal::daemon {
 
-KeptReleases::KeptReleases(std::string channel, FollowRecord& record, Engine& engine, Calls calls)
-    : channel_(std::move(channel)),
+KeptReleases::KeptReleases(const channel::Root& root, FollowRecord& record, Engine& engine, Calls calls)
+    : root_(root),
       record_(record),
       engine_(engine),
       calls_(std::move(calls)),
       folders_(record.folder, record.placement) {}
+
+KeptReleases::Identity KeptReleases::identity() const {
+    struct stat info {};
+    if (::stat(record_.folder.c_str(), &info) != 0) return std::nullopt;
+    return std::pair(info.st_dev, info.st_ino);
+}
+
+bool KeptReleases::holds_releases() const {
+    namespace fs = std::filesystem;
+    const std::vector<std::string> folders = numbered_folders(record_.folder);
+    // The engine creates the directory of a torrent that it loads, but neither marks it nor makes it
+    // read-only.
+    return std::any_of(folders.begin(), folders.end(), [&](const std::string& folder) {
+        std::error_code error;
+        return (fs::status(folders_.path(folder), error).permissions() & fs::perms::owner_write) ==
+                   fs::perms::none ||
+               read_marker(record_.folder, root_, folder).has_value();
+    });
+}
+
+void KeptReleases::note_vanishing() {
+    const bool had_any =
+        record_.releases.last_of([](const LocalRelease& one) { return one.complete; }) != nullptr;
+    if (had_any && !holds_releases() && !std::exchange(vanished_, true))
+        log::warning("a channel's directory has vanished with its releases: is its disk mounted?",
+                     {{"channel", root_.name}, {"directory", record_.folder}});
+}
+
+bool KeptReleases::open() {
+    const bool replaced = was_replaced();
+    if (replaced && holds_releases()) vanished_ = false;
+    note_vanishing();
+    folders_.open();
+    if (replaced) forget_what_was_replaced();
+    opened_ = identity();
+    // An earlier version wrote no markers.
+    for (const LocalRelease& release : record_.releases.all())
+        if (release.complete && client::is_there(folders_.path(release.root)) && !is_marked(release))
+            mark(release);
+    return adopt() || replaced;
+}
+
+bool KeptReleases::is_marked(const LocalRelease& release) const {
+    const auto marked = read_marker(record_.folder, root_, release.folder);
+    return marked && marked->hash == release.hash;
+}
+
+void KeptReleases::mark(const LocalRelease& release) const {
+    try {
+        write_marker(record_.folder, root_, release);
+    } catch (const Error& failure) {
+        log::warning("a release has no marker, so a reinstalled daemon will not adopt it",
+                     {{"channel", root_.name}, {"why", failure.what()}});
+    }
+}
+
+void KeptReleases::forget_what_was_replaced() {
+    log::info("a channel's directory was replaced", {{"channel", root_.name}, {"directory", record_.folder}});
+    record_.told_ended = false;  // its users have read the other directory
+    std::vector<channel::ReleaseName> foreign;
+    for (const LocalRelease& release : record_.releases.all()) {
+        const bool is_foreign = client::is_there(folders_.path(release.folder)) && !is_marked(release);
+        if (is_foreign) foreign.push_back(release.name);
+        // An unfinished download has its files open in the other directory.
+        if (const auto torrent = torrent_of(release); torrent && (is_foreign || !release.complete))
+            engine_.remove(*torrent, false);
+    }
+    for (const channel::ReleaseName& name : foreign) record_.releases.remove(name);
+}
+
+bool KeptReleases::adopt() {
+    bool any = false;
+    for (const std::string& folder : numbered_folders(record_.folder)) {
+        if (record_.releases.last_of([&](const LocalRelease& one) { return one.folder == folder; }) !=
+            nullptr)
+            continue;
+        auto found = read_marker(record_.folder, root_, folder);
+        if (!found || record_.releases.find(found->name) != nullptr) {
+            log::warning("a directory is left alone: it is not known to be a release of this channel",
+                         {{"channel", root_.name}, {"directory", folders_.path(folder).string()}});
+            continue;
+        }
+        found->complete = found->adopted =
+            !found->root.empty() && client::is_there(folders_.path(found->root));
+        found->healthy = found->complete && folders_.is_current(found->target());
+        found->used_at = 0;
+        LocalRelease& release = record_.releases.add(std::move(*found));
+        if (release.healthy) record_.releases.use(release);
+        log::info("release adopted",
+                  {{"channel", root_.name}, {"release", std::to_string(release.name.number)}});
+        any = true;
+    }
+    return any;
+}
+
+bool KeptReleases::current_holds_data() const {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const fs::file_status status = fs::symlink_status(folders_.link(), error);
+    if (!fs::is_directory(status)) return fs::exists(status) && !fs::is_symlink(status);
+    for (fs::recursive_directory_iterator entry(folders_.link(), error), end; !error && entry != end;
+         entry.increment(error))
+        if (!entry->is_symlink() && !entry->is_directory() && entry->hard_link_count() == 1) return true;
+    return static_cast<bool>(error);
+}
 
 const LocalRelease* KeptReleases::current() const {
     // One look at the link, not one for each release.
@@ -26,6 +138,9 @@ const LocalRelease* KeptReleases::current() const {
 }
 
 void KeptReleases::switch_to(const LocalRelease& release) {
+    if (record_.placement == Placement::kLink && current() == nullptr && current_holds_data())
+        throw Error(ExitCode::kFileSystem, folders_.link().string(), "holds files of no release",
+                    "move it away");
     folders_.point_to(release.target());
     if (record_.placement != Placement::kExchange) return;
     for (const LocalRelease& one : record_.releases.all())
@@ -80,8 +195,9 @@ void KeptReleases::remove(const LocalRelease& release) {
         if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
         if (const std::filesystem::path hidden = folders_.hide(release.folder); !hidden.empty())
             calls_.delete_later(hidden);
+        remove_marker(record_.folder, release.folder);
     }
-    log::info("release removed", {{"channel", channel_}, {"release", std::to_string(release.name.number)}});
+    log::info("release removed", {{"channel", root_.name}, {"release", std::to_string(release.name.number)}});
     record_.releases.remove(release.name);
 }
 

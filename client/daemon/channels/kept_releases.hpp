@@ -1,12 +1,16 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstddef>
 #include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "channel/release.hpp"
+#include "channel/root.hpp"
 #include "client/daemon/channels/follow_record.hpp"
 #include "client/daemon/channels/release_folders.hpp"
 #include "client/daemon/engine.hpp"
@@ -22,12 +26,28 @@ class KeptReleases {
         std::function<void(const std::filesystem::path&)> delete_later;
     };
 
-    /// @param record  outlives this
-    KeptReleases(std::string channel, FollowRecord& record, Engine& engine, Calls calls);
+    /// @param root    the one that is believed at any time; it and `record` outlive this
+    KeptReleases(const channel::Root& root, FollowRecord& record, Engine& engine, Calls calls);
 
     [[nodiscard]] const ReleaseFolders& folders() const { return folders_; }
     /// From now on `current` is placed as the record says.
     void place() { folders_ = ReleaseFolders(record_.folder, record_.placement); }
+
+    /// Creates the channel's directory where it is missing, and adopts the releases in it that are not in the
+    /// record. Throws Error as ReleaseFolders::open().
+    /// @return whether the record has changed; that is not saved yet
+    bool open();
+    /// Whether the channel's directory is gone, or is another one than at open(), as after a mount.
+    [[nodiscard]] bool was_replaced() const { return opened_ && opened_ != identity(); }
+    /// Warns where the channel's directory had releases and has none any more.
+    void note_vanishing();
+    /// Whether that has happened. It stays true until a directory with releases takes its place.
+    [[nodiscard]] bool has_vanished() const { return vanished_; }
+    void forget_vanishing() { vanished_ = false; }
+    /// Whether `current` holds data that a switch would delete: it is no link, and has a file of its own.
+    [[nodiscard]] bool current_holds_data() const;
+    /// Writes the marker of its directory: see release_marker.hpp. A failure is only logged.
+    void mark(const LocalRelease& release) const;
 
     /// The one that `current` leads to; null: none that is known.
     [[nodiscard]] const LocalRelease* current() const;
@@ -49,13 +69,23 @@ class KeptReleases {
     void leave();
 
   private:
+    using Identity = std::optional<std::pair<dev_t, ino_t>>;
+
+    [[nodiscard]] Identity identity() const;
+    [[nodiscard]] bool holds_releases() const;
+    [[nodiscard]] bool is_marked(const LocalRelease& release) const;
+    /// After a mount the recorded names may belong to other directories.
+    void forget_what_was_replaced();
+    bool adopt();
     void remove(const LocalRelease& release);
 
-    std::string channel_;
+    const channel::Root& root_;
     FollowRecord& record_;
     Engine& engine_;
     Calls calls_;
     ReleaseFolders folders_;
+    Identity opened_;  ///< of the channel's directory
+    bool vanished_ = false;
 };
 
 }  // namespace shoal::daemon

@@ -73,7 +73,7 @@ void LocalReleases::use(LocalRelease& release) {
 
 void LocalReleases::doubt(std::string_view folder) {
     for (LocalRelease& one : all_)
-        if (one.folder == folder) one.complete = false;
+        if (one.folder == folder) one.complete = one.adopted = false;
 }
 
 std::vector<channel::ReleaseName> LocalReleases::spare(

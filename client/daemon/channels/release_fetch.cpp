@@ -20,6 +20,14 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::int64_t kLongestWait = 10;  // seconds until what has failed is tried again
+constexpr std::int64_t kStallTime = 10;    // seconds without a byte until a reason is given
+
+/// In a large swarm most hosts are not connected to a seed, so the trackers' counts matter too.
+bool has_seed(const Engine& engine, const TorrentView& torrent) {
+    const std::vector<TrackerView> trackers = engine.trackers(torrent.number);
+    return torrent.available > 0 || std::any_of(trackers.begin(), trackers.end(),
+                                                [](const TrackerView& one) { return one.seeds > 0; });
+}
 
 }  // namespace
 
@@ -110,6 +118,8 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     if (release.complete) return true;
     const ReleaseFolders& folders = kept_.folders();
     folders.make(release.folder);
+    folders.make_writable(release.folder);  // it may be on a disk that was mounted since
+    kept_.mark(release);
     request.folder = folders.path(release.folder).string();
     request.paused = false;
     request.replace = true;
@@ -151,16 +161,38 @@ bool ReleaseFetch::look() {
         const bool full = torrent.trouble_reason == TroubleReason::kDiskFull;
         if (fetching->again_at == 0) fetching->again_at = now + kLongestWait;
         if (now < fetching->again_at) return !full;
-        fetching->again_at = 0;
+        fetching->again_at = fetching->explain_at = 0;
         // Where the daemon was killed after it had made it read-only, and content was lost with that.
         kept_.folders().make_writable(record_.releases.find(fetching->name)->folder);
         calls_.engine().start(fetching->torrent);
         return !full;
     }
-    trouble_.clear();
+    watch_progress(*fetching, torrent, now);
     const bool at_rest = torrent.state == TorrentState::kSeeding || torrent.state == TorrentState::kStopped;
     if (at_rest && torrent.done_at != 0 && torrent.left == 0) fetched(fetching->name, fetching->torrent);
     return true;
+}
+
+void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now) {
+    const bool waits = torrent.state == TorrentState::kDownloading || torrent.state == TorrentState::kStopped;
+    const bool moved = std::exchange(fetching.left, torrent.left) != torrent.left || torrent.rate_down > 0 ||
+                       !waits || torrent.done_at != 0 || fetching.explain_at == 0;
+    if (!moved && now < fetching.explain_at) return;
+    fetching.explain_at = now + kStallTime;
+    std::string why;
+    const SlowView slow = moved ? SlowView{} : calls_.engine().slow(fetching.torrent);
+    const std::int64_t number = fetching.name.number;
+    if (!moved && torrent.state == TorrentState::kStopped) {
+        why = fmt::format("release {} is paused: 'shoal resume {}' continues it", number, torrent.number);
+    } else if (slow.cause == "peers" && !has_seed(calls_.engine(), torrent)) {
+        why = fmt::format("nobody serves release {}: {}: publish it again", number, slow.why);
+    } else if (slow.cause == "peers" || slow.cause == "tracker") {
+        why = fmt::format("release {} does not arrive: {}", number, slow.why);
+    }
+    if (why == trouble_) return;
+    if (trouble_.empty()) log::warning("a channel is held up", {{"channel", channel_}, {"why", why}});
+    trouble_ = std::move(why);
+    calls_.changed(follower_);
 }
 
 void ReleaseFetch::fetched(const channel::ReleaseName& name, TorrentNumber torrent) {
@@ -168,6 +200,7 @@ void ReleaseFetch::fetched(const channel::ReleaseName& name, TorrentNumber torre
     if (release.root.empty()) {  // its manifest came from peers
         release.root = release.folder + "/" + calls_.engine().view(torrent).name;
         release.single_file = fs::is_regular_file(kept_.folders().path(release.root));
+        kept_.mark(release);
     }
     calls_.engine().flush_delivered();  // nothing in a read-only folder can be removed
     kept_.folders().make_read_only(release.folder);

@@ -70,7 +70,9 @@ class ReleaseFetch {
     struct Fetching {
         channel::ReleaseName name;
         TorrentNumber torrent = 0;
-        std::int64_t again_at = 0;  ///< where the torrent has stopped
+        std::int64_t again_at = 0;    ///< where the torrent has stopped
+        std::uint64_t left = 0;       ///< bytes, when it was last looked at
+        std::int64_t explain_at = 0;  ///< when to say why nothing arrives, if `left` stays as it is
     };
     struct WritingOut {
         channel::ReleaseName name;
@@ -79,6 +81,8 @@ class ReleaseFetch {
     bool fetch(const LocalRelease& release, AddRequest request);
     /// Somebody else's torrent of the daemon has the very content, in another place.
     void copy_from(const TorrentView& other, const LocalRelease& release, const std::string& manifest);
+    /// Puts into trouble() why nothing has arrived for a while.
+    void watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now);
     void fetched(const channel::ReleaseName& name, TorrentNumber torrent);
 
     std::string channel_;
