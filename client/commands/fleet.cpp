@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -14,19 +15,25 @@
 #include "client/commands/fleet_report.hpp"
 #include "client/commands/rate_limits.hpp"
 #include "client/commands/rpc_options.hpp"
+#include "client/commands/torrent_list_options.hpp"
 #include "client/remote/torrent_match.hpp"
 #include "common/cli/help.hpp"
 #include "common/error.hpp"
 #include "common/mutex.hpp"
 #include "common/nearest.hpp"
+#include "common/units.hpp"
 
 namespace shoal::client {
 namespace {
+
+/// The options in the help group "For add" belong to the action "add".
+constexpr std::string_view kActionGroup = "For ";
 
 struct FleetOptions {
     FleetHosts hosts;
     std::string action;
     AddOptions add;  ///< its torrents are those of every action
+    TorrentListOptions list;
     RateLimits limits;
     bool delete_content = false;
 };
@@ -91,21 +98,41 @@ void show_change(const FleetOptions& options, const FleetReplies& fleet) {
     finish_fleet(fleet);
 }
 
+/// A host that refuses a torrent has failed, but keeps the others.
+FleetAnswer add_on_host(remote::RpcClient& client, const std::vector<AddCall>& calls) {
+    const std::vector<Added> all = add_torrents(client, calls);
+    std::vector<std::string> numbers;
+    std::vector<std::string> refused;
+    for (const Added& one : all) {
+        if (one.refused.empty())
+            numbers.push_back(std::to_string(one.id));
+        else
+            refused.push_back(one.refused);
+    }
+    if (all.size() == 1 && !refused.empty()) throw Error(ExitCode::kFailed, refused.front(), "");
+    if (!refused.empty())
+        throw Error(
+            ExitCode::kFailed,
+            fmt::format("{} of {} could not be added", refused.size(), count_of(all.size(), "torrent")),
+            fmt::format("{}", fmt::join(refused, "; ")));
+    std::map<std::int64_t, remote::TorrentRow> rows;
+    for (const remote::TorrentRow& row : find_torrents(client, numbers)) rows.emplace(row.id, row);
+    FleetAnswer answer;
+    answer.result = "was there already";
+    for (const Added& one : all) {
+        if (!one.duplicate) answer.result = "added";
+        answer.results.emplace_back(one.duplicate ? "was there already" : "added");
+        answer.rows.push_back(rows.at(one.id));
+    }
+    return answer;
+}
+
 void run_add(const FleetOptions& options) {
-    const std::vector<AddCall> calls = add_requests(options.add);
-    show_change(options, ask_fleet(options, [&](remote::RpcClient& client) {
-                    FleetAnswer answer;
-                    bool all_there = true;
-                    for (const AddCall& call : calls) {
-                        const Added added = added_of(client.call("torrent-add", call.arguments));
-                        all_there = all_there && added.duplicate;
-                        answer.results.emplace_back(added.duplicate ? "was there already" : "added");
-                        const Rows found = find_torrents(client, {std::to_string(added.id)});
-                        answer.rows.push_back(found.at(0));
-                    }
-                    answer.result = all_there ? "was there already" : "added";
-                    return answer;
-                }));
+    AddOptions add = options.add;
+    add.torrents = listed_torrents(add.torrents, options.list);
+    const std::vector<AddCall> calls = add_requests(add);
+    show_change(options,
+                ask_fleet(options, [&](remote::RpcClient& client) { return add_on_host(client, calls); }));
 }
 
 void act(FleetAnswer& answer, remote::RpcClient& client, const std::string& method, const std::string& more,
@@ -183,27 +210,20 @@ void run_limit(const FleetOptions& options) {
 
 /// An option that another action would take is a mistake, not something to leave out silently.
 void refuse_strangers(const CLI::App& command, const FleetOptions& options) {
-    struct Owner {
-        const char* option;
-        const char* action;
-    };
-    static constexpr Owner kOwners[] = {
-        {"--dir", "add"},    {"--priority", "add"}, {"--paused", "add"},
-        {"--label", "add"},  {"--files", "add"},    {"--reuse", "add"},
-        {"--force", "add"},  {"--keep-old", "add"}, {"--delete-content", "remove"},
-        {"--down", "limit"}, {"--up", "limit"}};
-    for (const Owner& owner : kOwners) {
-        if (command.get_option(owner.option)->count() > 0 && options.action != owner.action)
-            throw Error(ExitCode::kUsage, owner.option,
-                        fmt::format("is for 'shoal fleet {}', not for 'shoal fleet {}'", owner.action,
-                                    options.action),
-                        "leave it out");
+    for (const CLI::Option* const option : command.get_options()) {
+        if (option->count() == 0 || !option->get_group().starts_with(kActionGroup)) continue;
+        const std::string owner = option->get_group().substr(kActionGroup.size());
+        if (owner != options.action)
+            throw Error(
+                ExitCode::kUsage, option->get_name(),
+                fmt::format("is for 'shoal fleet {}', not for 'shoal fleet {}'", owner, options.action),
+                "leave it out");
     }
     const bool needs = options.action == "add" || options.action == "remove" || options.action == "verify";
-    if (needs && options.add.torrents.empty())
+    if (needs && options.add.torrents.empty() && options.list.from_list.empty())
         throw Error(ExitCode::kUsage, "fleet " + options.action, "which torrent?",
                     options.action == "add"
-                        ? "name a .torrent file, a URL or a magnet link"
+                        ? "name a .torrent file, a folder of them, a URL or a magnet link"
                         : "its name, info-hash, the hash's beginning, or a label; or 'all'");
 }
 
@@ -244,15 +264,16 @@ void setup_fleet(CLI::App& app) {
         ->required()
         ->type_name(fmt::format("{{{}}}", fmt::join(actions(), ",")))
         ->check(action_word());
-    command->add_option(
-        "TORRENT", options->add.torrents,
-        "Name, info-hash, the hash's beginning, label, or 'all'; for add a .torrent file, a URL or a "
-        "magnet link");
+    command->add_option("TORRENT", options->add.torrents,
+                        "Name, info-hash, the hash's beginning, label, or 'all'; for add a .torrent file, a "
+                        "folder of them, a URL or a "
+                        "magnet link");
     add_fleet_host_options(*command, options->hosts);
+    const std::size_t common = command->get_options().size();
+    add_torrent_list_options(*command, options->list);
     add_torrent_options(*command, options->add);
-    for (const char* name :
-         {"--dir", "--paused", "--priority", "--label", "--files", "--reuse", "--force", "--keep-old"})
-        command->get_option(name)->group("For add");
+    const std::vector<CLI::Option*> all = command->get_options();
+    for (std::size_t i = common; i < all.size(); ++i) all[i]->group("For add");
     command->add_flag("--delete-content", options->delete_content, "Delete the content too")
         ->group("For remove");
     add_limit_options(*command, options->limits);

@@ -105,6 +105,29 @@ class FromAFile(FleetTest):
                    "the content is gone from all disks")
         self.assertEqual(self.fleet("list", "--rpc", hosts).stdout, "no torrents; 'shoal fleet add' brings one\n")
 
+    def test_add_takes_folders_and_lists(self):
+        clips, manifests = self.folder / "clips", self.folder / "manifests"
+        clips.mkdir()
+        for size, name in enumerate("abc", 1):
+            (clips / name).write_text(name * size)
+        self.assertEqual(run([program("torrentgen"), "create", "--each", clips, "-o", manifests]).returncode, 0)
+        hosts = self.hosts(self.start(0), self.start(1))
+        (self.folder / "list").write_text(f"{manifests}/a.torrent\n{manifests}/b.torrent\n")
+
+        def results(*words):
+            told = self.fleet_json("add", *words, "--rpc", hosts)
+            return [[(one["name"], one["result"]) for one in host["torrents"]] for host in told["hosts"]]
+        self.assertEqual(results("--from-list", self.folder / "list", "--sort", "size"), [[("b", "added"), ("a", "added")]] * 2)
+        self.assertEqual(results(manifests), [[("a", "was there already"), ("b", "was there already"), ("c", "added")]] * 2)
+        refused = self.fleet("add", f"http://127.0.0.1:{free_port()}/d.torrent", manifests, "--rpc", hosts, expect=1).stderr
+        self.assertIn("1 of 4 torrents could not be added", refused)
+        self.assertIn("is for 'shoal fleet add'", self.fleet("list", "--from-list", "list", "--rpc", hosts, expect=2).stderr)
+
+        def options(command):
+            return set(re.findall(r"^ +(?:-\w, )?(--[\w-]+)", run([program("shoal"), command, "--help-all"]).stdout, re.M))
+        self.assertIn("--from-list", options("add"))
+        self.assertEqual(options("add") - options("fleet"), set())
+
     def test_one_site_and_not_one_host(self):
         _, torrent = self.torrent()
         daemons = [self.start(i) for i in range(3)]
