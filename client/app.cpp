@@ -69,6 +69,7 @@ int run_app(int argc, char** argv) {
                        setup_channel(app);
                        setup_publish(app);
                        setup_follow(app);
+                       setup_unfollow(app);
                        setup_rollback(app);
                        setup_rollout(app);
                        // A line for both, so that the help fits a screen.

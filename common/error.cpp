@@ -34,7 +34,7 @@ std::string_view advice(int error_number) {
         case EROFS:
             return "choose a folder on a writable file system";
         case EEXIST:
-            return "choose another name, or pass --force to replace it";
+            return "choose another name, or move it away";
         case EMFILE:
         case ENFILE:
             return "raise the limit of open files (ulimit -n)";

@@ -27,7 +27,8 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
                     profile.peers_from.push_back(*network);
                 }
             },
-            "Talk only to peers of this network, again for another one; also a name for --peer is held to it")
+            "Talk only to peers of this network, again for another one; also a peer that is given by name is "
+            "held to it")
         ->type_name("CIDR")
         ->allow_extra_args(false)
         ->group(trust);

@@ -209,7 +209,9 @@ void setup_follow(CLI::App& app) {
         "Examples:\n  shoal follow camera-latest.channel --to /srv/camera\n"
         "  shoal follow cam.channel --to /srv/cam --on-switch 'systemctl reload cam'");
     command->callback([options] { options->channel.empty() ? list(*options) : follow(*options); });
+}
 
+void setup_unfollow(CLI::App& app) {
     auto leaving = std::make_shared<std::pair<RpcOptions, std::string>>();
     CLI::App* leave = app.add_subcommand("unfollow", "Have the daemon leave a channel");
     leave->add_option("CHANNEL", leaving->second, "Its name or file")->required();

@@ -6,7 +6,7 @@ class App;
 
 namespace shoal::client {
 
-/// `follow` and `unfollow`.
 void setup_follow(CLI::App& app);
+void setup_unfollow(CLI::App& app);
 
 }  // namespace shoal::client

@@ -64,6 +64,7 @@ std::optional<std::string> host_and_port(const std::string& text) {
 RpcAddress parse_rpc_address(const std::string& text) {
     RpcAddress address;
     address.name = text;
+    address.advice += " --rpc names another address";
     std::error_code ignored;
     if (text.starts_with("unix:") || std::filesystem::is_socket(text, ignored)) {
         address.unix_socket = text.starts_with("unix:") ? text.substr(5) : text;
@@ -125,7 +126,7 @@ struct RpcClient::Connection {
             curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BASIC);
             curl_easy_setopt(curl, CURLOPT_USERPWD, address.credentials.c_str());
         }
-        curl_easy_setopt(curl, CURLOPT_PROXY, "");  // the daemon is ours, not out on the web
+        curl_easy_setopt(curl, CURLOPT_PROXY, "");  // see fetch::Route::kDirect
         curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
         curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS,
                          static_cast<long>(std::min(kConnectPatience, patience).count()));
@@ -141,8 +142,7 @@ struct RpcClient::Connection {
         curl_slist_free_all(headers);
         if (code == CURLE_OPERATION_TIMEDOUT && address.patience.count() > 0) out_of_time();
         if (code != CURLE_OK) {
-            throw Error(ExitCode::kNoPeer, name(), curl_easy_strerror(code),
-                        "is 'shoal daemon' running there? --rpc names another address");
+            throw Error(ExitCode::kNoPeer, name(), curl_easy_strerror(code), address.advice);
         }
         long status = 0;
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);

@@ -14,10 +14,11 @@ namespace shoal::remote {
 struct RpcAddress {
     std::string name = "127.0.0.1:9091";  ///< as the user wrote it
     std::string url = "http://127.0.0.1:9091/transmission/rpc";
-    std::filesystem::path unix_socket;  ///< empty: by TCP
-    std::string credentials;            ///< "USER:PASSWORD"; empty: none
-    std::string token;                  ///< empty: none
-    std::string site;                   ///< where its host is; empty: not known
+    std::filesystem::path unix_socket;                        ///< empty: by TCP
+    std::string credentials;                                  ///< "USER:PASSWORD"; empty: none
+    std::string token;                                        ///< empty: none
+    std::string site;                                         ///< where its host is; empty: not known
+    std::string advice = "is 'shoal daemon' running there?";  ///< where it cannot be reached
     /// For all that is asked of it, from the client's making on; zero: a minute an answer.
     std::chrono::milliseconds patience{0};
 };

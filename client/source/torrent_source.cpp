@@ -51,8 +51,8 @@ void require_known_scheme(const std::string& torrent) {
     if (starts_with_any_case(torrent, "s3:")) {
         throw Error(ExitCode::kUsage, torrent,
                     "an object store is asked over https, with a URL that it signs",
-                    fmt::format("give the URL that 'aws s3 presign {}' prints; as a --web-seed it serves the "
-                                "content too",
+                    fmt::format("give the URL that 'aws s3 presign {}' prints; with 'torrentgen create "
+                                "--web-seed' it serves the content too",
                                 torrent));
     }
     throw Error(ExitCode::kUsage, torrent,

@@ -20,6 +20,7 @@
 #include "common/error.hpp"
 #include "common/file_io.hpp"
 #include "common/hex.hpp"
+#include "common/replaceable_error.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
 #include "torrentgen/commands/create_report.hpp"
@@ -80,7 +81,7 @@ void check_output(const CreateOptions& options) {
     struct stat status {};
     if (::stat(options.output.c_str(), &status) == 0) {
         if (S_ISDIR(status.st_mode)) throw file_error(options.output, EISDIR);
-        if (!options.force) throw file_error(options.output, EEXIST);
+        if (!options.force) throw replaceable_error(options.output);
     }
     const auto folder = std::filesystem::absolute(options.output).parent_path();
     if (::stat(folder.c_str(), &status) != 0) throw file_error(options.output, errno);
@@ -232,8 +233,8 @@ void setup_create(CLI::App& app) {
         ->type_name("NAME")
         ->allow_extra_args(false);
     command->add_flag("--chunk-index", create.chunk_index,
-                      "Say how the content is cut into chunks: who has an older version, and names it with "
-                      "--reuse, fetches little more than what has changed");
+                      "Say how the content is cut into chunks: who has an older version fetches little more "
+                      "than what has changed");
     command->add_option("--date", options->date, "Record a date: now, or seconds since 1970")
         ->type_name("now|EPOCH");
     command->add_option("--threads", create.threads, "Hashing threads [all processors]")

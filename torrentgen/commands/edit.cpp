@@ -13,6 +13,7 @@
 #include "common/cli/help.hpp"
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/replaceable_error.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
@@ -120,6 +121,7 @@ void run_edit(const EditOptions& options) {
     if (output == "-") return write_to_stdout(edited);
     if (!options.dry_run) {
         const bool in_place = output == options.torrent;
+        if (!in_place && !options.force && std::filesystem::exists(output)) throw replaceable_error(output);
         write_file_atomically(output, edited, in_place || options.force ? Overwrite::kYes : Overwrite::kNo);
     }
     if (options.json) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/file_io.hpp"
+#include "common/replaceable_error.hpp"
 #include "torrentgen/hashing/piece_hasher.hpp"
 #include "torrentgen/manifest/create_options.hpp"
 #include "torrentgen/manifest/manifest.hpp"
@@ -78,7 +79,7 @@ void BlobMaker::put(const Blob& blob, manifest::CreatedManifest created, Finishe
                           read_file(out.result.manifest, manifest::kMaxManifestBytes) == created.bytes;
         out.result.outcome = same ? Outcome::kUnchanged : Outcome::kReplaced;
         if (same) return;
-        if (!options_.force && !is_ours_(name)) throw file_error(out.result.manifest, EEXIST);
+        if (!options_.force && !is_ours_(name)) throw replaceable_error(out.result.manifest);
     }
     out.staged = folder_.stage(name, created.bytes, out.result.outcome == Outcome::kReplaced);
 }
