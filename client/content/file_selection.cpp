@@ -117,7 +117,7 @@ FileSelection select_places(const manifest::Manifest& manifest,
                         wanted.size() == 1 ? fmt::format("{} has one file, so=0", manifest.name)
                                            : fmt::format("{} has {} files, so=0 to so={}", manifest.name,
                                                          wanted.size(), wanted.size() - 1),
-                        "correct the magnet link, or choose with --files");
+                        "correct the magnet link, or choose with 'shoal get --files'");
         }
         for (std::uint32_t place = range.first; place <= range.last; ++place) wanted[place] = true;
     }

@@ -82,6 +82,8 @@ class Engine {
     [[nodiscard]] virtual SlowView slow(TorrentNumber torrent) const = 0;
     /// One element a piece.
     [[nodiscard]] virtual std::vector<bool> pieces(TorrentNumber torrent) const = 0;
+    /// Does a copy of the content at `path` have exactly the manifest's tree? Its bytes are not read.
+    [[nodiscard]] virtual bool has_same_tree(TorrentNumber torrent, const std::string& path) const = 0;
     /// Removed within the last minute.
     [[nodiscard]] virtual std::vector<TorrentNumber> recently_removed() const = 0;
     /// Of the system clock, seconds since 1970.

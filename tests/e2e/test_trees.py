@@ -209,6 +209,10 @@ class Comparing(TreeCase):
         changes = {"extra": add_shard, "mode": change_mode, "link": change_link}
         followers = {name: self.follower(name) for name in (*changes, "restarted")}
         followers["exchange"] = self.follower("exchange", "--place", "exchange")
+        self.shoal("follow", "camera/latest", "--to", self.folder / "local")
+        wait_until(lambda: "healthy" in self.shoal("follow"), "the publisher to follow its own channel")
+        for change in changes.values():
+            change(self.folder / "local" / "current")
         for name, follower in followers.items():
             follower.wait("healthy", 1)
             if name == "restarted":
@@ -218,6 +222,20 @@ class Comparing(TreeCase):
         for follower in followers.values():
             self.wait_for_tree(follower.to / "current", self.expected)
             follower.wait("healthy", 1)
+        self.wait_for_tree(self.folder / "local" / "current", self.expected)
+
+    def test_a_service_that_keeps_writing_to_its_release_is_not_restarted_without_end(self):
+        self.start_publisher()
+        self.publish_tree(self.source)
+        hook = make_tree(self.folder, {"hook": (f"""#!/bin/sh
+            echo started >>{self.folder}/starts
+            touch {self.folder}/host/to/current/cache""".encode(),)}) / "hook"
+        follower = self.follower("host", "--on-switch", hook)
+        self.assertIn("keeps writing to the release", follower.wait("failed", 1)["why"])
+        self.assertEqual((self.folder / "starts").read_text(), 4 * "started\n")
+        follower.follow("--on-switch", make_tree(self.folder, {"quiet": (b"#!/bin/sh\n",)}) / "quiet")
+        self.wait_for_tree(follower.to / "current", self.expected)
+        follower.wait("healthy", 1)
 
     def test_a_mount_point_is_refused_before_the_download(self):
         torrent = self.share(self.source)

@@ -78,9 +78,10 @@ void check_limits(const CreatePlan& plan) {
     }
     if (plan.piece_count > kMaxPieces) {
         const std::uint64_t enough = std::bit_ceil((plan.total_size + kMaxPieces - 1) / kMaxPieces);
-        throw Error(ExitCode::kUsage, plan.name,
-                    fmt::format("{} pieces, more than clients load ({})", plan.piece_count, kMaxPieces),
-                    fmt::format("use --piece-size {} or more", format_exact_size(enough)));
+        throw Error(
+            ExitCode::kUsage, plan.name,
+            fmt::format("{} pieces, more than clients load ({})", plan.piece_count, kMaxPieces),
+            fmt::format("use 'torrentgen create --piece-size {}' or more", format_exact_size(enough)));
     }
 }
 

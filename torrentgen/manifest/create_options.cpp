@@ -112,7 +112,7 @@ std::string choose_name(const CreateOptions& options) {
     }
     if (const auto problem = name_problem(name)) {
         throw Error(ExitCode::kUsage, fmt::format("the name '{}'", printable(name)), *problem,
-                    "choose another one with --name");
+                    "rename it, or use 'torrentgen create --name'");
     }
     return name;
 }

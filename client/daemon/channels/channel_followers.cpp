@@ -409,11 +409,21 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
         const ReleaseFolders folders(to.parent_path().parent_path());
         const std::string release = to.parent_path().filename().string();
         folders.make_writable(release);  // of an attempt that was cut off
-        delete_all(to);
-        client::reuse_content(facts, from, to, go_on);
-        const std::string differs = client::difference(manifest, facts, to, manifest::Match::kBytes, go_on);
-        if (!differs.empty())
-            throw Error(ExitCode::kMismatch, from.string(), differs, "it was changed since it was published");
+        const auto difference = [&] {
+            return client::difference(manifest, facts, to, manifest::Match::kBytes, go_on);
+        };
+        // A copy whose bytes are intact may be in use, so it is repaired where it is.
+        if (!difference().empty()) {
+            delete_all(to);
+            client::reuse_content(facts, from, to, go_on);
+            if (const std::string differs = difference(); !differs.empty())
+                throw Error(ExitCode::kMismatch, from.string(), differs,
+                            "it was changed since it was published");
+        }
+        for (const std::string& extra : manifest::extra_paths(facts, to)) delete_all(to / extra);
+        for (const manifest::FileDifference& other :
+             manifest::compare_tree(facts, to, manifest::Match::kTree))
+            if (other.state != manifest::FileState::kWrongMode) delete_all(to / other.path);
         client::finish_tree(facts, to, manifest::Match::kExact);
         folders.make_read_only(release);
         daemon::write_out(to.parent_path());

@@ -114,7 +114,7 @@ void Follower::step() {
     const auto wish = goal();
     if (wish) {
         LocalRelease* const release = record_.releases.find(*wish);
-        if (release != nullptr && (release->adopted || kept_.was_changed(*release)))
+        if (release != nullptr && (release->adopted || (kept_.was_changed(*release) && may_repair(*release))))
             return fetch_again(*release);
         if (release == nullptr || !release->complete) return obtain(*wish);
         const LocalRelease* const used = kept_.current();
@@ -137,6 +137,14 @@ bool Follower::is_behind() const {
     return release != nullptr && release->complete && release != kept_.current();
 }
 
+bool Follower::may_repair(const LocalRelease& release) {
+    if (&release != kept_.current()) return true;
+    const bool held_back = repairs_.holds_back(release.name);
+    const bool allowed = repairs_.take(release.name, calls_.engine().now());
+    if (held_back == allowed) calls_.changed(*this);
+    return allowed;
+}
+
 void Follower::inspect() {
     const LocalRelease* const used = kept_.current();
     const bool obstructed = used == nullptr && kept_.current_holds_data();
@@ -155,7 +163,12 @@ void Follower::inspect() {
         calls_.changed(*this);
     }
     if (!std::holds_alternative<Idle>(state_)) return;
-    if (used != nullptr && kept_.was_changed(*used)) return fetch_again(*used);
+    if (used != nullptr && kept_.was_changed(*used)) {
+        if (may_repair(*used)) return fetch_again(*used);
+    } else if (used != nullptr && kept_.current_was_changed(*used) && may_repair(*used)) {
+        log::warning("'current' differs from its release: it is restored", {{"channel", name()}});
+        return switch_to(*record_.releases.find(used->name));
+    }
     tidy(static_cast<std::size_t>(root().keep));
 }
 
@@ -203,6 +216,7 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
     record_.given_up = 0;
     record_.failure.clear();
     kept_.forget_vanishing();
+    repairs_ = {};
     hooks_ = std::move(hooks);
     save();
     calls_.stop_hook(*this);
@@ -374,6 +388,9 @@ FollowView Follower::view() const {
         view.state = FollowState::kFetching;
     } else if (next != used) {
         view.state = FollowState::kFetched;
+    } else if (repairs_.holds_back(next->name)) {
+        view.state = FollowState::kFailed;
+        view.why = "a program keeps writing to the release: stop it, and run 'shoal follow' again";
     } else {
         const bool told = record_.told == next->name && record_.told_ended;
         view.state = told ? FollowState::kHealthy : FollowState::kSwitched;

@@ -18,6 +18,7 @@
 #include "client/daemon/channels/follower_calls.hpp"
 #include "client/daemon/channels/kept_releases.hpp"
 #include "client/daemon/channels/release_fetch.hpp"
+#include "client/daemon/channels/repair_limit.hpp"
 #include "client/daemon/channels/trusted_head.hpp"
 #include "client/daemon/hook_runner.hpp"
 
@@ -106,6 +107,8 @@ class Follower {
     /// without a tracker only its peers can tell of that.
     void drop_overtaken();
     void step();
+    /// Applies the RepairLimit if `release` is the current one.
+    bool may_repair(const LocalRelease& release);
     /// Compares the channel's directory with what it should hold, every few seconds.
     void inspect();
     /// Whether `current` leads to another release than the due one, or to none, although that one is here.
@@ -133,6 +136,7 @@ class Follower {
     TrustedHead trust_;
     KeptReleases kept_;
     ReleaseFetch fetch_;
+    RepairLimit repairs_;
     std::variant<Idle, Obtaining, Checking, Telling> state_;
     std::string trouble_;      ///< what holds it up, beside fetch_'s own
     bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/daemon/channels/linked_tree.hpp"
 #include "client/daemon/channels/release_marker.hpp"
 #include "client/daemon/channels/release_request.hpp"
 #include "client/daemon/trouble_reason.hpp"
@@ -157,8 +158,18 @@ bool KeptReleases::was_changed(const LocalRelease& release) const {
     if (!release.complete) return false;
     std::error_code error;
     if (!std::filesystem::exists(folders_.path(release.root), error)) return true;
-    const auto torrent = torrent_of(release);
-    return torrent && content_was_changed(engine_.view(*torrent));
+    if (const auto torrent = torrent_of(release)) return content_was_changed(engine_.view(*torrent));
+    // A release that was published on this machine is a copy, which no torrent watches.
+    const auto original = engine_.find(release.hash);
+    return original && !engine_.has_same_tree(*original, folders_.path(release.root).string());
+}
+
+bool KeptReleases::current_was_changed(const LocalRelease& release) {
+    constexpr std::int64_t kFilesPerSecond = 500;  // keeps the comparison near one percent of a core
+    if (record_.placement != Placement::kExchange || engine_.now() < compare_at_) return false;
+    const auto torrent = engine_.find(release.hash);
+    compare_at_ = engine_.now() + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
+    return !is_linked_tree(folders_.link(), folders_.path(release.target()));
 }
 
 LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {

@@ -56,6 +56,8 @@ class KeptReleases {
     /// Has somebody written to its files since it was complete, or removed them? So it looks too where we
     /// were killed while it went.
     [[nodiscard]] bool was_changed(const LocalRelease& release) const;
+    /// With Placement::kExchange, checks whether `current` differs from the release that it shows.
+    [[nodiscard]] bool current_was_changed(const LocalRelease& release);
 
     /// Its entry, a new one where it has none.
     LocalRelease& enter(const channel::SignedRelease& release);
@@ -86,6 +88,7 @@ class KeptReleases {
     ReleaseFolders folders_;
     Identity opened_;  ///< of the channel's directory
     bool vanished_ = false;
+    std::int64_t compare_at_ = 0;  ///< the earliest time for the next current_was_changed()
 };
 
 }  // namespace shoal::daemon

@@ -132,6 +132,7 @@ class SwarmEngine : public Engine {
     [[nodiscard]] std::vector<bool> pieces(TorrentNumber number) const override {
         return views_.pieces(number);
     }
+    [[nodiscard]] bool has_same_tree(TorrentNumber number, const std::string& path) const override;
     [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override { return removals_.recent(); }
     [[nodiscard]] std::int64_t now() const override { return clock_(); }
     AddResult add(const AddRequest& request) override;

@@ -208,6 +208,11 @@ void SwarmEngine::watch(Torrent& torrent) {
     if (const auto facts = facts_of(store_, torrent)) watch(torrent, *facts);
 }
 
+bool SwarmEngine::has_same_tree(TorrentNumber number, const std::string& path) const {
+    const auto facts = facts_of(store_, torrents_.at(number));
+    return !facts || client::tree_difference(*facts, path, manifest::Match::kExact).empty();
+}
+
 void SwarmEngine::content_touched(TorrentNumber number) {
     Torrent& torrent = torrents_.at(number);
     const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;

@@ -116,6 +116,7 @@ class FakeEngine : public Engine {
     void relocate(TorrentNumber torrent, const std::string& folder, bool move) override {
         note((move ? "move to " : "find in ") + folder, torrent);
     }
+    [[nodiscard]] bool has_same_tree(TorrentNumber, const std::string&) const override { return true; }
     void content_touched(TorrentNumber torrent) override { note("touched", torrent); }
     bool flush_delivered() override { return false; }
     void rename(TorrentNumber torrent, const std::string& path, const std::string& name) override {
