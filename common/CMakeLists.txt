@@ -7,6 +7,7 @@ add_library(shoal_common STATIC
   empty_folders.cpp
   error.cpp
   file_io.cpp
+  file_lock.cpp
   growing_file.cpp
   hex.cpp
   ip_address.cpp
@@ -21,6 +22,7 @@ add_library(shoal_common STATIC
   progress_line.cpp
   rate_meter.cpp
   reload_signal.cpp
+  rename.cpp
   secret_file.cpp
   service_notifier.cpp
   socket_address.cpp

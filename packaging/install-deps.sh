@@ -16,7 +16,7 @@ build=(g++ cmake make ninja-build ccache
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
     git shellcheck pyflakes3
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
-    minisign casync nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
+    minisign casync bindfs nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
 bench=(mktorrent wrk)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)

@@ -9,6 +9,7 @@
 
 #include "common/error.hpp"
 #include "common/file_io.hpp"
+#include "common/rename.hpp"
 
 namespace shoal::client {
 
@@ -53,10 +54,10 @@ void ArrivingFile::append(std::string_view bytes) {
 
 void ArrivingFile::deliver() {
     if (::fsync(file_.get()) != 0 || file_.close() != 0) throw file_error(place_.string(), errno);
-    const unsigned flags = replace_ ? 0u : RENAME_NOREPLACE;
-    if (::renameat2(AT_FDCWD, growing_.c_str(), AT_FDCWD, place_.c_str(), flags) != 0) {
-        if (errno == EEXIST) throw is_taken(place_);
-        throw file_error(place_.string(), errno);
+    if (replace_) {
+        if (::rename(growing_.c_str(), place_.c_str()) != 0) throw file_error(place_.string(), errno);
+    } else if (const int reason = rename_to_free_name(growing_, place_)) {
+        throw reason == EEXIST ? is_taken(place_) : file_error(place_.string(), reason);
     }
     delivered_ = true;
     sync_folder(place_.parent_path());

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <linux/magic.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -34,10 +33,8 @@ bool has_reflinks(const fs::path& path) {
     return info.f_type == BTRFS_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC;
 }
 
-FileDescriptor lock_folder(const fs::path& folder) {
-    FileDescriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (lock.get() >= 0 && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return FileDescriptor();
-    return lock;
+FileLock lock_folder(const fs::path& folder) {
+    return FileLock(FileDescriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
 }
 
 /// As readable as the original, as far as we may say so: a daemon that runs as another user may read that.
@@ -88,7 +85,7 @@ bool cannot_clone(int error_number) {
 
 }  // namespace
 
-ContentSnapshot::ContentSnapshot(fs::path folder, fs::path content, FileDescriptor lock)
+ContentSnapshot::ContentSnapshot(fs::path folder, fs::path content, FileLock lock)
     : folder_(std::move(folder)), content_(std::move(content)), lock_(std::move(lock)) {}
 
 ContentSnapshot::~ContentSnapshot() {
@@ -165,8 +162,8 @@ void ContentSnapshot::remove_leftovers(const fs::path& folder,
     for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
         const fs::path& one = entry->path();
         if (!is_folder(one)) continue;
-        const FileDescriptor lock = lock_folder(one);
-        if (lock.get() < 0) continue;  // its maker runs, or it is somebody else's
+        const FileLock lock = lock_folder(one);
+        if (lock.state() != FileLock::State::kHeld) continue;  // its maker runs, or it is somebody else's
         if (served_since(one) == fs::file_time_type::min() || !served(one)) remove(one);
     }
 }

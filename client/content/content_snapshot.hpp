@@ -6,7 +6,7 @@
 #include <string>
 
 #include "client/content/copy_range.hpp"
-#include "common/file_descriptor.hpp"
+#include "common/file_lock.hpp"
 #include "torrentgen/manifest/content_walk.hpp"
 
 namespace shoal::client {
@@ -54,11 +54,11 @@ class ContentSnapshot {
                                  const std::function<bool(const std::filesystem::path&)>& served);
 
   private:
-    ContentSnapshot(std::filesystem::path folder, std::filesystem::path content, FileDescriptor lock);
+    ContentSnapshot(std::filesystem::path folder, std::filesystem::path content, FileLock lock);
 
     std::filesystem::path folder_;
     std::filesystem::path content_;
-    FileDescriptor lock_;
+    FileLock lock_;
     bool left_ = false;
 };
 

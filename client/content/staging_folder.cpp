@@ -2,22 +2,26 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <fstream>
+#include <mutex>
 #include <sstream>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
 #include "common/error.hpp"
+#include "common/log.hpp"
+#include "common/rename.hpp"
 #include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::client {
@@ -63,23 +67,18 @@ std::optional<std::string> read_if_there(const fs::path& path) {
     return read_file(path, manifest::kMaxManifestBytes);
 }
 
-/// Some file systems (NFS, FUSE) know no flags of renameat2(2).
-bool flags_unsupported(int error_number) {
-    return error_number == EINVAL || error_number == ENOSYS || error_number == ENOTSUP;
-}
-
-/// @return 0 or errno: EEXIST where something is called `to`
-int rename_to_free_name(const fs::path& from, const fs::path& to) {
-    if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return 0;
-    if (!flags_unsupported(errno)) return errno;
-    if (is_there(to)) return EEXIST;
-    return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
-}
-
 /// A rename keeps it. 0 where there is nothing.
 std::uint64_t inode_of(const fs::path& path) {
     struct stat info {};
     return ::lstat(path.c_str(), &info) == 0 ? info.st_ino : 0;
+}
+
+bool is_hard_link_of(const fs::path& one, const fs::path& other) {
+    struct stat first {};
+    struct stat second {};
+    return ::lstat(one.c_str(), &first) == 0 && S_ISREG(first.st_mode) &&
+           ::lstat(other.c_str(), &second) == 0 && first.st_dev == second.st_dev &&
+           first.st_ino == second.st_ino;
 }
 
 }  // namespace
@@ -89,19 +88,24 @@ StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash)
       folder_(target_ / fmt::format(".shoal-{}", info_hash.substr(0, kHashDigits))) {}
 
 void StagingFolder::open() {
-    if (lock_.get() >= 0) return;
+    if (lock_.descriptor() >= 0) return;
     const fs::path inside = folder_ / kContent;
     const bool is_new = ::mkdir(folder_.c_str(), 0777) == 0 && ::mkdir(inside.c_str(), 0777) == 0;
     if (!is_new) make_folder(inside);
-    const fs::path lock = folder_ / kLock;
-    FileDescriptor file(::open(lock.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666));
-    if (file.get() < 0) throw file_error(lock.string(), errno);
-    if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
+    FileLock lock(folder_ / kLock, 0666, O_NOFOLLOW);
+    if (lock.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, target_.string(),
                     "another shoal downloads the same torrent into it",
                     "wait for that one, or choose another folder with -o");
     }
-    lock_ = std::move(file);
+    if (lock.state() == FileLock::State::kUnsupported) {
+        static std::once_flag warned;
+        std::call_once(warned, [this] {
+            log::warning("the file system has no locks: do not download one torrent into it twice at once",
+                         {{"folder", target_.string()}});
+        });
+    }
+    lock_ = std::move(lock);
     if (is_new && ::symlink(kContent, session_folder().c_str()) == 0) {
         link_ = kContent;
         plain_ = true;
@@ -116,7 +120,8 @@ void StagingFolder::open() {
 }
 
 bool StagingFolder::open_with(StagingFolder& delivered) {
-    if (lock_.get() >= 0 || delivered.lock_.get() < 0 || delivered.target_ != target_) return false;
+    if (lock_.descriptor() >= 0 || delivered.lock_.descriptor() < 0 || delivered.target_ != target_)
+        return false;
     // A note of what was replaced, say, would tell of this torrent then.
     std::error_code error;
     const bool over = delivered.plain_ && delivered.link_ == kDelivered && delivered.next_ == kContent;
@@ -188,22 +193,25 @@ void StagingFolder::rename_into_place(const fs::path& from, const fs::path& to, 
         return;
     }
     // Swapped rather than removed first: there is never a moment without either.
-    fs::path replaced = from;
-    if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_EXCHANGE) != 0) {
-        if (!flags_unsupported(errno)) throw file_error(to.string(), errno);
-        replaced = folder_ / kReplaced;
-        if (::rename(to.c_str(), replaced.c_str()) != 0) throw file_error(to.string(), errno);
-        if (::rename(from.c_str(), to.c_str()) != 0) throw file_error(to.string(), errno);
+    int reason = exchange_names(from, to);
+    if (reason == 0 && old == OldContent::kKeep) keep(from, to);
+    if (reason == ENOTSUP && old == OldContent::kKeep) {
+        // Not by way of the hidden folder, which the run after a kill would delete with all that is in it.
+        const fs::path kept = keep(to, to);
+        reason = rename_to_free_name(from, to);
+        if (reason != 0) move_to_free_name(kept, to);
+    } else if (reason == ENOTSUP) {
+        reason = replace_in_steps(from, to, folder_ / kReplaced);
     }
-    if (old == OldContent::kKeep) keep(replaced, to);
+    if (reason != 0) throw file_error(to.string(), reason);
 }
 
-void StagingFolder::keep(const fs::path& replaced, const fs::path& place) const {
+fs::path StagingFolder::keep(const fs::path& replaced, const fs::path& place) const {
     constexpr int kMostKept = 10'000;
     fs::path name = place.string() + ".old";
     for (int number = 2;; ++number) {
-        const int reason = rename_to_free_name(replaced, name);
-        if (reason == 0) return;
+        const int reason = move_to_free_name(replaced, name);
+        if (reason == 0) return name;
         if (reason != EEXIST || number > kMostKept) throw file_error(name.string(), reason);
         name = fmt::format("{}.old.{}", place.string(), number);
     }
@@ -256,6 +264,9 @@ StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) 
     if (plain_ && link_ == kContent) return Delivery::kNone;
     const auto note = read_note();
     const fs::path place = target_ / name;
+    // Without rename flags a file has both names for a moment: see rename_to_free_name().
+    if (is_hard_link_of(content(name), place) && ::unlink(content(name).c_str()) == 0 && !note)
+        return Delivery::kOver;
     if (!note) return leads_to_target() && is_there(place) ? Delivery::kOver : Delivery::kNone;
     if (note->inode != 0 && inode_of(place) == note->inode) {
         if (note->old == OldContent::kKeep) {
@@ -311,10 +322,12 @@ void StagingFolder::deliver_rest(const std::string& name) const {
 
 void StagingFolder::sync() const {
     // One call for any number of files; what others wrote to the same disk goes with it.
-    if (::syncfs(lock_.get()) != 0) throw file_error(target_.string(), errno);
+    if (::syncfs(lock_.descriptor()) != 0) throw file_error(target_.string(), errno);
 }
 
 void StagingFolder::remove() {
+    // NFS and FUSE keep a name for a deleted file while it is open.
+    lock_ = FileLock();
     // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
     // calls.
     ::unlink((folder_ / kLock).c_str());
@@ -328,6 +341,11 @@ void StagingFolder::remove() {
         if (entry->path().filename() != kDelivery) fs::remove_all(entry->path(), ignored);
     }
     fs::remove_all(folder_, error);
+    // FUSE learns only a moment later that a file was closed.
+    for (int tries = 0; error == std::errc::directory_not_empty && tries < 10; ++tries) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+        fs::remove_all(folder_, error);
+    }
     if (error) throw file_error(folder_.string(), error.value());
 }
 
@@ -359,9 +377,7 @@ bool StagingFolder::leads_to_target() const {
 void StagingFolder::point_session_folder(const char* to) {
     const fs::path next = folder_ / kNextLink;
     const fs::path link = session_folder();
-    const auto swap = [&] {
-        return ::renameat2(AT_FDCWD, next.c_str(), AT_FDCWD, link.c_str(), RENAME_EXCHANGE) == 0;
-    };
+    const auto swap = [&] { return exchange_names(next, link) == 0; };
     // A link that is made and deleted costs more than both renames of a delivery.
     if (next_ != to || !swap()) {
         int made = ::symlink(to, next.c_str());

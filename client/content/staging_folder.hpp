@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/file_descriptor.hpp"
 #include "common/file_io.hpp"
+#include "common/file_lock.hpp"
 
 namespace shoal::client {
 
@@ -45,7 +45,7 @@ class StagingFolder {
     StagingFolder& operator=(const StagingFolder&) = delete;
 
     /// Makes the folder where it is not there. Throws Error (kFileSystem), also where another process
-    /// downloads the same torrent into the same target.
+    /// downloads the same torrent into the same target; a file system without locks cannot tell that.
     void open();
     /// The same with the folder of another torrent, whose delivery is over and known to be: it gets a new
     /// name. Of a small file most of the cost is the folder that is made and deleted for it.
@@ -65,7 +65,7 @@ class StagingFolder {
     [[nodiscard]] std::optional<std::string> load_resume() const;
 
     /// Puts content/NAME at its final place in one step: whoever opens the place finds the old content or the
-    /// new one, and never a mixture or nothing (on file systems without renameat2(2) there is a moment with
+    /// new one, and never a mixture or nothing (where two names cannot be exchanged there is a moment with
     /// neither). Throws Error (kFileSystem), also where there is something and `old` is kRefuse.
     void deliver(const std::string& name, OldContent old, Durable durable = Durable::kNow);
     /// How far a deliver() or deliver_files() came whose process was killed. What is left to do of it is done
@@ -95,7 +95,9 @@ class StagingFolder {
     bool open_if_free();
     void rename_into_place(const std::filesystem::path& from, const std::filesystem::path& to,
                            OldContent old) const;
-    void keep(const std::filesystem::path& replaced, const std::filesystem::path& place) const;
+    /// @return its new name
+    std::filesystem::path keep(const std::filesystem::path& replaced,
+                               const std::filesystem::path& place) const;
     struct Note;
     [[nodiscard]] std::optional<Note> read_note() const;
     void note_delivery(const std::string& name, const std::vector<std::string>& files, OldContent old,
@@ -106,7 +108,7 @@ class StagingFolder {
 
     std::filesystem::path target_;
     std::filesystem::path folder_;
-    FileDescriptor lock_;
+    FileLock lock_;
     // As far as this object knows: null, or one of the two places.
     const char* link_ = nullptr;  ///< where `at` leads
     const char* next_ = nullptr;  ///< where `at.next` leads

@@ -1,8 +1,6 @@
 #include "client/daemon/state_store.hpp"
 
-#include <fcntl.h>
 #include <poll.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -35,34 +33,29 @@ StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience)
     if (error) throw file_error(folder_.string(), error.value());
     // Trackers' keys are in here.
     ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
-    const std::string name = (folder_ / "lock").string();
-    lock_ = ::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (lock_ < 0) throw file_error(name, errno);
+    lock_ = FileLock(folder_ / "lock", 0600);
     constexpr std::chrono::milliseconds kPause{50};
-    bool locked = ::flock(lock_, LOCK_EX | LOCK_NB) == 0;
-    for (; !locked && patience.count() > 0; patience -= kPause) {
+    for (; lock_.state() == FileLock::State::kBusy && patience.count() > 0; patience -= kPause) {
         ::poll(nullptr, 0, static_cast<int>(kPause.count()));
-        locked = ::flock(lock_, LOCK_EX | LOCK_NB) == 0;
+        lock_ = FileLock(folder_ / "lock", 0600);
     }
-    if (!locked) {
-        ::close(lock_);
+    if (lock_.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFailed, folder_.string(), "another daemon uses this state folder",
                     "stop it, or choose another --state-dir");
     }
-    try {
-        database_ = std::make_unique<Database>(database_file_);
-        manifests_ = std::make_unique<ManifestReader>(database_file_);
-        take_in_files();
-    } catch (...) {
-        ::close(lock_);
-        throw;
+    if (lock_.state() == FileLock::State::kUnsupported) {
+        throw Error(ExitCode::kFailed, folder_.string(),
+                    "its file system has no locks, which a database needs",
+                    "choose a --state-dir on a local file system");
     }
+    database_ = std::make_unique<Database>(database_file_);
+    manifests_ = std::make_unique<ManifestReader>(database_file_);
+    take_in_files();
 }
 
 StateStore::~StateStore() {
     manifests_.reset();  // the last connection removes SQLite's log
     database_.reset();
-    ::close(lock_);
 }
 
 std::unordered_set<std::string> StateStore::saved_hashes() const {

@@ -13,6 +13,7 @@
 
 #include "client/daemon/session_view.hpp"
 #include "client/daemon/torrent_view.hpp"
+#include "common/file_lock.hpp"
 
 namespace shoal::daemon {
 
@@ -143,7 +144,7 @@ class StateStore {
     void set_aside(const std::string& name, const std::string& text, const std::string& why) const;
 
     std::filesystem::path folder_;
-    int lock_ = -1;
+    FileLock lock_;
     std::unique_ptr<Database> database_;
     std::filesystem::path database_file_;
     std::unique_ptr<ManifestReader> manifests_;

@@ -13,7 +13,7 @@ target_compile_options(time_scale_probe PRIVATE -fno-sanitize=all)
 target_link_options(time_scale_probe PRIVATE -fno-sanitize=all)
 set_target_properties(time_scale_probe PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
-foreach(library reflinks other_libtorrent)
+foreach(library no_locks reflinks other_libtorrent)
   add_library(${library} MODULE ${library}.cpp)
   target_link_libraries(${library} PRIVATE shoal_warnings ${CMAKE_DL_LIBS})
   target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-sanitize=all)

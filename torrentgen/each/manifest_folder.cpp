@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "common/file_io.hpp"
+#include "common/rename.hpp"
 
 namespace shoal::each {
 namespace {
@@ -45,9 +45,9 @@ FileLook look_of(const struct stat& status) {
 ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), own_(folder_ / ".torrentgen") {
     make_folder(own_);
     files_ = FileDescriptor(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    hidden_ = FileDescriptor(::open(own_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (files_.get() < 0 || hidden_.get() < 0) throw file_error(folder_.string(), errno);
-    if (::flock(hidden_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    hidden_ = FileLock(FileDescriptor(::open(own_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
+    if (files_.get() < 0 || hidden_.descriptor() < 0) throw file_error(folder_.string(), errno);
+    if (hidden_.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, folder_.string(), "another torrentgen is writing to it",
                     "wait until that one is done");
     }
@@ -74,11 +74,11 @@ std::optional<FileLook> ManifestFolder::look(const std::string& name) const {
 
 int ManifestFolder::make_file(const std::string& temporary) const {
     constexpr int kNew = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC;
-    const int file = ::openat(hidden_.get(), temporary.c_str(), kNew, 0666);
+    const int file = ::openat(hidden_.descriptor(), temporary.c_str(), kNew, 0666);
     if (file >= 0 || errno != ENOENT) return file;
     const std::string folder = temporary.substr(0, temporary.find('/'));
-    if (::mkdirat(hidden_.get(), folder.c_str(), 0777) != 0 && errno != EEXIST) return -1;
-    return ::openat(hidden_.get(), temporary.c_str(), kNew, 0666);
+    if (::mkdirat(hidden_.descriptor(), folder.c_str(), 0777) != 0 && errno != EEXIST) return -1;
+    return ::openat(hidden_.descriptor(), temporary.c_str(), kNew, 0666);
 }
 
 Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bool replace) {
@@ -98,7 +98,7 @@ Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bo
     struct stat status {};
     if (error == 0 && (::fstat(file.get(), &status) != 0 || file.close() != 0)) error = errno;
     if (error != 0) {
-        ::unlinkat(hidden_.get(), staged.temporary.c_str(), 0);
+        ::unlinkat(hidden_.descriptor(), staged.temporary.c_str(), 0);
         throw file_error(path_of(name), error);
     }
     staged.look = look_of(status);
@@ -110,7 +110,8 @@ void ManifestFolder::flush(const std::vector<Staged>& manifests) const {
     constexpr std::size_t kFew = 64;
     if (manifests.size() > kFew && ::syncfs(files_.get()) == 0) return;
     for (const Staged& manifest : manifests) {
-        const FileDescriptor file(::openat(hidden_.get(), manifest.temporary.c_str(), O_RDONLY | O_CLOEXEC));
+        const FileDescriptor file(
+            ::openat(hidden_.descriptor(), manifest.temporary.c_str(), O_RDONLY | O_CLOEXEC));
         if (file.get() >= 0 && ::fsync(file.get()) != 0 && errno != EINVAL && errno != EROFS) {
             throw file_error(path_of(manifest.name), errno);
         }
@@ -120,12 +121,8 @@ void ManifestFolder::flush(const std::vector<Staged>& manifests) const {
 int ManifestFolder::give_name(const Staged& manifest) const {
     const char* const from = manifest.temporary.c_str();
     const char* const to = manifest.name.c_str();
-    if (!manifest.replace) {
-        if (::renameat2(hidden_.get(), from, files_.get(), to, RENAME_NOREPLACE) == 0) return 0;
-        if (errno != EINVAL) return errno;  // NFS and some FUSE know no flags
-        if (look(manifest.name)) return EEXIST;
-    }
-    return ::renameat(hidden_.get(), from, files_.get(), to) == 0 ? 0 : errno;
+    if (!manifest.replace) return rename_to_free_name(from, to, hidden_.descriptor(), files_.get());
+    return ::renameat(hidden_.descriptor(), from, files_.get(), to) == 0 ? 0 : errno;
 }
 
 void ManifestFolder::deliver(std::vector<Staged>& manifests) const {
@@ -134,7 +131,7 @@ void ManifestFolder::deliver(std::vector<Staged>& manifests) const {
     for (Staged& manifest : manifests) {
         const int error = give_name(manifest);
         if (error == 0) continue;
-        ::unlinkat(hidden_.get(), manifest.temporary.c_str(), 0);
+        ::unlinkat(hidden_.descriptor(), manifest.temporary.c_str(), 0);
         manifest.trouble = file_error(path_of(manifest.name), error);
     }
     sync_folder(folder_);

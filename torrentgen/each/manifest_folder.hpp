@@ -9,6 +9,7 @@
 
 #include "common/error.hpp"
 #include "common/file_descriptor.hpp"
+#include "common/file_lock.hpp"
 #include "torrentgen/each/made_record.hpp"
 
 namespace shoal::each {
@@ -72,7 +73,7 @@ class ManifestFolder {
     std::filesystem::path folder_;
     std::filesystem::path own_;  // the hidden folder in it
     FileDescriptor files_;       // the folder, open
-    FileDescriptor hidden_;      // own_, open and locked
+    FileLock hidden_;            // own_, open, and locked where the file system has locks
     bool was_empty_ = false;
     unsigned notes_ = 0;
     std::atomic<unsigned> next_{0};

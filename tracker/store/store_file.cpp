@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "common/error.hpp"
 #include "common/file_io.hpp"
 #include "common/log.hpp"
 #include "tracker/store/schema.hpp"
@@ -22,6 +23,20 @@ namespace {
 
 constexpr int kBusyTimeoutMs = 500;
 constexpr const char* kNowhere = ":memory:";
+
+FileLock lock_database(const fs::path& file) {
+    FileLock lock(file, 0644);
+    if (lock.state() == FileLock::State::kBusy) {
+        throw Error(ExitCode::kFileSystem, file.native(), "another tracker uses this database",
+                    "stop it, or name another file with --db");
+    }
+    if (lock.state() == FileLock::State::kUnsupported) {
+        throw Error(ExitCode::kFileSystem, file.native(),
+                    "its file system has no locks, which a database needs",
+                    "name a file on a local file system with --db");
+    }
+    return lock;
+}
 
 /// As a URI for SQLite, which then touches neither the file nor anything beside it.
 std::string untouched(const fs::path& path) {
@@ -49,7 +64,8 @@ void check(SQLite::Database& database) {
 
 }  // namespace
 
-StoreFile::StoreFile(const fs::path& path) : lock_(path), path_(fs::canonical(path)), database_(kNowhere) {
+StoreFile::StoreFile(const fs::path& path)
+    : lock_(lock_database(path)), path_(fs::canonical(path)), database_(kNowhere) {
     open();
 }
 
@@ -92,7 +108,7 @@ void StoreFile::return_to_place(UnixSeconds now) {
     std::error_code error;
     if (fs::exists(path_, error) && !lock_.is_at(path_)) {
         // Held, so that no second tracker begins with it.
-        if (!other_ || !other_->is_at(path_)) other_.emplace(path_);
+        if (!other_ || !other_->is_at(path_)) other_ = lock_database(path_);
         throw StoreFailure(
             "the file was replaced while the tracker ran: stop the tracker first when its file is to be "
             "replaced");
@@ -122,7 +138,7 @@ void StoreFile::copy_aside() {
                                     explained.advice);
         throw StoreFailure(copy_failure_);
     }
-    copy_.emplace(copy);
+    copy_ = lock_database(copy);
 }
 
 void StoreFile::move_copy_in() {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "common/file_lock.hpp"
 #include "tracker/model/record.hpp"
-#include "tracker/store/file_lock.hpp"
 
 namespace shoal::tracker {
 

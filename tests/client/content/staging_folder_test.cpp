@@ -168,6 +168,18 @@ TEST(StagingFolder, KnowsADeliveryThatTookAFreeNameWithoutANote) {
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kNone);
 }
 
+TEST(StagingFolder, FinishesADeliveryThatWasKilledWhileTheFileHadBothNames) {
+    const test::TemporaryFolder target;
+    StagingFolder staging(target.path(), kHash);
+    staging.open();
+    write(staging.content("name"), "new");
+    fs::create_hard_link(staging.content("name"), target / "name");
+    StagingFolder next_run(target.path(), kHash);
+    EXPECT_EQ(next_run.finish_delivery("name"), StagingFolder::Delivery::kOver);
+    EXPECT_FALSE(fs::exists(staging.content("name")));
+    EXPECT_EQ(read(target / "name"), "new");
+}
+
 TEST(StagingFolder, TakesOverTheFolderOfADeliveryThatIsOver) {
     const test::TemporaryFolder target;
     StagingFolder first(target.path(), kHash);
