@@ -10,11 +10,11 @@ void add_s3_options(CLI::App& command, S3Options& options) {
     const char* const group = "Object store";
     command
         .add_option("--s3-endpoint", options.endpoint,
-                    "Of s3://BUCKET/KEY; without it AWS_ENDPOINT_URL of the environment, or Amazon's")
+                    "Of s3://BUCKET/KEY; without it AWS_ENDPOINT_URL, the AWS profile's, or Amazon's")
         ->type_name("URL")
         ->group(group);
     command
-        .add_option("--s3-region", options.region, "Without it AWS_REGION of the environment, or us-east-1")
+        .add_option("--s3-region", options.region, "Without it AWS_REGION, the AWS profile's, or us-east-1")
         ->type_name("NAME")
         ->group(group);
     add_duration(

@@ -89,6 +89,7 @@ class OriginTest(ClientTest):
 
 
 CLEAN = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
+CLEAN.update(AWS_CONFIG_FILE=os.devnull, AWS_SHARED_CREDENTIALS_FILE=os.devnull)
 
 
 class WebServers(OriginTest):

@@ -19,6 +19,8 @@ class Environment {
   public:
     explicit Environment(std::initializer_list<std::pair<const char*, const char*>> values) {
         for (const char* name : kNames) ::unsetenv(name);
+        for (const char* file : {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"})
+            ::setenv(file, "/dev/null", 1);
         for (const auto& [name, value] : values) ::setenv(name, value, 1);
     }
     ~Environment() {
@@ -27,8 +29,9 @@ class Environment {
 
   private:
     static constexpr const char* kNames[] = {
-        "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL",      "AWS_REGION",       "AWS_DEFAULT_REGION",
-        "AWS_ACCESS_KEY_ID",   "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"};
+        "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL",  "AWS_REGION",
+        "AWS_DEFAULT_REGION",  "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY",
+        "AWS_SESSION_TOKEN",   "AWS_CONFIG_FILE",   "AWS_SHARED_CREDENTIALS_FILE"};
 };
 
 std::string refused(const std::string& url) {
@@ -44,8 +47,8 @@ std::string refused(const std::string& url) {
 // The example of Amazon's "Authenticating Requests: Using Query Parameters (AWS Signature Version 4)".
 TEST(PresignedUrl, IsThatOfTheSpecification) {
     S3Store store;
-    store.access_key = "AKIAIOSFODNN7EXAMPLE";
-    store.secret_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";
+    store.key.id = "AKIAIOSFODNN7EXAMPLE";
+    store.key.secret = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";
     constexpr std::int64_t kNow = 1369353600;  // 2013-05-24 00:00 UTC
     EXPECT_EQ(
         presigned_url("https://examplebucket.s3.amazonaws.com/test.txt", store, kNow,
@@ -78,7 +81,7 @@ TEST(Store, IsNamedAsAwsToolsNameIt) {
         const S3Store store = s3_store_of_environment();
         EXPECT_EQ(store.endpoint, "http://minio:9000");
         EXPECT_EQ(store.region, "eu-1");
-        EXPECT_EQ(store.access_key, "");
+        EXPECT_EQ(store.key.id, "");
     }
     {
         const Environment environment{{"AWS_ACCESS_KEY_ID", "only one half"}};

@@ -16,6 +16,7 @@
 #include "common/fetch/http_request.hpp"
 #include "common/hex.hpp"
 #include "common/percent_encoding.hpp"
+#include "torrentgen/origin/aws_profile.hpp"
 
 namespace shoal::origin {
 namespace {
@@ -64,22 +65,76 @@ std::pair<std::string, std::string> host_and_path(const std::string& url) {
     return {url.substr(host, path - host), url.substr(path)};
 }
 
+/// Empty where there is neither the variable nor a home directory.
+std::string aws_file(const char* variable_name, const char* name) {
+    const std::string home = variable({"HOME"});
+    std::string file = variable({variable_name});
+    if (file.empty()) file = std::string("~/.aws/") + name;
+    if (!file.starts_with("~/")) return file;
+    return home.empty() ? std::string() : home + file.substr(1);
+}
+
+/// Empty where there is none.
+/// @param advice  gets what the user should do if a key is needed and the profile gives none
+AwsProfile chosen_profile(std::string& advice) {
+    const std::string named = variable({"AWS_PROFILE", "AWS_DEFAULT_PROFILE"});
+    const std::string name = named.empty() ? "default" : named;
+    const std::string credentials = aws_file("AWS_SHARED_CREDENTIALS_FILE", "credentials");
+    const std::string config = aws_file("AWS_CONFIG_FILE", "config");
+    advice = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile that has a key";
+    std::optional<AwsProfile> profile;
+    try {
+        profile = read_aws_profile(name, credentials, config);
+    } catch (const Error& failure) {
+        advice = failure.what();
+        return {};
+    }
+    if (!profile) {
+        if (!named.empty())
+            advice = fmt::format("the profile '{}' is neither in {} nor in {}: check AWS_PROFILE", name,
+                                 credentials, config);
+        return {};
+    }
+    const bool has_key = profile->contains("aws_access_key_id") && profile->contains("aws_secret_access_key");
+    if (has_key && !profile->contains("role_arn")) return *profile;
+    profile->erase("aws_access_key_id");
+    advice = fmt::format("give the profile '{}' both aws_access_key_id and aws_secret_access_key", name);
+    for (const char* setting : {"role_arn", "sso_session", "sso_start_url", "credential_process"}) {
+        if (!profile->contains(setting)) continue;
+        advice = fmt::format(
+            "the profile '{}' gets its key by {}, which only AWS's tools do: first run "
+            "eval \"$(aws configure export-credentials --format env)\"",
+            name, setting);
+    }
+    return *profile;
+}
+
 }  // namespace
 
 S3Store s3_store_of_environment() {
     S3Store store;
+    AwsProfile profile = chosen_profile(store.no_key_advice);
     store.endpoint = variable({"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
-    if (const std::string region = variable({"AWS_REGION", "AWS_DEFAULT_REGION"}); !region.empty())
+    if (store.endpoint.empty()) store.endpoint = profile["endpoint_url"];
+    if (const std::string region = variable({"AWS_REGION", "AWS_DEFAULT_REGION"}); !region.empty()) {
         store.region = region;
-    store.access_key = variable({"AWS_ACCESS_KEY_ID"});
-    store.secret_key = variable({"AWS_SECRET_ACCESS_KEY"});
-    store.session_token = variable({"AWS_SESSION_TOKEN"});
-    if (store.access_key.empty() != store.secret_key.empty()) {
-        throw Error(ExitCode::kUsage,
-                    store.access_key.empty() ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY",
+    } else if (!profile["region"].empty()) {
+        store.region = profile["region"];
+        store.region_of_profile = true;
+    }
+    store.key = {variable({"AWS_ACCESS_KEY_ID"}), variable({"AWS_SECRET_ACCESS_KEY"}),
+                 variable({"AWS_SESSION_TOKEN"})};
+    if (store.key.id.empty() != store.key.secret.empty()) {
+        throw Error(ExitCode::kUsage, store.key.id.empty() ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY",
                     "is not set, while the other half of the key is",
                     "set both, or neither for an object that everybody may read");
     }
+    if (store.key.id.empty() && profile.contains("aws_access_key_id")) {
+        store.key = {profile["aws_access_key_id"], profile["aws_secret_access_key"],
+                     profile["aws_session_token"]};
+        store.key_of_profile = true;
+    }
+    if (!store.key.id.empty()) store.no_key_advice.clear();
     return store;
 }
 
@@ -122,15 +177,15 @@ std::string presigned_url(const std::string& url, const S3Store& store, std::int
     const std::string scope = fmt::format("{}/{}/s3/aws4_request", day, store.region);
     std::string query =
         fmt::format("X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential={}&X-Amz-Date={}&X-Amz-Expires={}",
-                    percent_encoded(store.access_key + "/" + scope), time, valid.count());
-    if (!store.session_token.empty())
-        query += "&X-Amz-Security-Token=" + percent_encoded(store.session_token);
+                    percent_encoded(store.key.id + "/" + scope), time, valid.count());
+    if (!store.key.session_token.empty())
+        query += "&X-Amz-Security-Token=" + percent_encoded(store.key.session_token);
     query += "&X-Amz-SignedHeaders=host";
     const auto [host, path] = host_and_path(url);
     const std::string request =
         fmt::format("GET\n{}\n{}\nhost:{}\n\nhost\nUNSIGNED-PAYLOAD", path, query, host);
     const std::string text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, hex(sha256(request)));
-    std::string key = "AWS4" + store.secret_key;
+    std::string key = "AWS4" + store.key.secret;
     for (const std::string& part : {day, store.region, std::string("s3"), std::string("aws4_request")})
         key = hmac(key, part);
     return fmt::format("{}?{}&X-Amz-Signature={}", url, query, hex(hmac(key, text)));

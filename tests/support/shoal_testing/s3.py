@@ -44,6 +44,10 @@ class ObjectStore:
         self.key, self.secret, self.region, self.token = key, secret, region, token
         self.objects, self.public, self.asked = {}, set(), []
         self.after_bytes = None  # called once, when the first half of an object is sent
+        # What happens to the next requests for more than one byte: None (nothing), an error's (code, status), or "break" (the
+        # connection ends in the middle of the answer). `look_faults` is the same for requests for the first byte.
+        self.faults, self.look_faults = [], []
+        self.ranges = []  # (Range, If-Match) of the requests for more than one byte
         store = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -127,6 +131,16 @@ class ObjectStore:
         data = self.objects.get(key)
         if data is None:
             raise _Refusal("NoSuchKey", 404)
+        is_look = handler.headers.get("Range") == "bytes=0-0"
+        faults = self.look_faults if is_look else self.faults
+        fault = faults.pop(0) if faults else None
+        if not is_look:
+            self.ranges.append((handler.headers.get("Range"), handler.headers.get("If-Match")))
+        if fault and fault != "break":
+            raise _Refusal(*fault)
+        etag = f'"{hashlib.md5(data).hexdigest()}"'
+        if handler.headers.get("If-Match", etag) != etag:
+            raise _Refusal("PreconditionFailed", 412)
         begin, end, status = 0, len(data), 200
         asked = re.fullmatch(r"bytes=(\d+)-(\d*)", handler.headers.get("Range", ""))
         if asked:
@@ -136,7 +150,7 @@ class ObjectStore:
         body = data[begin:end]
         handler.send_response(status)
         handler.send_header("Content-Length", str(len(body)))
-        handler.send_header("ETag", f'"{hashlib.md5(data).hexdigest()}"')
+        handler.send_header("ETag", etag)
         handler.send_header("Accept-Ranges", "bytes")
         if asked:
             handler.send_header("Content-Range", f"bytes {begin}-{end - 1}/{len(data)}")
@@ -147,6 +161,9 @@ class ObjectStore:
             if not asked and self.after_bytes:
                 happens, self.after_bytes = self.after_bytes, None
                 happens()
-            handler.wfile.write(body[half:])
+            if fault:
+                handler.close_connection = True
+            else:
+                handler.wfile.write(body[half:])
         except (BrokenPipeError, ConnectionResetError):
             handler.close_connection = True

@@ -1,0 +1,112 @@
+"""`torrentgen create` and `shoal share` of objects in SeaweedFS. run.sh starts this in a network namespace."""
+
+import contextlib
+import json
+import pathlib
+import signal
+import socket
+import socketserver
+import tempfile
+import threading
+import unittest
+import urllib.parse
+
+from client_support import MIB, random_file
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.tools import program, tool
+from test_origins import CLEAN, OriginTest
+
+PORT = 8333
+ENDPOINT = f"http://127.0.0.1:{PORT}"
+KEY = {"AWS_ACCESS_KEY_ID": "trial", "AWS_SECRET_ACCESS_KEY": "trial/secret+"}
+NAME = "model v2+.bin"
+IDENTITIES = [
+    {"name": "anonymous", "actions": ["Read:public"]},
+    {"name": "owner", "actions": ["Admin", "Read", "Write", "List"],
+     "credentials": [{"accessKey": KEY["AWS_ACCESS_KEY_ID"], "secretKey": KEY["AWS_SECRET_ACCESS_KEY"]}]}]
+
+
+def put(path, *options):
+    return run([tool("curl"), "--silent", "--fail", "--request", "PUT", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", ":".join(KEY.values()),
+                "--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD", *options, ENDPOINT + urllib.parse.quote(path)], env=CLEAN).returncode == 0
+
+
+class Relay(socketserver.ThreadingTCPServer):
+    """The store at port 80. It cuts each connection after `limit` bytes of answers, and counts that in `cuts`."""
+
+    daemon_threads = allow_reuse_address = True
+
+    def __init__(self, limit=float("inf")):
+        super().__init__(("127.0.0.1", 80), None)
+        self.limit, self.cuts = limit, 0
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def finish_request(self, request, client_address):
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", PORT)) as store:
+            def forward():
+                with contextlib.suppress(OSError):
+                    while part := request.recv(65536):
+                        store.sendall(part)
+                    store.shutdown(socket.SHUT_WR)
+            threading.Thread(target=forward, daemon=True).start()
+            sent = 0
+            while sent < self.limit and (part := store.recv(65536)):
+                request.sendall(part)
+                sent += len(part)
+            self.cuts += sent >= self.limit
+
+    def close(self):
+        self.shutdown()
+        self.server_close()
+
+
+class SeaweedFs(OriginTest):
+    @classmethod
+    def setUpClass(cls):
+        assert [name for _, name in socket.if_nameindex()] == ["lo"], "start this with run.sh"
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-seaweedfs-")))
+        (folder / "s3.json").write_text(json.dumps({"identities": IDENTITIES}))
+        weed = Background([tool("weed"), "server", f"-dir={folder}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
+                           "-master.volumeSizeLimitMB=64", "-volume.max=30", "-s3", f"-s3.port={PORT}", f"-s3.config={folder}/s3.json",
+                           f"-s3.localSocket={folder}/s3.sock", f"-filer.localSocket={folder}/filer.sock"], folder / "weed.log", cwd=folder)
+        cls.addClassCleanup(weed.stop, signal.SIGKILL)
+        cls.content = random_file(folder / NAME, 12 * MIB + 17)
+        for bucket in ("private", "public"):
+            wait_until(lambda: put(f"/{bucket}") or weed.process.poll() is not None, "SeaweedFS makes a bucket")
+            assert weed.process.poll() is None, weed.output()
+            wait_until(lambda: put(f"/{bucket}/{NAME}", "--upload-file", cls.content), "SeaweedFS takes an object")
+
+    def assert_downloads(self, torrent, *options):
+        self.assert_got(self.get(torrent, self.folder / "target", "--seed-for", "0s", "--timeout", "150s", *options))
+        self.assertEqual((self.folder / "target" / NAME).read_bytes(), self.content.read_bytes())
+
+    def test_a_public_object_is_a_web_seed(self):
+        self.assert_downloads(self.create(f"s3://public/{NAME}", environment={"AWS_ENDPOINT_URL": ENDPOINT, **KEY}))
+
+    def test_a_private_object_is_shared_with_a_profile(self):
+        (self.folder / "config").write_text(f"[profile lab]\nendpoint_url = {ENDPOINT}\n" + "".join(f"{name.lower()} = {value}\n" for name, value in KEY.items()))
+        sharing = self.start("share", f"s3://private/{NAME}", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", cwd=self.folder,
+                             env={**CLEAN, "AWS_CONFIG_FILE": str(self.folder / "config"), "AWS_PROFILE": "lab"})
+        peer = sharing.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
+        self.assertIn("is private, so it is no web seed", sharing.output())
+        self.assert_downloads(self.folder / f"{NAME}.torrent", "--peer", peer)
+
+    def test_a_signed_url_is_a_web_seed(self):
+        self.serve(Relay())
+        self.assert_downloads(self.create(f"s3://private/{NAME}", "--presign", "1h", environment={"AWS_ENDPOINT_URL": "http://127.0.0.1", **KEY}))
+
+    def test_a_broken_download_resumes(self):
+        relay = self.serve(Relay(limit=5 * MIB))
+        torrent = self.create(f"s3://private/{NAME}", "--presign", "1h", environment={"AWS_ENDPOINT_URL": "http://127.0.0.1", **KEY})
+        self.assertEqual(relay.cuts, 2)
+        self.assertEqual(run([program("torrentgen"), "verify", torrent, self.content]).returncode, 0)
+
+    def test_refusals_are_named(self):
+        for name, variables, expected in ((NAME, {}, "set AWS_ACCESS_KEY_ID"), ("other", KEY, "NoSuchKey"),
+                                          (NAME, {**KEY, "AWS_SECRET_ACCESS_KEY": "wrong"}, "SignatureDoesNotMatch")):
+            with self.subTest(expected):
+                self.assertIn(expected, self.create(f"s3://private/{name}", expect=1, environment={"AWS_ENDPOINT_URL": ENDPOINT, **variables}))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,89 @@
+#include "torrentgen/origin/aws_profile.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <system_error>
+
+#include "common/file_io.hpp"
+#include "common/text.hpp"
+
+namespace shoal::origin {
+namespace {
+
+using AwsSections = std::map<std::string, AwsProfile>;
+
+/// "[profile  name] # comment" -> "profile name"
+std::string section_name(std::string_view line) {
+    const std::string_view inside = trimmed(line.substr(1, line.find(']') - 1));
+    const auto blank = inside.find_first_of(" \t");
+    if (blank == std::string_view::npos) return std::string(inside);
+    return std::string(inside.substr(0, blank)) + " " + std::string(trimmed(inside.substr(blank)));
+}
+
+/// A setting that is indented below `s3 =` is called "s3.NAME". Lines that are no setting are ignored: the
+/// files belong to other programs, which judge them.
+AwsSections read_sections(const std::filesystem::path& file) {
+    std::error_code ignored;
+    if (!std::filesystem::exists(file, ignored)) return {};
+    constexpr std::size_t kMaxBytes = 16 << 20;
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    const std::string text = read_file(file, kMaxBytes);
+    std::string_view rest = text;
+    if (rest.starts_with(kByteOrderMark)) rest.remove_prefix(kByteOrderMark.size());
+    AwsSections sections;
+    AwsProfile* section = nullptr;
+    std::string parent;
+    std::size_t parent_indent = 0;
+    while (!rest.empty()) {
+        const std::string_view whole = rest.substr(0, rest.find_first_of("\r\n"));
+        rest.remove_prefix(std::min(whole.size() + 1, rest.size()));
+        const std::string_view line = trimmed(whole);
+        if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
+        if (line.starts_with('[')) {
+            section = &sections[section_name(line)];
+            parent.clear();
+            continue;
+        }
+        const auto equals = line.find('=');
+        if (section == nullptr || equals == std::string_view::npos) continue;
+        const std::string name = lower_case(trimmed(line.substr(0, equals)));
+        std::string_view value = line.substr(equals + 1);
+        for (const char* comment : {" #", " ;", "\t#", "\t;"}) value = value.substr(0, value.find(comment));
+        value = trimmed(value);
+        const std::size_t indent = whole.find_first_not_of(" \t");
+        if (!parent.empty() && indent > parent_indent) {
+            (*section)[parent + "." + name] = value;
+        } else if (value.empty()) {
+            parent = name;
+            parent_indent = indent;
+        } else {
+            parent.clear();
+            (*section)[name] = value;
+        }
+    }
+    return sections;
+}
+
+}  // namespace
+
+std::optional<AwsProfile> read_aws_profile(const std::string& name, const std::filesystem::path& credentials,
+                                           const std::filesystem::path& config) {
+    std::optional<AwsProfile> profile;
+    const auto take = [&](const AwsSections& sections, const std::string& section) {
+        const auto found = sections.find(section);
+        if (found == sections.end()) return;
+        if (!profile) profile.emplace();
+        profile->insert(found->second.begin(), found->second.end());
+    };
+    take(read_sections(credentials), name);
+    AwsSections configured = read_sections(config);
+    take(configured, "profile " + name);
+    if (name == "default") take(configured, name);
+    if (profile && profile->contains("services")) {
+        const std::string endpoint = configured["services " + profile->at("services")]["s3.endpoint_url"];
+        if (!endpoint.empty()) (*profile)["endpoint_url"] = endpoint;
+    }
+    return profile;
+}
+
+}  // namespace shoal::origin
