@@ -8,7 +8,7 @@ shoal_unit_test(tracker_tests
     desk/announce_desk_test.cpp
     swarm/peer_blocks_test.cpp swarm/peer_directory_test.cpp swarm/peer_identity_test.cpp swarm/peer_lifetime_test.cpp swarm/peer_list_test.cpp
     swarm/peer_test.cpp swarm/swarm_index_test.cpp swarm/swarm_progress_test.cpp swarm/swarm_table_test.cpp
-    shared/channel_bytes_test.cpp shared/merge_completions_test.cpp shared/merge_test.cpp shared/record_bytes_test.cpp shared/redis_address_test.cpp shared/redis_master_test.cpp shared/redis_store_test.cpp)
+    shared/channel_bytes_test.cpp shared/eviction_watch_test.cpp shared/merge_completions_test.cpp shared/merge_test.cpp shared/record_bytes_test.cpp shared/redis_address_test.cpp shared/redis_master_test.cpp shared/redis_store_test.cpp)
 shoal_unit_test(channel_table_tests
   LIBRARIES shoal_tracker_channels shoal_manifest
   SOURCES channels/channel_feed_test.cpp channels/channel_table_test.cpp)

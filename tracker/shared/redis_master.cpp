@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/ip_address.hpp"
+#include "tracker/shared/redis_facts.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -24,12 +25,14 @@ Connection connect_as_master(const RedisNode& node, const RedisAddress& address,
                              std::chrono::milliseconds timeout) {
     auto connection = std::make_unique<RedisConnection>(node, timeout, address.tls);
     if (!address.password.empty()) log_in(*connection, address);
-    const RedisReply reply = connection->command({"ROLE"});
-    const auto parts = list_of(*reply);
-    const std::string_view role = parts.empty() ? std::string_view{} : text_of(*parts[0]);
+    const std::string role = redis_role(*connection);
     if (role == "sentinel")
         throw RedisFailure(RedisFailure::Kind::kRefused,
                            "it is a Sentinel: name it as redis+sentinel://HOST:PORT/NAME");
+    if (is_redis_cluster(*connection))
+        throw RedisFailure(
+            RedisFailure::Kind::kRefused,
+            "it is a node of a Redis Cluster, which is not supported: name a Redis with cluster mode off");
     if (role != "master")
         throw RedisFailure(RedisFailure::Kind::kAway, "it is a replica, and only the master takes writes");
     connection->command({"SELECT", std::to_string(address.database)});

@@ -12,9 +12,11 @@
 #include <utility>
 
 #include "common/error.hpp"
+#include "common/log.hpp"
 #include "common/text.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/redis_channels.hpp"
+#include "tracker/shared/redis_facts.hpp"
 #include "tracker/shared/redis_keys.hpp"
 #include "tracker/shared/redis_master.hpp"
 
@@ -49,13 +51,8 @@ std::string hex(std::uint64_t number) {
 
 /// EXPIRE with GT came with Redis 7, which Debian 12 has.
 void check_version(RedisConnection& connection) {
-    constexpr std::string_view kField = "redis_version:";
     constexpr unsigned kLeast = 7;
-    const RedisReply reply = connection.command({"INFO", "server"});
-    std::string_view text = text_of(*reply);
-    const auto at = text.find(kField);
-    text = at == std::string_view::npos ? std::string_view{} : text.substr(at + kField.size());
-    const std::string version(text.substr(0, text.find_first_of("\r\n")));
+    const std::string version = redis_version(connection);
     const auto major = parse_number<unsigned>(std::string_view(version).substr(0, version.find('.')));
     if (!major || *major < kLeast)
         throw refusal(fmt::format("it is version '{}', and 7.0 is the oldest that will do", version));
@@ -188,6 +185,7 @@ RedisStore::~RedisStore() = default;
 void RedisStore::connect() {
     connection_.reset();
     unread_ = 0;
+    may_ask_info_ = true;
     prolonged_.clear();
     auto connection = connect_to_master(options_.address, kRedisTimeout);
     claim_database(*connection);
@@ -242,6 +240,21 @@ void RedisStore::look_at_trackers(UnixSeconds now) {
     if (forgotten.size() > 2) connection_->command(forgotten);
     lost_trackers_ = lost;
     looked_at_ = now;
+    look_for_evictions(now);
+}
+
+void RedisStore::look_for_evictions(UnixSeconds now) {
+    if (!may_ask_info_) return;
+    const auto info = redis_info(*connection_);
+    if (!info) {
+        may_ask_info_ = false;
+        log::warning(
+            "Redis does not allow INFO, so evicted keys go unnoticed: allow it, or see that maxmemory-policy "
+            "is noeviction");
+    } else if (evictions_.needs_rewrite(*info, now)) {
+        prolonged_.clear();
+        options_.on_return();
+    }
 }
 
 void RedisStore::leave() {

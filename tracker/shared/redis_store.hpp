@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "tracker/shared/eviction_watch.hpp"
 #include "tracker/shared/record_bytes.hpp"
 #include "tracker/shared/redis_address.hpp"
 #include "tracker/shared/redis_connection.hpp"
@@ -69,6 +70,7 @@ class RedisStore final : public Store {
   private:
     void check_epoch();
     void look_at_trackers(UnixSeconds now);
+    void look_for_evictions(UnixSeconds now);
     void write(const Changes& changes);
     void write_part(const shared::Batch& part);
     /// What of the part Redis keeps.
@@ -93,6 +95,8 @@ class RedisStore final : public Store {
     std::unordered_set<InfoHash> prolonged_;
     UnixSeconds prolonged_at_ = 0;
     UnixSeconds looked_at_ = 0;  ///< when it last said that it lives, and looked who else does
+    EvictionWatch evictions_;
+    bool may_ask_info_ = true;  ///< until this connection was refused it
     std::atomic<std::uint32_t> lost_trackers_ = 0;
 };
 
