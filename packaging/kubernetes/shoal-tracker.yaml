@@ -1,4 +1,5 @@
-# The tracker: one pod, whose swarms outlive it, at http://shoal-tracker:6969/announce inside the cluster and on port 30969 of every node.
+# The tracker: one pod, whose swarms outlive it, at port 6969 of the node that has this label: kubectl label node NODE shoal-tracker=true
+# Its URL is http://NODE:6969/announce, and inside the cluster also http://shoal-tracker:6969/announce.
 # Secrets, all of them optional: kubectl create secret generic shoal-tracker --from-literal=shoal-tracker.admin-token=TOKEN
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -27,13 +28,12 @@ metadata:
   name: shoal-tracker
   labels: {app.kubernetes.io/name: shoal-tracker}
 spec:
-  type: NodePort
-  # The tracker hands out the address that it sees: it has to be the host's, not the node's that passed the request on.
-  externalTrafficPolicy: Local
+  # The tracker hands out the address that it sees. Headless, because kube-proxy may replace that by one of the overlay network.
+  clusterIP: None
   selector: {app.kubernetes.io/name: shoal-tracker}
   ports:
-    - {name: http, port: 6969, targetPort: http, nodePort: 30969, protocol: TCP}
-    - {name: udp, port: 6969, targetPort: udp, nodePort: 30969, protocol: UDP}
+    - {name: http, port: 6969, targetPort: http, protocol: TCP}
+    - {name: udp, port: 6969, targetPort: udp, protocol: UDP}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -54,6 +54,10 @@ spec:
         prometheus.io/port: "6969"
         prometheus.io/path: /metrics
     spec:
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      # Manifests name the tracker's address, so it must stay on its node.
+      nodeSelector: {shoal-tracker: "true"}
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -65,8 +69,8 @@ spec:
         - name: tracker
           image: shoal-tracker:0.2.0
           ports:
-            - {name: http, containerPort: 6969, protocol: TCP}
-            - {name: udp, containerPort: 6969, protocol: UDP}
+            - {name: http, containerPort: 6969, hostPort: 6969, protocol: TCP}
+            - {name: udp, containerPort: 6969, hostPort: 6969, protocol: UDP}
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false

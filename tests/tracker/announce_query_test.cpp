@@ -88,7 +88,7 @@ TEST(ParseAnnounce, NamesWhatIsWrong) {
         EXPECT_EQ(failure(no_port + "&port=" + escape), "the query has an invalid % escape") << escape;
     }
     for (const char* port : {"65536", "-1", "", "x", "6881x", "6881.0", "99999999999999999999"})
-        EXPECT_EQ(failure(no_port + "&port=" + port), "port is not a number from 1 to 65535") << port;
+        EXPECT_EQ(failure(no_port + "&port=" + port), "port is not a number from 0 to 65535") << port;
 }
 
 TEST(ParseAnnounce, ServesWhatIsOddButNotNeeded) {

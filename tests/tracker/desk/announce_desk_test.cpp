@@ -78,10 +78,14 @@ TEST_F(AnnounceDeskTest, ServesAClientThatCannotBeDialled) {
     EXPECT_EQ(answer.peers.size(), 1u) << "they can dial";
 }
 
-TEST_F(AnnounceDeskTest, RefusesPortZeroOverEachTransport) {
+TEST_F(AnnounceDeskTest, GivesPeersToPortZeroAndHandsItToNobody) {
     AnnounceRequest nowhere = request('x');
     nowhere.port = 0;
-    EXPECT_EQ(reason(caller("10.0.0.1"), nowhere), "port is not a number from 1 to 65535");
+    EXPECT_EQ(reason(caller("10.0.0.1"), nowhere), "");
+    EXPECT_EQ(reason(caller("10.0.0.2"), request('y')), "");
+    EXPECT_TRUE(answer.peers.empty());
+    EXPECT_EQ(reason(caller("10.0.0.1"), nowhere), "");
+    EXPECT_EQ(answer.peers.size(), 1u);
 }
 
 TEST_F(AnnounceDeskTest, TellsNobodyTheAddressOfAProxyAsTheirOwn) {
