@@ -21,7 +21,7 @@ paths:
     parameters: &announce_parameters
       - {name: info_hash, in: query, required: true, description: "20 bytes, escaped", schema: {type: string}}
       - {name: peer_id, in: query, required: true, description: "20 bytes, escaped", schema: {type: string}}
-      - {name: port, in: query, required: true, schema: {type: integer, minimum: 1, maximum: 65535}}
+      - {name: port, in: query, required: true, description: "0 or 1: the peer cannot be dialled", schema: {type: integer, minimum: 0, maximum: 65535}}
       - {name: left, in: query, description: "bytes that the peer lacks", schema: {type: integer, minimum: 0}}
       - {name: uploaded, in: query, schema: {type: integer, minimum: 0}}
       - {name: downloaded, in: query, schema: {type: integer, minimum: 0}}
@@ -304,9 +304,13 @@ paths:
     get:
       tags: [daemon]
       operationId: rpcWithoutPost
-      summary: There is only POST
+      summary: Gives the session id; methods need POST
       responses:
         "405": {$ref: "#/components/responses/OnlyGet"}
+        "409":
+          description: The request had no session id, or another one
+          headers: {X-Transmission-Session-Id: {required: true, schema: {type: string, minLength: 1}}}
+          content: {text/plain: {schema: {type: string, pattern: "^409: "}}}
 components:
   securitySchemes:
     basic: {type: http, scheme: basic}

@@ -3,6 +3,7 @@ add_library(shoal_daemon STATIC
   hook_facts.cpp
   hook_runner.cpp
   loop_queue.cpp
+  manifest_copies.cpp
   manifest_reader.cpp
   metrics_page.cpp
   rate_schedule.cpp

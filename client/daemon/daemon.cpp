@@ -106,12 +106,17 @@ std::string outcome_of(const HookResult& result) {
     return result.exit_code == 0 ? "ok" : "failed";
 }
 
+DaemonOptions with_session_id(DaemonOptions options) {
+    options.engine.session.rpc_session_id = options.control.rules.session_id;
+    return options;
+}
+
 }  // namespace
 
 class Daemon::Parts {
   public:
     Parts(DaemonOptions options, std::function<DaemonOptions()> reload)
-        : options_(std::move(options)),
+        : options_(with_session_id(std::move(options))),
           reload_(std::move(reload)),
           store_(options_.state_folder, kLockPatience),
           swarm_(client::open_swarm(options_.profile)),
@@ -232,6 +237,7 @@ class Daemon::Parts {
         notifier_.send("RELOADING=1");
         try {
             DaemonOptions fresh = reload_();
+            fresh.engine.session.rpc_session_id = options_.control.rules.session_id;
             engine_.reconfigure(fresh.engine);
             fresh.control.rules.session_id = options_.control.rules.session_id;
             control_.set_rules(fresh.control.rules);

@@ -82,6 +82,10 @@ class Engine {
     [[nodiscard]] virtual SlowView slow(TorrentNumber torrent) const = 0;
     /// One element a piece.
     [[nodiscard]] virtual std::vector<bool> pieces(TorrentNumber torrent) const = 0;
+    /// For each piece, how many connected peers have it; -1 where this machine has it.
+    [[nodiscard]] virtual std::vector<int> availability(TorrentNumber torrent) const = 0;
+    /// The path of a file with its manifest, which is written for whoever asks; empty where there is none.
+    [[nodiscard]] virtual std::string torrent_file(TorrentNumber torrent) const = 0;
     /// Does a copy of the content at `path` have exactly the manifest's tree? Its bytes are not read.
     [[nodiscard]] virtual bool has_same_tree(TorrentNumber torrent, const std::string& path) const = 0;
     /// Removed within the last minute.

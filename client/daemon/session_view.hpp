@@ -10,7 +10,8 @@ namespace shoal::daemon {
 /// changed by RPC. Rates are bytes a second.
 struct SessionView {
     std::string download_folder;
-    std::string state_folder;  ///< config
+    std::string state_folder;    ///< config
+    std::string rpc_session_id;  ///< config
     bool limited_down = false;
     bool limited_up = false;
     std::uint64_t limit_down = 0;  ///< kept while it is switched off

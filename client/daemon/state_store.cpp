@@ -10,6 +10,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "client/daemon/manifest_copies.hpp"
 #include "client/daemon/manifest_reader.hpp"
 #include "client/daemon/state_database.hpp"
 #include "client/daemon/state_files.hpp"
@@ -219,6 +220,11 @@ std::function<std::string()> StateStore::manifest_reader(TorrentNumber torrent) 
     return [reader = manifests_.get(), torrent] { return reader->read(torrent); };
 }
 
+std::string StateStore::manifest_file(TorrentNumber torrent) const {
+    const auto bytes = manifest(torrent);
+    return bytes ? copy_manifest(folder_, torrent, *bytes) : std::string();
+}
+
 void StateStore::set_manifest_aside(TorrentNumber torrent, const std::string& why) {
     set_aside(std::to_string(torrent) + ".torrent.damaged", database_->manifest(torrent).value_or(""), why);
     database_->remove_manifest(torrent);
@@ -227,6 +233,7 @@ void StateStore::set_manifest_aside(TorrentNumber torrent, const std::string& wh
 void StateStore::remove(TorrentNumber torrent) {
     gathered_.erase(torrent);
     gathered_manifests_.erase(torrent);
+    remove_manifest_copy(folder_, torrent);
     // The record first: a manifest without a record is nothing, a record without its manifest a fault.
     database_->remove_record(torrent);
     database_->remove_manifest(torrent);

@@ -120,6 +120,8 @@ class StateStore {
     [[nodiscard]] std::optional<std::string> manifest(TorrentNumber torrent) const;
     /// The same from any thread, for as long as the store is there. What it gives throws Error.
     [[nodiscard]] std::function<std::string()> manifest_reader(TorrentNumber torrent) const;
+    /// The path of a copy of the manifest; empty where there is none. See manifest_copies.hpp.
+    [[nodiscard]] std::string manifest_file(TorrentNumber torrent) const;
     /// For a manifest that turned out to be none.
     void set_manifest_aside(TorrentNumber torrent, const std::string& why);
     /// Without a torrent of that number nothing happens.

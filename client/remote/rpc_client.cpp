@@ -176,9 +176,24 @@ std::string RpcClient::call(const std::string& method, const std::string& argume
     const json answer = json::parse(body, nullptr, false);
     if (!answer.is_object() || !answer.contains("result"))
         throw Error(ExitCode::kFailed, connection_->name(), "does not speak the Transmission RPC");
+    if (method == "torrents-add" && answer["result"] == "method name not recognized")
+        return add_one_by_one(arguments);
     if (answer["result"] != "success")
         throw Refusal(method, answer["result"].is_string() ? answer["result"].get<std::string>() : "refused");
     return answer.value("arguments", json::object()).dump();
+}
+
+std::string RpcClient::add_one_by_one(const std::string& arguments) {
+    const json request = json::parse(arguments);
+    json results = json::array();
+    for (const json& torrent : request.at("torrents")) {
+        try {
+            results.push_back(json::parse(call("torrent-add", torrent.dump())));
+        } catch (const Refusal& refusal) {
+            results.push_back({{"error", refusal.why()}});
+        }
+    }
+    return json{{"torrents", std::move(results)}}.dump();
 }
 
 }  // namespace shoal::remote

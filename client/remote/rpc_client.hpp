@@ -52,10 +52,13 @@ class RpcClient {
     /// @param arguments  a JSON object
     /// @return the arguments of the answer, a JSON object
     /// Throws Error: kNoPeer where the daemon cannot be reached, kUsage for wrong credentials, a Refusal
-    /// where it refuses.
+    /// where it refuses. A daemon that does not know `torrents-add` is sent one `torrent-add` for each
+    /// torrent.
     std::string call(const std::string& method, const std::string& arguments);
 
   private:
+    std::string add_one_by_one(const std::string& arguments);
+
     struct Connection;
     std::unique_ptr<Connection> connection_;
 };

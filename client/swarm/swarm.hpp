@@ -106,6 +106,9 @@ class Swarm {
     [[nodiscard]] virtual std::vector<std::uint64_t> file_progress(TorrentId torrent) const = 0;
     /// One element a piece.
     [[nodiscard]] virtual std::vector<bool> have(TorrentId torrent) const = 0;
+    /// For each piece, how many connected peers have it. May be empty where no piece is missing or no peer is
+    /// connected.
+    [[nodiscard]] virtual std::vector<int> availability(TorrentId torrent) const = 0;
 };
 
 /// Starts listening in the background; Listening and ListenFailed tell how that went.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <libtorrent/announce_entry.hpp>
+#include <libtorrent/error_code.hpp>
 #include <libtorrent/peer_info.hpp>
 #include <libtorrent/torrent_flags.hpp>
 #include <libtorrent/torrent_handle.hpp>
@@ -38,7 +39,9 @@ TorrentActivity::State state_of(lt::torrent_status::state_t state) {
 /// What one tracker told over all our addresses and both kinds of info-hash (BEP 52).
 void add_answer(TrackerDetail& tracker, const lt::announce_infohash& from) {
     tracker.updating = tracker.updating || from.updating;
-    if (from.last_error) tracker.why = from.message.empty() ? from.last_error.message() : from.message;
+    // Skipped by a listen socket that has no route to the tracker, as one of the other address family.
+    if (from.last_error && from.last_error != lt::errors::announce_skipped)
+        tracker.why = from.message.empty() ? from.last_error.message() : from.message;
     tracker.seeds = std::max(tracker.seeds, from.scrape_complete);
     tracker.leechers = std::max(tracker.leechers, from.scrape_incomplete);
     tracker.downloads = std::max(tracker.downloads, from.scrape_downloaded);

@@ -328,6 +328,12 @@ class TorrentSession final : public Swarm {
         return peers_of(torrents_.at(torrent));
     }
 
+    std::vector<int> availability(TorrentId torrent) const override {
+        std::vector<int> counts;
+        if (!torrents_.dormant(torrent)) torrents_.at(torrent).piece_availability(counts);
+        return counts;
+    }
+
     std::vector<TrackerDetail> tracker_details(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return torrents_.dormant_trackers(torrent);
         return trackers_of(torrents_.at(torrent));

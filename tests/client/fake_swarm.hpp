@@ -95,6 +95,7 @@ class FakeSwarm : public Swarm {
         return torrents.at(id).files_done;
     }
     [[nodiscard]] std::vector<bool> have(TorrentId id) const override { return torrents.at(id).have; }
+    [[nodiscard]] std::vector<int> availability(TorrentId) const override { return {}; }
 
   private:
     void called(const std::string& what, TorrentId id, const std::string& more = "") {

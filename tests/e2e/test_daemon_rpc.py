@@ -50,7 +50,7 @@ class Torrents(RpcTest):
         self.assertIn(session_id, text)
         self.assertEqual(self.post(daemon, body, X_Transmission_Session_Id=session_id[:-1] + "?")[0], 409)
         self.assertEqual(self.post(daemon, body, X_Transmission_Session_Id=session_id)[0], 200)
-        self.assertEqual(self.page(daemon, "/transmission/rpc")[0], 405)
+        self.assertEqual(self.page(daemon, "/transmission/rpc")[0], 409)
         daemon.stop()
         self.assertEqual(self.post(self.daemon(log="again.log"), body, X_Transmission_Session_Id=session_id)[0], 409)
 

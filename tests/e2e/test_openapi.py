@@ -299,9 +299,10 @@ class Answers(DaemonTest):
         unlocked = self.daemon(log="unlocked.log").port
         self.check(unlocked, "GET", "/metrics", 421, headers=named)
         self.check(unlocked, "POST", rpc, 421, call, named)
-        self.check(port, "GET", rpc, 405, headers=mine)
+        self.check(port, "GET", rpc, 409, headers=mine)
         session = self.check(port, "POST", rpc, 409, call, mine)[0]["X-Transmission-Session-Id"]
         mine["X-Transmission-Session-Id"] = session
+        self.check(port, "GET", rpc, 405, headers=mine)
         answer = self.check(port, "POST", rpc, 200, call, mine)[1]
         self.assertEqual((answer["result"], answer["tag"]), ("success", 7))
         self.assertNotEqual(self.check(port, "POST", rpc, 200, "[]", mine)[1]["result"], "success")

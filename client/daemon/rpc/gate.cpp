@@ -81,11 +81,12 @@ GateVerdict judge_sender(const GateRules& rules, const GateRequest& request) {
 GateVerdict judge_rpc(const GateRules& rules, const GateRequest& request) {
     GateVerdict verdict = judge_sender(rules, request);
     if (verdict.status != 200) return verdict;
-    if (request.method != "POST") return {405, "405: send a POST with a JSON body"};
+    // Before the method: clients of Transmission ask for the session id with a GET.
     if (!same_secret(request.session_id, rules.session_id)) {
         return {409,
                 "409: repeat the request with the header X-Transmission-Session-Id: " + rules.session_id};
     }
+    if (request.method != "POST") return {405, "405: send a POST with a JSON body"};
     return {};
 }
 

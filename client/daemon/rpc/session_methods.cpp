@@ -123,7 +123,10 @@ void refuse_changes_of_config(const json& current, const json& arguments) {
 }  // namespace
 
 json session_get(Engine& engine, const json& arguments) {
-    json all = session_json(engine.session());
+    const SessionView session = engine.session();
+    json all = session_json(session);
+    // Not for session_set(), to which a client may send back the id of an earlier process.
+    all["session-id"] = session.rpc_session_id;
     const auto fields = texts_argument(arguments, "fields");
     if (!fields) return all;
     json some = json::object();

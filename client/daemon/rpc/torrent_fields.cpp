@@ -80,6 +80,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
     static const std::unordered_map<std::string_view, Getter> table{
         {"activityDate", [](FieldSource& s) -> json { return s.view().active_at; }},
         {"addedDate", [](FieldSource& s) -> json { return s.view().added_at; }},
+        {"availability", [](FieldSource& s) -> json { return s.engine().availability(s.view().number); }},
         {"bandwidthPriority", [](FieldSource& s) { return number(s.view().settings.priority); }},
         {"comment", [](FieldSource& s) -> json { return s.detail().comment; }},
         {"corruptEver", [](FieldSource& s) -> json { return s.view().corrupt; }},
@@ -151,7 +152,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"sizeWhenDone", [](FieldSource& s) -> json { return s.view().size_wanted; }},
         {"startDate", [](FieldSource& s) -> json { return s.view().started_at; }},
         {"status", [](FieldSource& s) { return number(s.view().state); }},
-        {"torrentFile", [](FieldSource&) -> json { return ""; }},  // manifests are in state.db, not in files
+        {"torrentFile", [](FieldSource& s) -> json { return s.engine().torrent_file(s.view().number); }},
         {"totalSize", [](FieldSource& s) -> json { return s.view().size; }},
         {"trackerList", [](FieldSource& s) -> json { return tracker_list_text(s.trackers()); }},
         {"trackers", trackers_json},

@@ -132,6 +132,12 @@ class SwarmEngine : public Engine {
     [[nodiscard]] std::vector<bool> pieces(TorrentNumber number) const override {
         return views_.pieces(number);
     }
+    [[nodiscard]] std::vector<int> availability(TorrentNumber number) const override {
+        return views_.availability(number);
+    }
+    [[nodiscard]] std::string torrent_file(TorrentNumber number) const override {
+        return store_.manifest_file(number);
+    }
     [[nodiscard]] bool has_same_tree(TorrentNumber number, const std::string& path) const override;
     [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override { return removals_.recent(); }
     [[nodiscard]] std::int64_t now() const override { return clock_(); }

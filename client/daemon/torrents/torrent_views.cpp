@@ -218,4 +218,15 @@ std::vector<bool> TorrentViews::pieces(TorrentNumber number) const {
     return swarm_.have(torrent.swarm_id);
 }
 
+std::vector<int> TorrentViews::availability(TorrentNumber number) const {
+    const Torrent& torrent = torrents_.at(number);
+    const std::vector<bool> have = pieces(number);
+    std::vector<int> counts =
+        torrent.swarm_id == 0 ? std::vector<int>() : swarm_.availability(torrent.swarm_id);
+    counts.resize(have.size());
+    for (std::size_t piece = 0; piece < have.size(); ++piece)
+        if (have[piece]) counts[piece] = -1;
+    return counts;
+}
+
 }  // namespace shoal::daemon

@@ -30,6 +30,7 @@ class TorrentViews {
     [[nodiscard]] std::vector<TrackerView> trackers(TorrentNumber number) const;
     [[nodiscard]] SlowView slow(TorrentNumber number) const;
     [[nodiscard]] std::vector<bool> pieces(TorrentNumber number) const;
+    [[nodiscard]] std::vector<int> availability(TorrentNumber number) const;
 
   private:
     const TorrentTable& torrents_;

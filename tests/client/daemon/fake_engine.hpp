@@ -84,6 +84,8 @@ class FakeEngine : public Engine {
         return table.at(torrent).slow;
     }
     std::vector<bool> pieces(TorrentNumber torrent) const override { return table.at(torrent).pieces; }
+    std::vector<int> availability(TorrentNumber) const override { return {}; }
+    std::string torrent_file(TorrentNumber) const override { return {}; }
     std::vector<TorrentNumber> recently_removed() const override { return removed; }
     std::int64_t now() const override { return clock; }
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
