@@ -42,8 +42,14 @@ int rename_to_free_name(const fs::path& from, const fs::path& to, int from_folde
     if (!S_ISDIR(source.st_mode)) {
         if (::linkat(from_folder, from.c_str(), to_folder, to.c_str(), 0) == 0) {
             // Callers recognise a renamed file by its inode, and some FUSE file systems give a link another.
-            if (target_exists() && target.st_ino == source.st_ino)
-                return ::unlinkat(from_folder, from.c_str(), 0) == 0 || errno == ENOENT ? 0 : errno;
+            if (target_exists() && target.st_ino == source.st_ino) {
+                if (::unlinkat(from_folder, from.c_str(), 0) != 0 && errno != ENOENT) return errno;
+                // That has changed the file's ctime. Learnt later, it would look like somebody else's change.
+                struct statx fresh {};
+                ::statx(to_folder, to.c_str(), AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, STATX_BASIC_STATS,
+                        &fresh);
+                return 0;
+            }
             ::unlinkat(to_folder, to.c_str(), 0);
         } else if (errno == EEXIST) {
             return EEXIST;

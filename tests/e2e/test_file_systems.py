@@ -60,6 +60,8 @@ class Fuse(FileSystemTest):
         self.assertEqual(added.returncode, 0, added.stderr)
         wait_until(lambda: os.listdir(self.behind) == ["file"] or "stays" in daemon.output(), "the hidden folder goes")
         self.assertNotIn("stays", daemon.output())
+        self.assertEqual((self.target / "file").stat().st_ctime_ns, (self.behind / "file").stat().st_ctime_ns,
+                         "with an outdated time in the cache, the daemon would find the file changed and read it again")
         self.assertEqual(tree(self.behind), tree(content.parent))
 
     def test_share_keeps_what_it_downloads_and_replaces_nothing(self):
