@@ -55,7 +55,7 @@ std::optional<double> rate_factor(std::string_view written) {
     const bool bps = written.ends_with("bps");
     for (const std::string_view suffix : {"/s", "/sec", "ps"}) {
         if (!unit.ends_with(suffix)) continue;
-        unit.resize(unit.size() - suffix.size());
+        unit.erase(unit.size() - suffix.size());
         break;
     }
     written = written.substr(0, unit.size());

@@ -22,6 +22,20 @@ data:
   shoal-tracker.toml: |
     interval = "30s"
 ---
+# Only for torrents and channels that name port 30969 of the tracker's node. New ones should name port 6969.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shoal-tracker-node-port
+  labels: {app.kubernetes.io/name: shoal-tracker}
+spec:
+  type: NodePort
+  externalTrafficPolicy: Local
+  selector: {app.kubernetes.io/name: shoal-tracker}
+  ports:
+    - {name: http, port: 6969, targetPort: http, nodePort: 30969, protocol: TCP}
+    - {name: udp, port: 6969, targetPort: udp, nodePort: 30969, protocol: UDP}
+---
 apiVersion: v1
 kind: Service
 metadata:

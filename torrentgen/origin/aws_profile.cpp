@@ -1,11 +1,10 @@
 #include "torrentgen/origin/aws_profile.hpp"
 
-#include <algorithm>
 #include <string_view>
 #include <system_error>
 
-#include "common/file_io.hpp"
 #include "common/text.hpp"
+#include "common/text_file.hpp"
 
 namespace shoal::origin {
 namespace {
@@ -26,31 +25,25 @@ AwsSections read_sections(const std::filesystem::path& file) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored)) return {};
     constexpr std::size_t kMaxBytes = 16 << 20;
-    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-    const std::string text = read_file(file, kMaxBytes);
-    std::string_view rest = text;
-    if (rest.starts_with(kByteOrderMark)) rest.remove_prefix(kByteOrderMark.size());
     AwsSections sections;
     AwsProfile* section = nullptr;
     std::string parent;
     std::size_t parent_indent = 0;
-    while (!rest.empty()) {
-        const std::string_view whole = rest.substr(0, rest.find_first_of("\r\n"));
-        rest.remove_prefix(std::min(whole.size() + 1, rest.size()));
-        const std::string_view line = trimmed(whole);
-        if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
+    for_each_entry(read_text_file(file, kMaxBytes), [&](const TextLine& entry) {
+        const std::string_view line = entry.text;
+        if (line.starts_with(';')) return;
         if (line.starts_with('[')) {
             section = &sections[section_name(line)];
             parent.clear();
-            continue;
+            return;
         }
         const auto equals = line.find('=');
-        if (section == nullptr || equals == std::string_view::npos) continue;
+        if (section == nullptr || equals == std::string_view::npos) return;
         const std::string name = lower_case(trimmed(line.substr(0, equals)));
         std::string_view value = line.substr(equals + 1);
         for (const char* comment : {" #", " ;", "\t#", "\t;"}) value = value.substr(0, value.find(comment));
         value = trimmed(value);
-        const std::size_t indent = whole.find_first_not_of(" \t");
+        const std::size_t indent = entry.raw.find_first_not_of(" \t");
         if (!parent.empty() && indent > parent_indent) {
             (*section)[parent + "." + name] = value;
         } else if (value.empty()) {
@@ -60,7 +53,7 @@ AwsSections read_sections(const std::filesystem::path& file) {
             parent.clear();
             (*section)[name] = value;
         }
-    }
+    });
     return sections;
 }
 
