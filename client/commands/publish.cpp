@@ -298,8 +298,8 @@ void setup_publish(CLI::App& app) {
         *command, "--seed-for", options->seed_for,
         "Serve it from here, and stop after this long; without it the daemon of this machine does, or "
         "we until all followers have it");
-    show_in_help(*command, {"--key", "--exclude", "--symlinks", "--note", "--staged", "--seed-for",
-                            "--listen", "--limit-up", "--json", "--quiet"});
+    show_in_help(*command, {"--key", "--exclude", "--note", "--staged", "--seed-for", "--listen",
+                            "--limit-up", "--json", "--quiet"});
     command->group(kChannelCommands);
     command->footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"

@@ -145,9 +145,8 @@ void setup_share(CLI::App& app) {
                  "Stop after this long; without it: when interrupted");
     command->add_flag("-f,--force", options->force, "Replace another torrent of the same name");
     add_common_options(*command, options->common);
-    show_in_help(*command,
-                 {"--tracker", "--web-seed", "--output", "--each", "--exclude", "--symlinks", "--piece-size",
-                  "--seed-for", "--force", "--listen", "--limit-up", "--json", "--quiet"});
+    show_in_help(*command, {"--tracker", "--web-seed", "--output", "--each", "--piece-size", "--seed-for",
+                            "--force", "--listen", "--limit-up", "--json", "--quiet"});
     command->footer(
         "Examples:\n  shoal share model.bin --tracker http://tracker:6969/announce\n"
         "  shoal share /srv/models -t http://tracker:6969/announce -w http://files/");

@@ -33,7 +33,7 @@ TEST(WriteFileAtomically, KeepsAnExistingFileUnlessAskedTo) {
         FAIL() << "no error";
     } catch (const Error& error) {
         EXPECT_EQ(error.code(), ExitCode::kFileSystem);
-        EXPECT_NE(std::string(error.what()).find("--force"), std::string::npos) << error.what();
+        EXPECT_NE(std::string(error.what()).find("choose another name"), std::string::npos) << error.what();
     }
     EXPECT_EQ(read_file(folder / "f", 100), "old");
     write_file_atomically(folder / "f", "new", Overwrite::kYes);

@@ -32,6 +32,8 @@ NEVER_PRINTED = [
     ("check_options", "--comment --date --source", "shoal (share|publish)", "they do not set these"),
     ("check_authority", "--ssl-ca", "shoal (share|publish)", "they do not set it"),
     ("check_options", "--announce --web-seed", "shoal publish", "its trackers were checked with the root, and it has no web seeds"),
+    ("chosen_profile", "--format", ".*", "it is an option of the aws command"),
+    ("apply_tree_options", "--each", "shoal publish", "it always selects from one tree"),
     ("bad_piece_size", "--piece-size", "shoal publish", "it does not set a piece size"),
 ]
 

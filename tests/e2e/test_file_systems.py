@@ -123,7 +123,6 @@ class Overlay(FileSystemTest):
 
 class AnotherMount(FileSystemTest):
     def test_old_content_stays_where_the_new_cannot_follow(self):
-        """A rename into another mount fails with the same error as one of an overlay's directory."""
         _, torrent, peer = self.served("mounted", ("weights", "words"))
         mounted = self.mount("mount", "-t", "tmpfs", "tmpfs")
         random_file(mounted / "weights/precious", 100)
@@ -131,7 +130,7 @@ class AnotherMount(FileSystemTest):
         for more in ([], ["--keep-old"]):
             with self.subTest(more):
                 result = self.get(torrent, self.folder, "--peer", peer, "--seed-for", "0s", "--files", "weights", "--force", *more)
-                self.assert_failed(result, 5, "cross-device")
+                self.assert_failed(result, 5, "is a mount point")
                 self.assertEqual(tree(mounted), before)
 
 

@@ -5,9 +5,10 @@ import os
 import shutil
 import socket
 import sys
+import unittest.mock
 
 from channel_support import Machine
-from shoal_testing.processes import run, wait_until
+from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program, tool
 from tree_support import LOCAL, TreeCase, describe, make_tree
 
@@ -49,6 +50,26 @@ class Sending(TreeCase):
             self.publish_tree(source)
             follower.wait("healthy", number)
             self.assertEqual(describe(follower.to / "current"), describe(expected))
+
+    def test_a_snapshot_on_a_file_system_with_reflinks_is_the_whole_tree(self):
+        source = make_tree(self.folder / "tree", {**TREE, "only/link": "../weights"})
+        expected = describe(source)
+        self.start_publisher()
+        with unittest.mock.patch.dict(os.environ, LD_PRELOAD=program("libreflinks.so"), REFLINKS="1"):
+            self.assertIn('"snapshot":true', self.publish_tree(source, "--json"))
+        shutil.rmtree(source)
+        follower = self.follower("host")
+        follower.wait("healthy", 1)
+        self.assertEqual(describe(follower.to / "current"), expected)
+
+    def test_hybrid_and_v2_manifests_carry_the_whole_tree(self):
+        source = make_tree(self.folder / "tree", TREE)
+        for kind in ("hybrid", "v2"):
+            self.torrentgen("create", source, "--whole-tree", "--format", kind, "-a", self.announce, "-o", kind)
+            with Background([program("shoal"), "seed", self.folder / kind, source, *LOCAL], self.folder / f"{kind}.log"):
+                self.get(self.torrentgen("magnet", kind).strip())
+            self.assertEqual(describe(self.folder / "got" / "tree"), describe(source), kind)
+            shutil.rmtree(self.folder / "got")
 
     def test_what_cannot_be_carried_is_refused_by_name(self):
         cases = {"absolute": {"bad": "/etc/hostname"}, "above": {"bad": "../token"}, "through": {"top": ".", "bad": "top/.."},

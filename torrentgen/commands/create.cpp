@@ -244,9 +244,8 @@ void setup_create(CLI::App& app) {
     command->add_flag("-f,--force", options->force, "Replace an existing output file");
     command->add_flag("--dry-run", options->dry_run, "List what would be taken; hash and write nothing");
     command->add_flag("--json", options->json, "Print one JSON document");
-    show_in_help(*command,
-                 {"--each", "--output", "--announce", "--web-seed", "--dht-node", "--piece-size", "--format",
-                  "--private", "--whole-tree", "--include", "--exclude", "--force", "--dry-run", "--json"});
+    show_in_help(*command, {"--each", "--output", "--announce", "--web-seed", "--piece-size", "--format",
+                            "--private", "--include", "--exclude", "--force", "--dry-run", "--json"});
     command->callback([options] { run_create(*options); });
 }
 

@@ -11,6 +11,7 @@
 
 #include "channel/wave.hpp"
 #include "common/error.hpp"
+#include "common/parse_json.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -46,6 +47,8 @@ std::int64_t number_of(const json& from, const char* name) {
 }  // namespace
 
 HostRecord read_host_report(std::string_view channel, std::string_view body) {
+    constexpr std::size_t kMaxValues = 10'000;  // Each takes up to about 100 bytes of memory.
+    if (measure_json(body).values > kMaxValues) throw refused("the body", "has too many values");
     const json from = json::parse(body, nullptr, false);
     if (!from.is_object()) throw refused("the body", "is no JSON object");
     HostRecord host;

@@ -13,6 +13,7 @@
 #include "common/error.hpp"
 #include "common/file_descriptor.hpp"
 #include "common/file_io.hpp"
+#include "common/rename.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -102,12 +103,13 @@ void ReleaseFolders::put_tree_of(std::string_view content) const {
 }
 
 bool ReleaseFolders::exchange(const fs::path& next) const {
-    if (::renameat2(AT_FDCWD, next.c_str(), AT_FDCWD, link().c_str(), RENAME_EXCHANGE) == 0) return true;
-    if (errno == EINVAL || errno == ENOSYS || errno == ENOTSUP)
+    const int reason = exchange_names(next, link());
+    if (reason == 0) return true;
+    if (reason == ENOTSUP)
         throw Error(ExitCode::kFileSystem, folder_.string(), "its file system cannot exchange two folders",
                     "follow the channel with --place link");
-    if (errno != ENOENT || ::rename(next.c_str(), link().c_str()) != 0)
-        throw file_error(link().string(), errno);
+    if (reason != ENOENT) throw file_error(link().string(), reason);
+    if (::rename(next.c_str(), link().c_str()) != 0) throw file_error(link().string(), errno);
     return false;
 }
 

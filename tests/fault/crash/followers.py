@@ -55,7 +55,7 @@ class Channel:
 class DaemonFollow(Daemon):
     """Whoever opens `current` finds the old release or the new one, whole, and never nothing."""
 
-    PLACE, KEPT = "link", set()
+    PLACE, KEPT = "link", {".release-1", ".release-2"}
 
     def prepare(self):
         super().prepare()
@@ -105,4 +105,4 @@ class DaemonFollow(Daemon):
 class DaemonExchange(DaemonFollow):
     """The same where `current` is a folder."""
 
-    PLACE, KEPT = "exchange", {".tree-1"}
+    PLACE, KEPT = "exchange", {".release-1", ".release-2", ".tree-1"}

@@ -440,7 +440,9 @@ TEST_F(EngineSteps, AskForNewsLessOftenWhereThousandsHaveSome) {
     };
     EXPECT_EQ(asked_in_ten_ticks(100), 10);
     EXPECT_LE(asked_in_ten_ticks(5000), 3);
-    std::filesystem::create_directories(swarm_->torrents.at(1).spec.folder / "show");
+    const std::filesystem::path content = swarm_->torrents.at(1).spec.folder / "show";
+    std::filesystem::create_directories(content);
+    for (const char* file : {"a", "b"}) std::ofstream(content / file) << std::string(kFileBytes, file[0]);
     swarm_->torrents.at(1).files_done = {kFileBytes, kFileBytes};
     engine_->handle(client::Finished{1});
     engine_->handle(client::Flushed{1});
