@@ -11,6 +11,7 @@ add_library(shoal_content STATIC
   finish_move.cpp
   finish_tree.cpp
   free_space.cpp
+  legacy_staging.cpp
   letter_case.cpp
   link_check.cpp
   mount_points.cpp

@@ -13,6 +13,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
+#include "client/content/legacy_staging.hpp"
 #include "client/content/letter_case.hpp"
 #include "client/content/link_check.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
@@ -44,6 +45,32 @@ constexpr std::int64_t kStateRetry = 5;       // seconds between attempts while 
 
 bool has_every_piece(const client::TorrentSpec& spec) {
     return !spec.have.empty() && std::find(spec.have.begin(), spec.have.end(), false) == spec.have.end();
+}
+
+/// Continues a download of the first release, or deletes what is left of it if the content is complete by
+/// now.
+void upgrade_staging(Torrent& torrent, StateStore& store) {
+    TorrentRecord& record = torrent.record;
+    const client::LegacyStaging legacy(record.folder, record.hash);
+    if (!legacy.exists()) return;
+    if (record.staged) {
+        legacy.adopt([&] {
+            record.have.clear();
+            record.swarm_state.clear();
+            store.save(record);
+            store.flush();
+        });
+        log::info("unfinished download of an earlier release taken over",
+                  {{"id", std::to_string(record.number)}, {"torrent", record.name}});
+    } else if (record.done_at != 0 && !record.foreign && client::is_there(torrent.place())) {
+        try {
+            legacy.discard(record.name);
+        } catch (const Error& failure) {
+            // No reason to stop serving the complete content.
+            log::warning("unfinished download of an earlier release cannot be deleted",
+                         {{"id", std::to_string(record.number)}, {"why", failure.what()}});
+        }
+    }
 }
 
 }  // namespace
@@ -127,6 +154,7 @@ void SwarmEngine::load_one(TorrentNumber number, bool power_failed) {
             inserted.record.role = infer_role(inserted.record, manifest_bytes);
             store_.save_soon(inserted.record);
         }
+        upgrade_staging(inserted, store_);
         join_in_turn(inserted, manifest_bytes);
     });
 }
