@@ -61,6 +61,10 @@ void BencodeReader::key(std::string_view name) {
         fail(fmt::format("'{}' is missing, or something unknown stands before it", name));
 }
 
+void BencodeReader::refuse_newer_format() {
+    if (optional_key("format")) fail("its format is newer than this program");
+}
+
 std::string_view BencodeReader::string_of(std::string_view name, std::size_t most) {
     key(name);
     return string(most);

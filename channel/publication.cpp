@@ -111,6 +111,7 @@ Bundle read_bundle(std::string_view bytes, std::size_t most_manifest, std::strin
         }
         in.end();
     }
+    in.refuse_newer_format();
     bundle.publication = in.string_of("publication", most_manifest + kMostOthers);
     bundle.root = in.string_of("root", kMaxChannelFileBytes);
     if (in.string_of("type", kBundleType.size()) != kBundleType) in.fail("it is no channel's bundle");

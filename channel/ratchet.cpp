@@ -28,6 +28,7 @@ void Ratchet::read(std::string_view state, std::string_view source) {
     BencodeReader in(state, std::string(source));
     in.begin_dict();
     if (in.string_of("channel", kMaxNameBytes) != root_.name) in.fail("it is of another channel");
+    in.refuse_newer_format();
     in.key("keys");
     in.begin_list();
     while (!in.at_end()) {

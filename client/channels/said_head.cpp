@@ -26,6 +26,7 @@ std::optional<SaidHead> read_said(std::string_view bytes, const channel::Root& r
     std::string_view release;
     std::string_view signature;
     in.begin_dict();
+    in.refuse_newer_format();
     said.head = channel::read_head(in.string_of("head", channel::kMaxHeadBytes), source);
     if (in.optional_key("release")) {
         release = in.string(channel::kMaxReleaseBytes);

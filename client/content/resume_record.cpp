@@ -94,7 +94,8 @@ std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
                 record.stamps.push_back(FileStamp{stamp.at(0), stamp.at(1), stamp.at(2), stamp.at(3)});
             }
         }
-        record.file_choices = body.at("file_choices").get<std::vector<std::int8_t>>();
+        // The first records of version 1 lack it.
+        record.file_choices = body.value("file_choices", std::vector<std::int8_t>());
         return record;
     } catch (const std::exception&) {
         return std::nullopt;  // another version's: its digest is right, its content is not

@@ -13,8 +13,11 @@ namespace shoal::daemon {
 
 using nlohmann::json;
 
+constexpr int kHooksVersion = 1;  // also of a file without the key
+
 std::string write_hooks(const FollowHooks& hooks) {
-    const json out{{"check", hooks.check},
+    const json out{{"version", kHooksVersion},
+                   {"check", hooks.check},
                    {"on_switch", hooks.on_switch},
                    {"seconds", hooks.seconds},
                    {"mark", hooks.mark}};
@@ -24,6 +27,10 @@ std::string write_hooks(const FollowHooks& hooks) {
 FollowHooks read_hooks(const std::string& text) {
     try {
         const json from = parse_json(text);
+        if (from.value("version", json(kHooksVersion)) != kHooksVersion)
+            throw Error(ExitCode::kFailed, "a channel's programs",
+                        "written by a newer version of this program",
+                        "run that version, or delete the channel's .hooks file and follow it again");
         FollowHooks hooks;
         hooks.check = from.at("check").get<std::string>();
         hooks.on_switch = from.at("on_switch").get<std::string>();
