@@ -153,7 +153,8 @@ std::optional<SwarmRecord> read_swarm(const InfoHash& info_hash, std::string_vie
     record.registered = registered == 1;
     record.size = in.number<std::uint64_t>();
     record.name = std::string(in.text());
-    const auto hashes = in.number<std::uint8_t>();
+    // The first records of version 1 end here.
+    const std::uint8_t hashes = in.at_end() ? std::uint8_t{0} : in.number<std::uint8_t>();
     if (hashes != 0 && hashes != kHybridHashes) return std::nullopt;
     record.hybrid.resize(hashes);
     for (InfoHash& one : record.hybrid) in.bytes(one.bytes);
