@@ -139,7 +139,7 @@ if [ -t 1 ]; then echo; fi
 step "Comparing SHA-256"
 digest() { # PATH: of a file, or of all files below a folder
     if [ -d "$1" ]; then
-        (cd "$1" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -d ' ' -f 1)
+        (cd "$1" && find . -xtype f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -d ' ' -f 1)
     else
         sha256sum <"$1" | cut -d ' ' -f 1
     fi
