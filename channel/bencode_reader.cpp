@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::channel {
 

@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::channel {
 namespace {

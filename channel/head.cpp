@@ -4,9 +4,9 @@
 
 #include "channel/bencode_reader.hpp"
 #include "channel/channel_name.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
+#include "common/base/error.hpp"
+#include "common/text/bencode_writer.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::channel {
 namespace {

@@ -7,10 +7,10 @@
 #include <optional>
 #include <vector>
 
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/text.hpp"
-#include "common/text_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/text_file.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::channel {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "channel/bencode_reader.hpp"
 #include "channel/head.hpp"
-#include "common/bencode_writer.hpp"
+#include "common/text/bencode_writer.hpp"
 
 namespace shoal::channel {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/text/hex.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::channel {
 

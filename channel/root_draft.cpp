@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "channel/bencode_reader.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/text/bencode_writer.hpp"
 
 namespace shoal::channel {
 namespace {

@@ -1,4 +1,7 @@
+add_subdirectory(policy)
 add_subdirectory(swarm)
+add_subdirectory(session)
+add_subdirectory(hooks)
 add_subdirectory(source)
 add_subdirectory(content)
 add_subdirectory(webseed)
@@ -9,9 +12,7 @@ add_subdirectory(doctor)
 add_subdirectory(remote)
 
 add_executable(shoal
-  main.cpp
   app.cpp
-  timer_clock.cpp
   commands/add.cpp
   commands/add_request.cpp
   commands/channel.cpp
@@ -58,7 +59,9 @@ add_executable(shoal
   commands/status.cpp
   commands/top.cpp
   commands/torrent_list_options.cpp
-  commands/verify.cpp)
+  commands/verify.cpp
+  main.cpp
+  session/internals/timer_clock.cpp)
 target_link_libraries(shoal
   PRIVATE shoal_channel shoal_client_channels shoal_doctor shoal_download shoal_each shoal_origin shoal_remote shoal_swarm_engine
     shoal_tree_options shoal_cli nlohmann_json::nlohmann_json shoal_warnings)

@@ -34,7 +34,7 @@ shoal_require(Boost libboost-dev MIN 1.74 VERSION Boost_VERSION_STRING)
 shoal_require(OpenSSL libssl-dev MIN 3.0 VERSION OPENSSL_VERSION)
 
 if(Boost_FOUND AND OpenSSL_FOUND)
-  # Version 2.1 moves and changes the internal headers that client/swarm/plugin uses.
+  # Version 2.1 moves and changes the internal headers that client/session/internals uses.
   shoal_require(LibtorrentRasterbar libtorrent-rasterbar-dev MIN 2.0.8 BELOW 2.1)
 else()
   list(APPEND SHOAL_MISSING_PACKAGES libtorrent-rasterbar-dev)
@@ -105,5 +105,5 @@ set_target_properties(LibtorrentRasterbar::torrent-rasterbar PROPERTIES
 # Its connections have another layout for clang than for g++, with which distributions build it.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_SYSTEM_NAME STREQUAL "Linux")
   target_compile_options(LibtorrentRasterbar::torrent-rasterbar INTERFACE
-    "SHELL:-include ${CMAKE_CURRENT_LIST_DIR}/libtorrent_layout.hpp")
+    "SHELL:-include ${PROJECT_SOURCE_DIR}/client/session/internals/libtorrent_layout.hpp")
 endif()

@@ -1,39 +1,39 @@
-configure_file(version.cpp.in version.cpp @ONLY)
+configure_file(base/version.cpp.in version.cpp @ONLY)
 
 add_library(shoal_common STATIC
-  base64.cpp
-  bencode_writer.cpp
-  display_width.cpp
-  empty_folders.cpp
-  error.cpp
-  file_io.cpp
-  file_lock.cpp
-  growing_file.cpp
-  hex.cpp
-  ip_address.cpp
-  ip_network.cpp
-  log.cpp
-  move_file.cpp
-  nearest.cpp
-  open_files.cpp
-  parse_json.cpp
-  percent_encoding.cpp
-  printable.cpp
-  progress_line.cpp
-  rate_meter.cpp
-  reload_signal.cpp
-  rename.cpp
-  secret_file.cpp
-  service_notifier.cpp
-  socket_address.cpp
-  standard_error.cpp
-  stop_signal.cpp
-  sync_file_systems.cpp
-  text.cpp
-  text_file.cpp
-  url_secrets.cpp
-  units.cpp
-  wake_event.cpp
+  base/error.cpp
+  base/log.cpp
+  base/rate_meter.cpp
+  net/ip_address.cpp
+  net/ip_network.cpp
+  net/socket_address.cpp
+  posix/empty_folders.cpp
+  posix/file_io.cpp
+  posix/file_lock.cpp
+  posix/growing_file.cpp
+  posix/move_file.cpp
+  posix/open_files.cpp
+  posix/progress_line.cpp
+  posix/reload_signal.cpp
+  posix/rename.cpp
+  posix/secret_file.cpp
+  posix/service_notifier.cpp
+  posix/standard_error.cpp
+  posix/stop_signal.cpp
+  posix/sync_file_systems.cpp
+  posix/text_file.cpp
+  posix/wake_event.cpp
+  text/base64.cpp
+  text/bencode_writer.cpp
+  text/display_width.cpp
+  text/hex.cpp
+  text/nearest.cpp
+  text/parse_json.cpp
+  text/percent_encoding.cpp
+  text/printable.cpp
+  text/text.cpp
+  text/units.cpp
+  text/url_secrets.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/version.cpp")
 target_include_directories(shoal_common PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(shoal_common

@@ -1,4 +1,4 @@
-# What shoal-tracker and shoal daemon answer over HTTP. tests/e2e/test_openapi.py calls each path and each status of it on running
+# What shoal-tracker and shoal daemon answer over HTTP. tests/e2e/common/test_openapi.py calls each path and each status of it on running
 # programs, and compares their answers with these schemas.
 openapi: 3.1.0
 info:

@@ -1,10 +1,3 @@
-add_subdirectory(each)
-add_subdirectory(hashing)
-add_subdirectory(chunks)
-add_subdirectory(manifest)
-add_subdirectory(options)
-add_subdirectory(origin)
-
 add_executable(torrentgen
   main.cpp
   app.cpp

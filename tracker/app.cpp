@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 
+#include "common/base/log.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/run_cli.hpp"
-#include "common/log.hpp"
 #include "tracker/config.hpp"
 #include "tracker/options.hpp"
 #include "tracker/service.hpp"

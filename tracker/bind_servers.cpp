@@ -4,7 +4,7 @@
 #include <cerrno>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tracker/options.hpp"
 
 namespace shoal::tracker {

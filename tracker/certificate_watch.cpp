@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "common/log.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -11,9 +11,9 @@
 #include <thread>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/secret_file.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/secret_file.hpp"
 #include "tracker/model/address_scope.hpp"
 #include "tracker/shared/redis_address.hpp"
 

@@ -10,14 +10,14 @@
 #include <thread>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 #include "common/http/server.hpp"
-#include "common/log.hpp"
 #include "common/metrics/page.hpp"
-#include "common/open_files.hpp"
-#include "common/reload_signal.hpp"
-#include "common/service_notifier.hpp"
-#include "common/stop_signal.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/reload_signal.hpp"
+#include "common/posix/service_notifier.hpp"
+#include "common/posix/stop_signal.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/bind_servers.hpp"
 #include "tracker/certificate_watch.hpp"

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/error.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/channels/channel_feed.hpp"
 #include "tracker/shared/follower.hpp"

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -B
 """Puts every case of the protocol to shoal-tracker and to opentracker, and prints both answers as a Markdown table.
 
-The answers are what the trackers said, in short; nothing is judged here. tests/e2e/test_tracker*.py hold ours to them."""
+The answers are what the trackers said, in short; nothing is judged here. tests/e2e/tracker/*.py hold ours to them."""
 
 import pathlib
 import socket

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "torrentgen/hashing/kernel_choice.hpp"
+#include "hashing/kernel_choice.hpp"
 
 namespace {
 

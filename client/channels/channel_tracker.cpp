@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
-#include "common/printable.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {

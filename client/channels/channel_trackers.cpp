@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "client/channels/tracker_json.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "common/parse_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 

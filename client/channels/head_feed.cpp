@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "client/channels/channel_tracker.hpp"
-#include "common/base64.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::client {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "client/channels/channel_tracker.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

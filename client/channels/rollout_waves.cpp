@@ -9,8 +9,8 @@
 #include <optional>
 
 #include "client/channels/tracker_json.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 namespace {

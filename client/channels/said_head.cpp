@@ -1,8 +1,8 @@
 #include "client/channels/said_head.hpp"
 
 #include "channel/bencode_reader.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/text/bencode_writer.hpp"
 
 namespace shoal::client {
 

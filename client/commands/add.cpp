@@ -12,11 +12,11 @@
 #include "client/commands/add_request.hpp"
 #include "client/commands/rpc_options.hpp"
 #include "client/commands/torrent_list_options.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/help.hpp"
-#include "common/error.hpp"
-#include "common/printable.hpp"
-#include "common/standard_error.hpp"
-#include "common/units.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

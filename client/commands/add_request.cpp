@@ -7,9 +7,9 @@
 #include "client/content/file_selection.hpp"
 #include "client/source/magnet.hpp"
 #include "client/source/torrent_source.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::client {
 namespace {

@@ -21,12 +21,12 @@
 #include "client/commands/channel_register.hpp"
 #include "client/commands/channel_root.hpp"
 #include "client/commands/channel_status.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/secret_file.hpp"
-#include "common/units.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/secret_file.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

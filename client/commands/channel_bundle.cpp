@@ -11,10 +11,10 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/channel_file.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
-#include "common/file_io.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::client {
 

@@ -10,11 +10,11 @@
 #include "channel/channel_name.hpp"
 #include "client/channels/newest_root.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/text.hpp"
-#include "common/text_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/text_file.hpp"
+#include "common/text/bencode_writer.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::client {
 

@@ -14,11 +14,11 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/channel_file.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/hex.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/bencode_writer.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

@@ -14,7 +14,7 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/channel_file.hpp"
 #include "client/commands/channel_root.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 namespace {

@@ -12,9 +12,9 @@
 #include "channel/head.hpp"
 #include "channel/root_draft.hpp"
 #include "client/commands/channel_file.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

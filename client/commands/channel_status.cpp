@@ -14,9 +14,9 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/channel_file.hpp"
 #include "client/remote/table.hpp"
-#include "common/parse_json.hpp"
-#include "common/printable.hpp"
-#include "common/units.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

@@ -3,9 +3,9 @@
 #include <CLI/CLI.hpp>
 
 #include "client/source/resolve.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "common/text_file.hpp"
+#include "common/posix/text_file.hpp"
 
 namespace shoal::client {
 

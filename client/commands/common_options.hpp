@@ -6,7 +6,7 @@
 
 #include "client/swarm/session_profile.hpp"
 #include "client/webseed/web_seed_look.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace CLI {
 class App;

@@ -7,12 +7,12 @@
 
 #include "client/commands/daemon_config.hpp"
 #include "client/daemon/daemon.hpp"
+#include "common/base/log.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/run_cli.hpp"
-#include "common/log.hpp"
-#include "common/open_files.hpp"
-#include "common/stop_signal.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
 

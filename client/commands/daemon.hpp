@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/commands/common_options.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace CLI {
 class App;

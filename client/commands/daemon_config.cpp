@@ -16,13 +16,13 @@
 
 #include "client/commands/rpc_secret.hpp"
 #include "client/content/verified_note.hpp"
-#include "client/daemon/hook_runner.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "client/hooks/hook_runner.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 #include "common/http/server.hpp"
-#include "common/log.hpp"
-#include "common/open_files.hpp"
-#include "common/secret_file.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/secret_file.hpp"
 
 namespace shoal::client {
 

@@ -7,7 +7,7 @@
 #include "client/commands/session_events.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/cli/options.hpp"
-#include "common/stop_signal.hpp"
+#include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
 

@@ -17,10 +17,10 @@
 #include "client/source/magnet.hpp"
 #include "client/source/torrent_source.hpp"
 #include "client/swarm/session_profile.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {

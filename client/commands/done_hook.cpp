@@ -8,8 +8,8 @@
 #include <string_view>
 #include <system_error>
 
-#include "client/daemon/hook_facts.hpp"
-#include "common/error.hpp"
+#include "client/hooks/hook_facts.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "client/daemon/hook_facts.hpp"
+#include "client/hooks/hook_facts.hpp"
 
 namespace shoal::client {
 

@@ -17,11 +17,11 @@
 #include "client/commands/rpc_options.hpp"
 #include "client/commands/torrent_list_options.hpp"
 #include "client/remote/torrent_match.hpp"
+#include "common/base/error.hpp"
+#include "common/base/mutex.hpp"
 #include "common/cli/help.hpp"
-#include "common/error.hpp"
-#include "common/mutex.hpp"
-#include "common/nearest.hpp"
-#include "common/units.hpp"
+#include "common/text/nearest.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "client/remote/tracker_hosts.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "common/nearest.hpp"
+#include "common/text/nearest.hpp"
 
 namespace shoal::client {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "client/remote/fleet_torrents.hpp"
 #include "client/remote/table.hpp"
-#include "common/error.hpp"
-#include "common/standard_error.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

@@ -16,12 +16,12 @@
 #include "client/commands/rpc_options.hpp"
 #include "client/daemon/channels/follow_store.hpp"
 #include "client/remote/table.hpp"
-#include "common/base64.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/file_io.hpp"
-#include "common/hex.hpp"
-#include "common/printable.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {

@@ -20,9 +20,9 @@
 #include "client/swarm/swarm.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/open_files.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

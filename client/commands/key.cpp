@@ -16,8 +16,8 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/channel_file.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::client {
 

@@ -8,8 +8,8 @@
 
 #include "client/commands/rate_limits.hpp"
 #include "client/commands/rpc_options.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/command_doc.hpp"
-#include "common/error.hpp"
 
 namespace shoal::client {
 namespace {

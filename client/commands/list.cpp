@@ -11,8 +11,8 @@
 #include "client/remote/row_order.hpp"
 #include "client/remote/table.hpp"
 #include "client/remote/torrent_match.hpp"
-#include "common/printable.hpp"
-#include "common/units.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "client/commands/add_request.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {

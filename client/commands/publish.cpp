@@ -24,12 +24,12 @@
 #include "client/content/source_check.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/printable.hpp"
-#include "common/stop_signal.hpp"
-#include "common/units.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/options/tree_options.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {
 

@@ -9,9 +9,9 @@
 #include "channel/release_item.hpp"
 #include "client/commands/local_daemon.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/secret_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/secret_file.hpp"
 
 namespace shoal::client {
 

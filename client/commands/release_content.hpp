@@ -10,8 +10,8 @@
 #include "client/commands/local_daemon.hpp"
 #include "client/content/content_snapshot.hpp"
 #include "client/content/content_watch.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/create.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/create.hpp"
 
 namespace shoal::client {
 

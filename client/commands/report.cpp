@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "common/printable.hpp"
-#include "common/standard_error.hpp"
-#include "common/units.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

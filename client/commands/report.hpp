@@ -10,8 +10,8 @@
 
 #include "client/download/download_types.hpp"
 #include "client/download/progress_sum.hpp"
-#include "common/error.hpp"
-#include "common/progress_line.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/progress_line.hpp"
 
 namespace shoal::client {
 

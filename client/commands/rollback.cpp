@@ -15,10 +15,10 @@
 #include "client/commands/channel.hpp"
 #include "client/commands/publisher.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/base64.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/help.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::client {
 

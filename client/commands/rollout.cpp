@@ -17,13 +17,13 @@
 #include "client/channels/tracker_json.hpp"
 #include "client/commands/channel.hpp"
 #include "client/commands/publisher.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
-#include "common/printable.hpp"
-#include "common/stop_signal.hpp"
-#include "common/units.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {
@@ -32,7 +32,7 @@ using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Codes of this command alone, see common/error.hpp for the others.
+// Codes of this command alone, see common/base/error.hpp for the others.
 constexpr auto kStopped = static_cast<ExitCode>(7);
 constexpr auto kDeadline = static_cast<ExitCode>(8);
 

@@ -11,12 +11,12 @@
 #include "client/commands/rpc_secret.hpp"
 #include "client/remote/row_order.hpp"
 #include "client/remote/torrent_match.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/command_doc.hpp"
-#include "common/error.hpp"
-#include "common/nearest.hpp"
-#include "common/printable.hpp"
-#include "common/secret_file.hpp"
-#include "common/standard_error.hpp"
+#include "common/posix/secret_file.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/nearest.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {

@@ -10,7 +10,7 @@
 #include "client/remote/daemons.hpp"
 #include "client/remote/rpc_client.hpp"
 #include "client/remote/torrent_row.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace CLI {
 class App;

@@ -1,7 +1,7 @@
 #include "client/commands/rpc_secret.hpp"
 
-#include "common/error.hpp"
-#include "common/secret_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/secret_file.hpp"
 
 namespace shoal::client {
 

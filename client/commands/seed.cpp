@@ -9,9 +9,9 @@
 #include "client/source/torrent_source.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/open_files.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/find_content.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/find_content.hpp"
 
 namespace shoal::client {
 

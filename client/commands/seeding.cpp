@@ -7,8 +7,8 @@
 #include "client/commands/session_events.hpp"
 #include "client/download/tracker_health.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/rate_meter.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/rate_meter.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

@@ -10,8 +10,8 @@
 #include "client/commands/common_options.hpp"
 #include "client/commands/report.hpp"
 #include "client/content/content_watch.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

@@ -11,8 +11,8 @@
 #include "client/swarm/events.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/swarm/torrent_spec.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

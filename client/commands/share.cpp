@@ -12,12 +12,12 @@
 #include "client/content/source_check.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
-#include "common/file_io.hpp"
-#include "common/open_files.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/origin/origin.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/origin/origin.hpp"
 
 namespace shoal::client {
 

@@ -9,8 +9,8 @@
 
 #include "client/commands/common_options.hpp"
 #include "common/cli/s3_options.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/options/tree_options.hpp"
+#include "manifest/create.hpp"
+#include "manifest/options/tree_options.hpp"
 
 namespace CLI {
 class App;

@@ -20,14 +20,14 @@
 #include "client/content/source_check.hpp"
 #include "client/download/tracker_health.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/open_files.hpp"
-#include "common/rate_meter.hpp"
-#include "common/stop_signal.hpp"
-#include "common/units.hpp"
-#include "torrentgen/each/create_each.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/rate_meter.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/units.hpp"
+#include "manifest/each/create_each.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {

@@ -10,8 +10,8 @@
 #include "client/commands/daemon_state.hpp"
 #include "client/commands/rpc_options.hpp"
 #include "client/remote/table.hpp"
-#include "common/printable.hpp"
-#include "common/units.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

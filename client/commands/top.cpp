@@ -16,9 +16,9 @@
 #include "client/remote/row_order.hpp"
 #include "client/remote/table.hpp"
 #include "client/remote/top_screen.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/options.hpp"
-#include "common/error.hpp"
-#include "common/stop_signal.hpp"
+#include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
 namespace {

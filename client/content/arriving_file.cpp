@@ -7,9 +7,9 @@
 #include <cerrno>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/rename.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/rename.hpp"
 
 namespace shoal::client {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "common/file_descriptor.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/content/chunk_reuse.hpp"
-#include "torrentgen/hashing/content.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "hashing/content.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

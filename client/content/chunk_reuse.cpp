@@ -12,9 +12,9 @@
 #include "client/content/copy_range.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/content/reuse.hpp"
-#include "common/error.hpp"
-#include "torrentgen/chunks/cut_content.hpp"
-#include "torrentgen/manifest/content_walk.hpp"
+#include "common/base/error.hpp"
+#include "hashing/chunks/cut_content.hpp"
+#include "manifest/content_walk.hpp"
 
 namespace shoal::client {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

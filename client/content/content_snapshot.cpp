@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "client/content/open_for_writing.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::client {
 

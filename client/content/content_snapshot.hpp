@@ -6,8 +6,8 @@
 #include <string>
 
 #include "client/content/copy_range.hpp"
-#include "common/file_lock.hpp"
-#include "torrentgen/manifest/content_walk.hpp"
+#include "common/posix/file_lock.hpp"
+#include "manifest/content_walk.hpp"
 
 namespace shoal::client {
 

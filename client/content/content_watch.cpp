@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "torrentgen/manifest/tree.hpp"
+#include "manifest/tree.hpp"
 
 namespace shoal::client {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/content/resume_record.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

@@ -10,8 +10,8 @@
 #include <system_error>
 #include <vector>
 
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client {
 namespace {

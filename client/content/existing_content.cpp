@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <set>
 
-#include "common/error.hpp"
-#include "torrentgen/manifest/verify.hpp"
+#include "common/base/error.hpp"
+#include "manifest/verify.hpp"
 
 namespace shoal::client {
 

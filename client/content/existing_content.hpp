@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/manifest/tree.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/tree.hpp"
 
 /// Comparing what is on disk already with a manifest.
 namespace shoal::client {

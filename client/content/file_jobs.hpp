@@ -9,8 +9,8 @@
 #include <thread>
 #include <vector>
 
-#include "common/file_descriptor.hpp"
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client {
 

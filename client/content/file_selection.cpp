@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/error.hpp"
-#include "torrentgen/manifest/path_filter.hpp"
+#include "common/base/error.hpp"
+#include "manifest/path_filter.hpp"
 
 namespace shoal::client {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/source/magnet.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

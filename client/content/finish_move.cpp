@@ -8,10 +8,10 @@
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
-#include "common/empty_folders.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/move_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/empty_folders.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/move_file.hpp"
 
 namespace shoal::client {
 namespace {

@@ -13,10 +13,10 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/link_check.hpp"
-#include "common/empty_folders.hpp"
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/empty_folders.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::client {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/manifest/tree.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/tree.hpp"
 
 /// The parts of a tree that no piece carries. `root` is the content's own file or directory. None of these
 /// functions follows a symbolic link below it.

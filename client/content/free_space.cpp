@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <string>
 
-#include "common/units.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

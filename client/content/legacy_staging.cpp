@@ -12,8 +12,8 @@
 
 #include "client/content/link_check.hpp"
 #include "client/content/staging_folder.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::client {
 

@@ -10,11 +10,11 @@
 #include <unordered_map>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/printable.hpp"
-#include "common/text.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/text.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::client {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

@@ -4,7 +4,7 @@
 #include <system_error>
 #include <unordered_set>
 
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::manifest {
 struct Manifest;

@@ -9,7 +9,7 @@
 #include <system_error>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

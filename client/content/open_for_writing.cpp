@@ -14,7 +14,7 @@
 #include <system_error>
 #include <utility>
 
-#include "common/file_descriptor.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "torrentgen/manifest/content_walk.hpp"
+#include "manifest/content_walk.hpp"
 
 namespace shoal::client {
 

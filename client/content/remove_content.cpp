@@ -6,7 +6,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_tree.hpp"
-#include "common/empty_folders.hpp"
+#include "common/posix/empty_folders.hpp"
 
 namespace shoal::client {
 

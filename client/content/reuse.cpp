@@ -10,8 +10,8 @@
 
 #include "client/content/copy_range.hpp"
 #include "client/content/existing_content.hpp"
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client {
 

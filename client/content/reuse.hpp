@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <string>
 
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

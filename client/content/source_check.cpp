@@ -8,9 +8,9 @@
 #include <system_error>
 
 #include "client/content/open_for_writing.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/printable.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {

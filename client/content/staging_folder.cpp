@@ -19,10 +19,10 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/rename.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/rename.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/file_io.hpp"
-#include "common/file_lock.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/file_lock.hpp"
 
 namespace shoal::client {
 

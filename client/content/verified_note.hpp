@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <string>
 
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

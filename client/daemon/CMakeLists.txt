@@ -1,12 +1,8 @@
 add_library(shoal_daemon STATIC
+  api/trouble_reason.cpp
   control_server.cpp
-  hook_facts.cpp
-  hook_runner.cpp
   loop_queue.cpp
-  manifest_copies.cpp
-  manifest_reader.cpp
   metrics_page.cpp
-  rate_schedule.cpp
   rpc/arguments.cpp
   rpc/channel_methods.cpp
   rpc/gate.cpp
@@ -17,15 +13,17 @@ add_library(shoal_daemon STATIC
   rpc/torrent_fields.cpp
   rpc/torrent_lists.cpp
   rpc/torrent_methods.cpp
-  seed_goal.cpp
-  state_database.cpp
-  state_files.cpp
-  state_record.cpp
-  state_store.cpp
-  trouble_reason.cpp
+  state/manifest_copies.cpp
+  state/manifest_reader.cpp
+  state/state_database.cpp
+  state/state_files.cpp
+  state/state_record.cpp
+  state/state_store.cpp
+  torrents/rate_schedule.cpp
+  torrents/seed_goal.cpp
   watch_folder.cpp)
 target_link_libraries(shoal_daemon
-  PUBLIC shoal_common shoal_metrics
+  PUBLIC shoal_common shoal_hooks shoal_metrics
   PRIVATE shoal_http shoal_magnet shoal_warnings SQLiteCpp nlohmann_json::nlohmann_json)
 target_precompile_headers(shoal_daemon PRIVATE <nlohmann/json.hpp>)
 
@@ -71,5 +69,5 @@ add_library(shoal_swarm_engine STATIC
   torrents/traffic.cpp
   torrents/web_seed_rounds.cpp)
 target_link_libraries(shoal_swarm_engine
-  PUBLIC shoal_daemon shoal_swarm shoal_webseed shoal_content shoal_manifest shoal_client_channels
+  PUBLIC shoal_daemon shoal_session shoal_webseed shoal_content shoal_manifest shoal_client_channels
   PRIVATE shoal_source shoal_warnings nlohmann_json::nlohmann_json)

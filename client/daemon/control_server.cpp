@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "client/daemon/loop_queue.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 #include "common/http/server.hpp"
-#include "common/log.hpp"
 
 namespace shoal::daemon {
 namespace {

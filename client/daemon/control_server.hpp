@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 #include "client/daemon/rpc/gate.hpp"
 #include "client/daemon/rpc/rpc_call.hpp"
-#include "common/ip_address.hpp"
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::http {
 class Server;

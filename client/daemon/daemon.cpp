@@ -15,20 +15,20 @@
 #include <variant>
 
 #include "client/daemon/channels/channel_followers.hpp"
-#include "client/daemon/hook_facts.hpp"
-#include "client/daemon/hook_runner.hpp"
 #include "client/daemon/loop_queue.hpp"
 #include "client/daemon/metrics_page.hpp"
-#include "client/daemon/wake_set.hpp"
 #include "client/daemon/watch_folder.hpp"
+#include "client/hooks/hook_facts.hpp"
+#include "client/hooks/hook_runner.hpp"
+#include "client/hooks/wake_set.hpp"
 #include "client/source/torrent_source.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/reload_signal.hpp"
-#include "common/service_notifier.hpp"
-#include "common/stop_signal.hpp"
-#include "common/time_of_day.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/base/time_of_day.hpp"
+#include "common/posix/reload_signal.hpp"
+#include "common/posix/service_notifier.hpp"
+#include "common/posix/stop_signal.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -4,8 +4,8 @@
 #include <exception>
 #include <functional>
 
-#include "common/mutex.hpp"
-#include "common/wake_event.hpp"
+#include "common/base/mutex.hpp"
+#include "common/posix/wake_event.hpp"
 
 namespace shoal::daemon {
 

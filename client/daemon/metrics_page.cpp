@@ -6,9 +6,9 @@
 #include <tuple>
 #include <vector>
 
-#include "client/daemon/trouble_reason.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
+#include "common/base/version.hpp"
 #include "common/metrics/page.hpp"
-#include "common/version.hpp"
 
 namespace shoal::daemon {
 namespace {

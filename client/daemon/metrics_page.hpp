@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 #include "common/metrics/histogram.hpp"
 
 namespace shoal::daemon {

@@ -10,9 +10,9 @@
 #include <exception>
 
 #include "client/source/magnet.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/text_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/text_file.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/file_descriptor.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::daemon {
 

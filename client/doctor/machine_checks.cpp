@@ -13,9 +13,9 @@
 #include <system_error>
 #include <vector>
 
-#include "common/file_descriptor.hpp"
-#include "common/socket_address.hpp"
-#include "common/units.hpp"
+#include "common/net/socket_address.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::doctor {
 namespace {

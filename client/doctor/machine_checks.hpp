@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "client/doctor/check.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 /// Looks at this machine alone.
 namespace shoal::doctor {

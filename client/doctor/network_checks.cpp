@@ -14,12 +14,12 @@
 
 #include "client/source/resolve.hpp"
 #include "client/source/tracker_words.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/curl_handle.hpp"
 #include "common/fetch/http_request.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/socket_address.hpp"
-#include "common/text.hpp"
+#include "common/net/socket_address.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::doctor {
 namespace {

@@ -7,5 +7,5 @@ add_library(shoal_download STATIC
   progress_sum.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
-  PUBLIC shoal_content shoal_swarm shoal_webseed shoal_source shoal_manifest shoal_common
+  PUBLIC shoal_content shoal_session shoal_webseed shoal_source shoal_manifest shoal_common
   PRIVATE shoal_warnings)

@@ -15,7 +15,7 @@
 #include "client/swarm/events.hpp"
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/webseed/web_seeds.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 

@@ -15,9 +15,9 @@
 #include "client/content/resume_record.hpp"
 #include "client/content/reuse.hpp"
 #include "client/content/verified_note.hpp"
-#include "common/error.hpp"
-#include "common/printable.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

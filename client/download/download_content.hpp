@@ -14,8 +14,8 @@
 #include "client/download/download_types.hpp"
 #include "client/swarm/events.hpp"
 #include "client/swarm/torrent_spec.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/manifest/tree.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/tree.hpp"
 
 namespace shoal::client {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/printable.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 

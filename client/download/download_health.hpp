@@ -11,8 +11,8 @@
 #include "client/swarm/events.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/steady_rate.hpp"
-#include "common/ip_address.hpp"
-#include "common/rate_meter.hpp"
+#include "common/base/rate_meter.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::client {
 

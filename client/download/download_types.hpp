@@ -12,7 +12,7 @@
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/torrent_status.hpp"
 #include "client/webseed/web_seed_look.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::client {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "common/progress_line.hpp"
-#include "common/units.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 

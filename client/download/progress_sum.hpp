@@ -8,7 +8,7 @@
 
 #include "client/download/download_types.hpp"
 #include "client/swarm/torrent_status.hpp"
-#include "common/rate_meter.hpp"
+#include "common/base/rate_meter.hpp"
 
 namespace shoal::client {
 

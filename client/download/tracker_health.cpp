@@ -1,6 +1,6 @@
 #include "client/download/tracker_health.hpp"
 
-#include "common/url_secrets.hpp"
+#include "common/text/url_secrets.hpp"
 
 namespace shoal::client {
 

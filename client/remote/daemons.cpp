@@ -8,8 +8,8 @@
 #include <thread>
 #include <utility>
 
-#include "common/text.hpp"
-#include "common/text_file.hpp"
+#include "common/posix/text_file.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/remote/rpc_client.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 /// Several daemons asked side by side.
 namespace shoal::remote {

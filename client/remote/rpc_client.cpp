@@ -9,11 +9,11 @@
 #include <string_view>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
-#include "common/ip_address.hpp"
-#include "common/text.hpp"
-#include "common/units.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/text.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "common/printable.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/display_width.hpp"
+#include "common/text/display_width.hpp"
 
 namespace shoal::remote {
 

@@ -7,8 +7,8 @@
 
 #include "client/remote/row_order.hpp"
 #include "client/remote/table.hpp"
-#include "common/progress_line.hpp"
-#include "common/units.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -6,9 +6,9 @@
 #include <cctype>
 #include <set>
 
-#include "common/error.hpp"
-#include "common/nearest.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/text/nearest.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "client/remote/torrent_row.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 /// How people name torrents, and cut a list of them.
 namespace shoal::remote {

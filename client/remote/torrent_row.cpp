@@ -7,9 +7,9 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::remote {
 

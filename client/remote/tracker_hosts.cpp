@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
-#include "common/ip_address.hpp"
-#include "common/parse_json.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::remote {
 namespace {

@@ -5,10 +5,10 @@
 #include <array>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/curl_handle.hpp"
-#include "common/printable.hpp"
-#include "common/units.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

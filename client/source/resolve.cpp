@@ -9,7 +9,7 @@
 #include <cstring>
 #include <memory>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 namespace {

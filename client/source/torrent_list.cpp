@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "client/source/torrent_source.hpp"
-#include "common/error.hpp"
-#include "common/text_file.hpp"
-#include "torrentgen/manifest/find_manifests.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/text_file.hpp"
+#include "manifest/find_manifests.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 

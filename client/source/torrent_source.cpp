@@ -7,11 +7,11 @@
 
 #include "client/source/http_fetch.hpp"
 #include "client/source/magnet.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/percent_encoding.hpp"
-#include "common/text.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/text.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 namespace {

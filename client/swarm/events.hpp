@@ -8,7 +8,7 @@
 
 #include "client/swarm/torrent_activity.hpp"
 #include "client/swarm/torrent_spec.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 /// What a Swarm tells its owner, in the order in which it happened.
 namespace shoal::client {

@@ -3,7 +3,7 @@
 #include <array>
 #include <cstddef>
 
-#include "client/swarm/policy/leecher.hpp"
+#include "client/policy/leecher.hpp"
 
 namespace shoal::client {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "client/swarm/network_profile.hpp"
-#include "common/ip_address.hpp"
-#include "common/ip_network.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/net/ip_network.hpp"
 
 namespace shoal::client {
 

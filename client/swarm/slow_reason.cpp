@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/units.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

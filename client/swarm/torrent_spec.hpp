@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::client {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/percent_encoding.hpp"
+#include "common/text/percent_encoding.hpp"
 
 namespace shoal::webseed {
 namespace {

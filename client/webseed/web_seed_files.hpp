@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 /// Where a web seed (BEP 19) has which bytes; no network here.
 namespace shoal::webseed {

@@ -15,10 +15,10 @@
 
 #include "client/webseed/web_seed_files.hpp"
 #include "common/fetch/curl_handle.hpp"
-#include "common/ip_address.hpp"
-#include "common/text.hpp"
-#include "common/units.hpp"
-#include "torrentgen/hashing/merkle.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/text.hpp"
+#include "common/text/units.hpp"
+#include "hashing/merkle.hpp"
 
 namespace shoal::webseed {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/ip_network.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/net/ip_network.hpp"
+#include "manifest/manifest.hpp"
 
 /// Asks a web seed as a download would, and says what is wrong with it.
 namespace shoal::webseed {

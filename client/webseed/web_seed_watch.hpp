@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/webseed/web_seed_look.hpp"
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 
 namespace shoal::webseed {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "torrentgen/manifest/edit.hpp"
+#include "manifest/edit.hpp"
 
 namespace shoal::client {
 

@@ -7,8 +7,8 @@
 #include <cctype>
 #include <sstream>
 
+#include "common/base/error.hpp"
 #include "common/cli/environment.hpp"
-#include "common/error.hpp"
 
 namespace shoal {
 namespace {

@@ -8,11 +8,11 @@
 #include <istream>
 #include <optional>
 
+#include "common/base/error.hpp"
 #include "common/cli/config_settings.hpp"
 #include "common/cli/config_text.hpp"
-#include "common/error.hpp"
-#include "common/nearest.hpp"
-#include "common/text_file.hpp"
+#include "common/posix/text_file.hpp"
+#include "common/text/nearest.hpp"
 
 namespace shoal {
 namespace {

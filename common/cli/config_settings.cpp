@@ -29,10 +29,10 @@
 
 #include <set>
 
+#include "common/base/error.hpp"
 #include "common/cli/config_text.hpp"
-#include "common/error.hpp"
-#include "common/printable.hpp"
-#include "common/text.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {

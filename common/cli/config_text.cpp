@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "common/text.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {

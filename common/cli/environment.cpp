@@ -6,7 +6,7 @@
 #include <cctype>
 #include <cstdlib>
 
-#include "common/hook_variables.hpp"
+#include "common/base/hook_variables.hpp"
 
 namespace shoal {
 namespace {

@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "common/cli/environment.hpp"
-#include "common/display_width.hpp"
-#include "common/nearest.hpp"
+#include "common/text/display_width.hpp"
+#include "common/text/nearest.hpp"
 
 namespace shoal {
 namespace {

@@ -4,7 +4,7 @@
 #include <array>
 #include <string_view>
 
-#include "common/url_secrets.hpp"
+#include "common/text/url_secrets.hpp"
 
 namespace shoal {
 namespace {

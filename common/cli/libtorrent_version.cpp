@@ -6,7 +6,7 @@
 #include <libtorrent/version.hpp>
 #include <string_view>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal {
 namespace {

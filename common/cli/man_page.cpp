@@ -4,8 +4,8 @@
 #include <cctype>
 #include <sstream>
 
+#include "common/base/version.hpp"
 #include "common/cli/command_doc.hpp"
-#include "common/version.hpp"
 
 namespace shoal {
 namespace {

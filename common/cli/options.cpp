@@ -4,7 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "common/units.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace CLI {
 class App;
@@ -14,8 +14,8 @@ class Option;
 class Validator;
 }  // namespace CLI
 
-/// CLI11 options for the contract's value types (see common/units.hpp). Each shows its default in --help; a
-/// value that does not parse is a usage error that quotes it and gives an example.
+/// CLI11 options for the contract's value types (see common/text/units.hpp). Each shows its default in
+/// --help; a value that does not parse is a usage error that quotes it and gives an example.
 namespace shoal {
 
 /// Refuses an empty text: of a name, a file, a secret that was meant to come from somewhere and did not.

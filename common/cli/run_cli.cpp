@@ -12,16 +12,16 @@
 #include <string>
 #include <vector>
 
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/base/version.hpp"
 #include "common/cli/command_doc.hpp"
 #include "common/cli/config_file.hpp"
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/hide_secrets.hpp"
 #include "common/cli/libtorrent_version.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/standard_error.hpp"
-#include "common/version.hpp"
+#include "common/posix/standard_error.hpp"
 
 namespace shoal {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "common/error.hpp"
-#include "common/version.hpp"
+#include "common/base/error.hpp"
+#include "common/base/version.hpp"
 
 namespace shoal::fetch {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::fetch {
 namespace {

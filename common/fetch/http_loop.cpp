@@ -9,9 +9,9 @@
 #include <thread>
 #include <utility>
 
+#include "common/base/mutex.hpp"
 #include "common/fetch/exchange.hpp"
-#include "common/mutex.hpp"
-#include "common/wake_event.hpp"
+#include "common/posix/wake_event.hpp"
 
 namespace shoal::fetch {
 namespace {

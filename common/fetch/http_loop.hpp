@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 
 namespace shoal::fetch {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/fetch/exchange.hpp"
 
 namespace shoal::fetch {

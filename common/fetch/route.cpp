@@ -9,8 +9,8 @@
 #include <memory>
 #include <sstream>
 
-#include "common/ip_network.hpp"
-#include "common/text.hpp"
+#include "common/net/ip_network.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::fetch {
 namespace {

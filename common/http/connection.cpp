@@ -6,12 +6,12 @@
 #include <exception>
 #include <tuple>
 
+#include "common/base/log.hpp"
 #include "common/http/plain_stream.hpp"
 #include "common/http/refusal.hpp"
 #include "common/http/response_head.hpp"
 #include "common/http/tls_stream.hpp"
 #include "common/http/worker.hpp"
-#include "common/log.hpp"
 
 namespace shoal::http {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 
 namespace shoal::http {
 

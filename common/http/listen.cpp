@@ -11,9 +11,9 @@
 #include <system_error>
 #include <utility>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/http/server.hpp"
-#include "common/socket_address.hpp"
+#include "common/net/socket_address.hpp"
 
 namespace shoal::http {
 namespace {

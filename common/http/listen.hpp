@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::http {
 

@@ -1,6 +1,6 @@
 #include "common/http/message.hpp"
 
-#include "common/text.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::http {
 std::string_view Request::header(std::string_view name) const {

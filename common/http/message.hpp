@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::http {
 

@@ -4,10 +4,10 @@
 #include <memory>
 #include <utility>
 
+#include "common/base/mutex.hpp"
 #include "common/http/listen.hpp"
 #include "common/http/tls_context.hpp"
 #include "common/http/worker.hpp"
-#include "common/mutex.hpp"
 
 namespace shoal::http {
 

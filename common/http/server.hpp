@@ -11,7 +11,7 @@
 
 #include "common/http/certificate.hpp"
 #include "common/http/message.hpp"
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::http {
 

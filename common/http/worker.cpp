@@ -8,12 +8,12 @@
 #include <system_error>
 #include <utility>
 
+#include "common/base/log.hpp"
+#include "common/base/time_of_day.hpp"
 #include "common/http/date.hpp"
 #include "common/http/plain_stream.hpp"
 #include "common/http/tls_stream.hpp"
-#include "common/log.hpp"
-#include "common/socket_address.hpp"
-#include "common/time_of_day.hpp"
+#include "common/net/socket_address.hpp"
 
 namespace shoal::http {
 namespace {

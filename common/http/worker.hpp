@@ -11,9 +11,9 @@
 #include <thread>
 #include <vector>
 
+#include "common/base/mutex.hpp"
 #include "common/http/connection.hpp"
 #include "common/http/server.hpp"
-#include "common/mutex.hpp"
 
 namespace shoal::http {
 

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "common/printable.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::metrics {
 namespace {

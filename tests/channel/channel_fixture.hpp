@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "channel/publication.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::channel::test {
 

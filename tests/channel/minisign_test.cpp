@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/base64.hpp"
+#include "common/text/base64.hpp"
 #include "tests/channel/channel_fixture.hpp"
 
 namespace shoal::channel {

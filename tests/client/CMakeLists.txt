@@ -1,48 +1,48 @@
 # unit tests of client
 shoal_unit_test(policy_tests
-  LIBRARIES shoal_swarm_policy shoal_simulate shoal_common
+  LIBRARIES shoal_policy shoal_simulate shoal_common
   SOURCES
-    policy_have_turns_test.cpp
-    policy_leecher_test.cpp
-    policy_parts_test.cpp
-    policy_places_test.cpp
-    policy_rack_imports_test.cpp
-    policy_rack_test.cpp
-    policy_rarest_first_test.cpp
-    policy_link_window_test.cpp
-    policy_ration_peers_test.cpp
-    policy_ration_test.cpp
-    policy_request_depth_test.cpp
-    policy_simulation_test.cpp
-    policy_slots_test.cpp
-    policy_standard_share_test.cpp
-    policy_window_test.cpp
-    simulate_parts_test.cpp)
+    policy/have_turns_test.cpp
+    policy/leecher_test.cpp
+    policy/link_window_test.cpp
+    policy/parts_test.cpp
+    policy/places_test.cpp
+    policy/rack_imports_test.cpp
+    policy/rack_test.cpp
+    policy/rarest_first_test.cpp
+    policy/ration_peers_test.cpp
+    policy/ration_test.cpp
+    policy/request_depth_test.cpp
+    policy/simulate_parts_test.cpp
+    policy/simulation_test.cpp
+    policy/slots_test.cpp
+    policy/standard_share_test.cpp
+    policy/window_test.cpp)
 
 # Sockets on loopback, so not a unit test.
 add_executable(policy_plugin_tests
-  added_places_test.cpp
-  fading_rates_test.cpp
-  first_dial_test.cpp
-  known_supplier_test.cpp
-  leecher_peer_test.cpp
-  network_thread_test.cpp
-  no_delay_test.cpp
-  one_piece_peer_test.cpp
-  own_address_test.cpp
-  passive_close_test.cpp
-  plain_handshake_test.cpp
-  policy_plugin_test.cpp
-  receive_window_test.cpp
-  request_limits_test.cpp
-  torrent_dialler_test.cpp
-  torrent_policy_test.cpp
-  transmission_nudge_test.cpp
-  udp_receive_buffer_test.cpp
-  utp_refusal_test.cpp
-  utp_window_test.cpp)
+  session/fanout/leecher_peer_test.cpp
+  session/fanout/policy_plugin_test.cpp
+  session/fanout/receive_window_test.cpp
+  session/fanout/torrent_policy_test.cpp
+  session/internals/fading_rates_test.cpp
+  session/interop/added_places_test.cpp
+  session/interop/request_limits_test.cpp
+  session/interop/torrent_dialler_test.cpp
+  session/interop/transmission_nudge_test.cpp
+  session/interop/udp_receive_buffer_test.cpp
+  session/interop/utp_refusal_test.cpp
+  session/interop/utp_window_test.cpp
+  session/network_thread_test.cpp
+  session/small_torrents/first_dial_test.cpp
+  session/small_torrents/known_supplier_test.cpp
+  session/small_torrents/one_piece_peer_test.cpp
+  session/small_torrents/passive_close_test.cpp
+  session/transport/no_delay_test.cpp
+  session/transport/own_address_test.cpp
+  session/transport/plain_handshake_test.cpp)
 target_link_libraries(policy_plugin_tests
-  PRIVATE shoal_swarm shoal_swarm_plugin GTest::gmock GTest::gtest_main shoal_warnings)
+  PRIVATE shoal_session shoal_session_plugins GTest::gmock GTest::gtest_main shoal_warnings)
 gtest_discover_tests(policy_plugin_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
 
 # Sockets on loopback too.
@@ -56,20 +56,20 @@ gtest_discover_tests(swarm_engine_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${S
 shoal_unit_test(daemon_tests
   LIBRARIES shoal_daemon shoal_remote SQLiteCpp nlohmann_json::nlohmann_json
   SOURCES
-    daemon/gate_test.cpp
-    daemon/hook_facts_test.cpp
-    daemon/hook_runner_test.cpp
+    daemon/api/trouble_reason_test.cpp
     daemon/loop_queue_test.cpp
     daemon/metrics_page_test.cpp
-    daemon/rate_schedule_test.cpp
-    daemon/rpc_call_test.cpp
-    daemon/seed_goal_test.cpp
-    daemon/state_store_test.cpp
-    daemon/torrent_get_test.cpp
-    daemon/torrent_set_test.cpp
-    daemon/trouble_reason_test.cpp
+    daemon/rpc/gate_test.cpp
+    daemon/rpc/rpc_call_test.cpp
+    daemon/rpc/torrent_get_test.cpp
+    daemon/rpc/torrent_set_test.cpp
+    daemon/state/state_store_test.cpp
+    daemon/torrents/rate_schedule_test.cpp
+    daemon/torrents/seed_goal_test.cpp
     daemon/watch_folder_test.cpp
-    remote_test.cpp)
+    hooks/hook_facts_test.cpp
+    hooks/hook_runner_test.cpp
+    remote/remote_test.cpp)
 shoal_unit_test(torrents_tests
   LIBRARIES shoal_swarm_engine
   SOURCES
@@ -97,28 +97,28 @@ shoal_unit_test(follow_tests
     daemon/channels/release_folders_test.cpp
     daemon/channels/trusted_head_test.cpp)
 shoal_unit_test(client_tests
-  LIBRARIES shoal_download shoal_swarm shoal_webseed LibtorrentRasterbar::torrent-rasterbar OpenSSL::Crypto
+  LIBRARIES shoal_download shoal_webseed LibtorrentRasterbar::torrent-rasterbar OpenSSL::Crypto
   SOURCES
-    announcer_test.cpp
-    certificate_lookup_test.cpp
     download/download_test.cpp
     download/linger_rule_test.cpp
     download/lingering_test.cpp
     download/progress_sum_test.cpp
     download/tracker_health_test.cpp
-    idle_torrents_test.cpp
-    magnet_test.cpp
-    network_profile_test.cpp
-    reannounce_rule_test.cpp
-    resolve_test.cpp
-    session_settings_test.cpp
-    slow_reason_test.cpp
-    steady_rate_test.cpp
-    torrent_list_test.cpp
-    torrent_params_test.cpp
-    tracker_exchange_test.cpp
-    web_seed_files_test.cpp
-    web_seeds_test.cpp)
+    session/dormant/announcer_test.cpp
+    session/dormant/idle_torrents_test.cpp
+    session/dormant/tracker_exchange_test.cpp
+    session/internals/certificate_lookup_test.cpp
+    session/session_settings_test.cpp
+    session/torrent/torrent_params_test.cpp
+    source/magnet_test.cpp
+    source/resolve_test.cpp
+    source/torrent_list_test.cpp
+    swarm/network_profile_test.cpp
+    swarm/reannounce_rule_test.cpp
+    swarm/slow_reason_test.cpp
+    swarm/steady_rate_test.cpp
+    webseed/web_seed_files_test.cpp
+    webseed/web_seeds_test.cpp)
 shoal_unit_test(content_tests
   LIBRARIES shoal_content
   SOURCES
@@ -136,7 +136,7 @@ shoal_unit_test(content_tests
 shoal_unit_test(disk_tests
   LIBRARIES shoal_disk shoal_hashing OpenSSL::Crypto
   SOURCES
-    disk/disk_io_jobs_test.cpp
-    disk/disk_io_test.cpp
-    disk/hash_queue_test.cpp
-    disk/parts_test.cpp)
+    session/disk/disk_io_jobs_test.cpp
+    session/disk/disk_io_test.cpp
+    session/disk/hash_queue_test.cpp
+    session/disk/parts_test.cpp)

@@ -1,4 +1,4 @@
-file(GLOB files RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS test_*.py)
+file(GLOB files RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS */test_*.py)
 shoal_program_tests(e2e ${files})
 
 # They look at what the whole machine has left over, or change its settings for a while: one at a time.
@@ -7,14 +7,14 @@ list(FILTER tests INCLUDE REGEX "test_(fanout|transfer|clients_bench)\\.")
 set_tests_properties(${tests} PROPERTIES RESOURCE_LOCK fanout)
 
 # Waits in every way that the slowed time must reach. No sanitizer: it runs with that library loaded first.
-add_executable(time_scale_probe time_scale_probe.cpp)
+add_executable(time_scale_probe bench/time_scale_probe.cpp)
 target_link_libraries(time_scale_probe PRIVATE shoal_warnings)
 target_compile_options(time_scale_probe PRIVATE -fno-sanitize=all)
 target_link_options(time_scale_probe PRIVATE -fno-sanitize=all)
 set_target_properties(time_scale_probe PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
 foreach(library no_locks reflinks other_libtorrent)
-  add_library(${library} MODULE ${library}.cpp)
+  add_library(${library} MODULE client/${library}.cpp)
   target_link_libraries(${library} PRIVATE shoal_warnings ${CMAKE_DL_LIBS})
   target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-sanitize=all)
   target_link_options(${library} PRIVATE -fno-sanitize=all -Wl,--as-needed -Wl,--no-undefined)

@@ -2,7 +2,7 @@
 #include "channel/release_item.hpp"
 #include "channel/root_draft.hpp"
 #include "client/channels/said_head.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/channel/channel_fixture.hpp"
 #include "tests/fuzz/bencode_change.hpp"
 #include "tests/fuzz/reader.hpp"

@@ -1,5 +1,5 @@
 #include "client/daemon/rpc/rpc_call.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/client/daemon/fake_channels.hpp"
 #include "tests/client/daemon/fake_engine.hpp"
 #include "tests/fuzz/reader.hpp"

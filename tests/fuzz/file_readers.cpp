@@ -8,13 +8,13 @@
 #include "client/content/resume_record.hpp"
 #include "client/daemon/channels/follow_hooks.hpp"
 #include "client/daemon/channels/follow_record.hpp"
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "common/cli/config_file.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/hex.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/text/hex.hpp"
+#include "hashing/hex_digest.hpp"
+#include "manifest/each/made_record.hpp"
 #include "tests/fuzz/reader.hpp"
-#include "torrentgen/each/made_record.hpp"
-#include "torrentgen/hashing/hex_digest.hpp"
 #include "tracker/access/access_lists.hpp"
 
 namespace shoal::fuzz {

@@ -3,16 +3,16 @@
 #include <libtorrent/torrent_info.hpp>
 #include <utility>
 
+#include "client/session/torrent/torrent_params.hpp"
 #include "client/source/magnet.hpp"
-#include "client/swarm/torrent_params.hpp"
-#include "common/hex.hpp"
+#include "common/text/hex.hpp"
+#include "hashing/chunks/chunk_index.hpp"
+#include "hashing/hex_digest.hpp"
+#include "manifest/edit.hpp"
+#include "manifest/lint.hpp"
+#include "manifest/manifest.hpp"
 #include "tests/fuzz/bencode_change.hpp"
 #include "tests/fuzz/reader.hpp"
-#include "torrentgen/chunks/chunk_index.hpp"
-#include "torrentgen/hashing/hex_digest.hpp"
-#include "torrentgen/manifest/edit.hpp"
-#include "torrentgen/manifest/lint.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 /// Three read a manifest: `parse_manifest`, `parse_info` where it comes from a peer, and libtorrent, which
 /// writes the files. They must see the same torrent.

@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "client/swarm/plugin/wire.hpp"
-#include "client/swarm/policy/rack_imports.hpp"
-#include "client/swarm/policy/ration.hpp"
-#include "client/swarm/policy/suppliers.hpp"
+#include "client/policy/rack_imports.hpp"
+#include "client/policy/ration.hpp"
+#include "client/policy/suppliers.hpp"
+#include "client/session/wire/wire.hpp"
 #include "tests/fuzz/reader.hpp"
 
 namespace shoal::fuzz {

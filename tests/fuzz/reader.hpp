@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 /// The readers that get bytes from strangers, for a fuzzer.
 namespace shoal::fuzz {

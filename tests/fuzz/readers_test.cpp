@@ -5,7 +5,7 @@
 #include <ostream>
 #include <random>
 
-#include "common/file_io.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/fuzz/reader.hpp"
 
 /// A short run without a fuzzer: samples, what was found before (corpus/READER/), and changes of both from a

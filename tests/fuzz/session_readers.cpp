@@ -12,8 +12,8 @@
 #include <variant>
 
 #include "client/swarm/swarm.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/socket_address.hpp"
+#include "common/net/socket_address.hpp"
+#include "common/posix/file_descriptor.hpp"
 #include "tests/fuzz/bencode_change.hpp"
 #include "tests/fuzz/reader.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -1,8 +1,8 @@
+#include "client/session/torrent/torrent_params.hpp"
 #include "client/source/magnet.hpp"
-#include "client/swarm/torrent_params.hpp"
-#include "common/hex.hpp"
+#include "common/text/hex.hpp"
+#include "hashing/chunks/chunk_index.hpp"
 #include "tests/fuzz/reader.hpp"
-#include "torrentgen/chunks/chunk_index.hpp"
 
 namespace shoal::fuzz {
 namespace {

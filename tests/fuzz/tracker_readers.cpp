@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "common/http/request_parser.hpp"
 #include "common/http/server.hpp"
 #include "tests/fuzz/reader.hpp"

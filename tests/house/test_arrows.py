@@ -1,13 +1,15 @@
 """Which folder may include which, and which may see which library: the tables in docs/architecture.md, held to the word."""
 
 import collections
+import graphlib
 import re
 import unittest
 
 import house
 
 DOCUMENT = "docs/architecture.md"
-OURS = ("channel", "common", "torrentgen", "tracker", "client", "bench")
+OURS = ("channel", "common", "hashing", "manifest", "torrentgen", "tracker", "client", "bench")
+BASE = {"common/base", "common/net", "common/posix", "common/text"}
 
 
 def included(path):
@@ -22,10 +24,13 @@ class Arrows(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.allowed = {house.names(folder)[0]: set(house.names(arrows))
-                       for folder, _, arrows in house.table(DOCUMENT, "folder")}
+                       for folder, _, arrows in house.table(DOCUMENT, "directory")}
         cls.libraries = {house.names(library)[0]: set(house.names(rooms))
                          for library, rooms in house.table(DOCUMENT, "library")}
         cls.sources = [path for path in house.sources() if path.parts[0] in OURS]
+
+    def may_include(self, folder):
+        return self.allowed.get(folder, set()) | (set() if folder in BASE else BASE)
 
     def test_there_is_something_to_check(self):
         self.assertGreater(len(self.sources), 300)
@@ -43,7 +48,7 @@ class Arrows(unittest.TestCase):
                     continue
                 with self.subTest(f"{path}:{number}"):
                     self.assertTrue((house.ROOT / name).is_file(), f"{name}: headers are named from the root of the repository")
-                    self.assertIn(target, self.allowed.get(folder, set()),
+                    self.assertIn(target, self.may_include(folder),
                                   f"{folder} may not include {target}: move the code, or allow it in {DOCUMENT}")
 
     def test_every_allowed_arrow_is_used(self):
@@ -54,28 +59,8 @@ class Arrows(unittest.TestCase):
             with self.subTest(folder):
                 self.assertEqual(arrows - used[folder], set(), f"take them out of {DOCUMENT}")
 
-    def test_circles_are_those_that_the_document_names(self):
-        pairs = {frozenset((folder, other)) for folder, arrows in self.allowed.items() for other in arrows
-                 if folder in self.allowed.get(other, set())}
-        text = (house.ROOT / DOCUMENT).read_text()
-        named = {frozenset((folder, f"{folder}/{below}"))
-                 for folder, below in re.findall(r"`([\w/]+)` and its `(\w+)`", text)}
-        self.assertEqual(pairs, named)
-        self.assertEqual(self.longer_circles(pairs), [])
-
-    def longer_circles(self, pairs):
-        """Folders that reach themselves by arrows that are no part of a named pair."""
-        def reached(start):
-            seen, pending = set(), [start]
-            while pending:
-                folder = pending.pop()
-                for other in self.allowed.get(folder, set()):
-                    if frozenset((folder, other)) not in pairs and other not in seen:
-                        seen.add(other)
-                        pending.append(other)
-            return seen
-
-        return [folder for folder in self.allowed if folder in reached(folder)]
+    def test_the_directories_form_no_cycle(self):
+        graphlib.TopologicalSorter({folder: self.may_include(folder) for folder in self.allowed}).prepare()
 
     def test_libraries_stay_in_their_rooms(self):
         used = collections.defaultdict(set)
@@ -92,9 +77,9 @@ class Arrows(unittest.TestCase):
                 self.assertEqual(rooms - used[library], set(), f"take them out of {DOCUMENT}")
 
     def test_the_client_reads_the_time_of_day_in_one_way(self):
-        """In `shoal` the standard library's clocks of the day never jump: see common/time_of_day.hpp."""
+        """In `shoal` the standard library's clocks of the day never jump: see common/base/time_of_day.hpp."""
         for path in self.sources:
-            if path.parts[0] in ("tracker", "bench") or str(path) == "client/timer_clock.cpp":
+            if path.parts[0] in ("tracker", "bench") or str(path) == "client/session/internals/timer_clock.cpp":
                 continue
             with self.subTest(str(path)):
                 calls = re.findall(r"(?:system_clock|file_clock|file_time_type::clock)::now", (house.ROOT / path).read_text())

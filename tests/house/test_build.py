@@ -44,7 +44,7 @@ class Build(unittest.TestCase):
 
     def test_clang_tidy_is_given_every_checked_file(self):
         build, _ = self.configure("--preset", "release")
-        new_test, old_header = house.ROOT / "tests/client/torrent_policy_test.cpp", house.ROOT / "tests/client/loopback_swarm.hpp"
+        new_test, old_header = house.ROOT / "tests/client/session/fanout/torrent_policy_test.cpp", house.ROOT / "tests/client/session/loopback_swarm.hpp"
         self.assertNotIn(new_test.relative_to(house.ROOT), house.unchecked())
         [unit] = tidy.inputs(build, {new_test})
         self.assertIn(new_test, tidy.includes(unit))

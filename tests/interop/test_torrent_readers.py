@@ -1,6 +1,6 @@
 """What the readers of other projects make of the three formats: Transmission and aria2, as Debian 12 and 13 have them.
 
-libtorrent is compared in tests/torrentgen/libtorrent_equality_test.cpp: the bytes that it would have written itself, and
+libtorrent is compared in tests/manifest/libtorrent_equality_test.cpp: the bytes that it would have written itself, and
 the info-hashes that it reads.
 """
 

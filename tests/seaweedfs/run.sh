@@ -8,7 +8,7 @@ set -euo pipefail
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$(dirname "${BASH_SOURCE[0]}")/../../build/release/bin}")
 cd "$(dirname "${BASH_SOURCE[0]}")"
 root=$(cd ../.. && pwd)
-export SHOAL_BIN PYTHONPATH=$root/tests/support:$root/tests/e2e PYTHONDONTWRITEBYTECODE=1
+export SHOAL_BIN PYTHONPATH=$root/tests/support:$root/tests/e2e/torrentgen PYTHONDONTWRITEBYTECODE=1
 
 command -v weed >/dev/null || {
     echo "$0: weed is not in PATH: micromamba create -y -p DIR -c conda-forge seaweedfs, and add DIR/bin to PATH" >&2

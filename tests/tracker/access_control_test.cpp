@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/tracker/samples.hpp"
 #include "tracker/access/rate_limiter.hpp"

@@ -6,10 +6,10 @@
 
 #include <filesystem>
 
-#include "common/error.hpp"
-#include "tests/torrentgen/content_fixture.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
+#include "tests/manifest/content_fixture.hpp"
 
 namespace shoal::tracker {
 namespace {

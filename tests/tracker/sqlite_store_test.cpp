@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/tracker/samples.hpp"
 #include "tracker/store/sqlite_failure.hpp"

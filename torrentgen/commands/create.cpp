@@ -13,23 +13,23 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/error.hpp"
+#include "common/base/replaceable_error.hpp"
 #include "common/cli/choice.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/s3_options.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/hex.hpp"
-#include "common/replaceable_error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/hex.hpp"
+#include "manifest/create.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/options/tree_options.hpp"
+#include "manifest/origin/origin.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
 #include "torrentgen/commands/create_report.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/options/tree_options.hpp"
-#include "torrentgen/origin/origin.hpp"
 
 namespace shoal::torrentgen {
 namespace {

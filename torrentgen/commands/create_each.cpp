@@ -9,11 +9,11 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "common/error.hpp"
-#include "common/progress_line.hpp"
-#include "common/rate_meter.hpp"
-#include "common/stop_signal.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/base/rate_meter.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/units.hpp"
 #include "torrentgen/commands/output.hpp"
 
 namespace shoal::torrentgen {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "torrentgen/each/create_each.hpp"
+#include "manifest/each/create_each.hpp"
 
 namespace shoal::torrentgen {
 

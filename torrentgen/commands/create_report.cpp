@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/units.hpp"
+#include "common/text/units.hpp"
+#include "manifest/manifest.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::torrentgen {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "torrentgen/manifest/create.hpp"
+#include "manifest/create.hpp"
 
 /// What `create` prints: for people, or as one JSON document.
 namespace shoal::torrentgen {

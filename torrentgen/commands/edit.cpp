@@ -1,4 +1,4 @@
-#include "torrentgen/manifest/edit.hpp"
+#include "manifest/edit.hpp"
 
 #include <fmt/format.h>
 
@@ -10,14 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/error.hpp"
+#include "common/base/replaceable_error.hpp"
 #include "common/cli/help.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/replaceable_error.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/manifest.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::torrentgen {
 namespace {

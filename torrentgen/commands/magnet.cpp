@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "manifest/manifest.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::torrentgen {
 namespace {

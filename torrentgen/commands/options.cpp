@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ctime>
 
-#include "common/error.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::torrentgen {
 

@@ -7,8 +7,8 @@
 #include <chrono>
 #include <cstdio>
 
-#include "common/standard_error.hpp"
-#include "common/units.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::torrentgen {
 

@@ -6,13 +6,13 @@
 #include <string_view>
 #include <vector>
 
-#include "common/error.hpp"
-#include "common/printable.hpp"
-#include "common/progress_line.hpp"
-#include "common/rate_meter.hpp"
-#include "common/stop_signal.hpp"
-#include "torrentgen/manifest/create.hpp"
-#include "torrentgen/manifest/verify.hpp"
+#include "common/base/error.hpp"
+#include "common/base/rate_meter.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/printable.hpp"
+#include "manifest/create.hpp"
+#include "manifest/verify.hpp"
 
 /// What the commands print alike.
 namespace shoal::torrentgen {

@@ -13,14 +13,14 @@
 #include <utility>
 #include <vector>
 
-#include "common/error.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/text/units.hpp"
+#include "manifest/find_manifests.hpp"
+#include "manifest/lint.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/path_rules.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/manifest/find_manifests.hpp"
-#include "torrentgen/manifest/lint.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
 
 namespace shoal::torrentgen {
 namespace {

@@ -1,4 +1,4 @@
-#include "torrentgen/manifest/verify.hpp"
+#include "manifest/verify.hpp"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@
 #include <string>
 #include <system_error>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/progress_line.hpp"
-#include "common/stop_signal.hpp"
-#include "common/units.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/text/units.hpp"
+#include "manifest/each/verify_each.hpp"
+#include "manifest/find_manifests.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/output.hpp"
-#include "torrentgen/each/verify_each.hpp"
-#include "torrentgen/manifest/find_manifests.hpp"
 
 namespace shoal::torrentgen {
 namespace {

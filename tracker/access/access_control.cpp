@@ -7,8 +7,8 @@
 #include <unordered_set>
 #include <utility>
 
-#include "common/mutex.hpp"
-#include "common/text.hpp"
+#include "common/base/mutex.hpp"
+#include "common/text/text.hpp"
 #include "tracker/access/access_lists.hpp"
 #include "tracker/access/rate_limiter.hpp"
 #include "tracker/model/address_scope.hpp"

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "common/ip_network.hpp"
+#include "common/net/ip_network.hpp"
 #include "tracker/access/token.hpp"
 #include "tracker/model/announce.hpp"
 #include "tracker/model/failure.hpp"

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/text_file.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/text_file.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "common/ip_address.hpp"
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::tracker {
 

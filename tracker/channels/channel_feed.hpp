@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/channels/channels.hpp"
 #include "tracker/model/change_source.hpp"
 

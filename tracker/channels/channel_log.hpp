@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {

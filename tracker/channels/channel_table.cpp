@@ -7,8 +7,8 @@
 
 #include "channel/bencode_reader.hpp"
 #include "channel/release_manifest.hpp"
-#include "common/bencode_writer.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/text/bencode_writer.hpp"
 
 namespace shoal::tracker {
 namespace {

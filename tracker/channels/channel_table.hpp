@@ -14,7 +14,7 @@
 #include "channel/publication.hpp"
 #include "channel/ratchet.hpp"
 #include "channel/root.hpp"
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {

@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdint>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 /// From where an address can be dialled (RFC 6890, RFC 4291).
 namespace shoal::tracker {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/model/id.hpp"
 
 namespace shoal::tracker {

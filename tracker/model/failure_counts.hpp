@@ -4,7 +4,7 @@
 #include <map>
 #include <string_view>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/model/failure.hpp"
 
 namespace shoal::tracker {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/hex.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::tracker {
 

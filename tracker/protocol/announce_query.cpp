@@ -4,7 +4,7 @@
 #include <limits>
 #include <string>
 
-#include "common/text.hpp"
+#include "common/text/text.hpp"
 #include "tracker/protocol/query.hpp"
 
 namespace shoal::tracker {

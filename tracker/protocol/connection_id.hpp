@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::tracker::udp {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/log.hpp"
-#include "common/text.hpp"
+#include "common/base/log.hpp"
+#include "common/text/text.hpp"
 #include "tracker/shared/redis_facts.hpp"
 
 namespace shoal::tracker {

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/log.hpp"
-#include "common/mutex.hpp"
-#include "common/text.hpp"
+#include "common/base/log.hpp"
+#include "common/base/mutex.hpp"
+#include "common/text/text.hpp"
 #include "tracker/shared/record_bytes.hpp"
 #include "tracker/shared/redis_connection.hpp"
 #include "tracker/shared/redis_keys.hpp"

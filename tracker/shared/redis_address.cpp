@@ -4,10 +4,10 @@
 
 #include <optional>
 
-#include "common/error.hpp"
-#include "common/ip_address.hpp"
-#include "common/percent_encoding.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::tracker {
 namespace {

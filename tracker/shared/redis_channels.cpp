@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "common/hex.hpp"
+#include "common/text/hex.hpp"
 #include "tracker/shared/bytes.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/redis_keys.hpp"

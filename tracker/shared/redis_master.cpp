@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/shared/redis_facts.hpp"
 
 namespace shoal::tracker {

@@ -11,9 +11,9 @@
 #include <unordered_set>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/text/text.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/redis_channels.hpp"
 #include "tracker/shared/redis_facts.hpp"

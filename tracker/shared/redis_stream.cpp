@@ -14,7 +14,7 @@
 #include <system_error>
 #include <utility>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/shared/redis_connection.hpp"
 
 namespace shoal::tracker {

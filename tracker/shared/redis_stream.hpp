@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "common/file_descriptor.hpp"
+#include "common/posix/file_descriptor.hpp"
 #include "tracker/shared/redis_address.hpp"
 
 struct ssl_st;

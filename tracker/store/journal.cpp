@@ -5,8 +5,8 @@
 #include <thread>
 #include <utility>
 
-#include "common/log.hpp"
-#include "common/mutex.hpp"
+#include "common/base/log.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/store/store.hpp"
 
 namespace shoal::tracker {

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::tracker {
 namespace {

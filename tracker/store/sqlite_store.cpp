@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tracker/store/sqlite_failure.hpp"
 #include "tracker/store/store_file.hpp"
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
 #include "tracker/store/schema.hpp"
 #include "tracker/store/sqlite_failure.hpp"
 #include "tracker/store/store.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "common/file_lock.hpp"
+#include "common/posix/file_lock.hpp"
 #include "tracker/model/record.hpp"
 
 namespace shoal::tracker {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::tracker {
 

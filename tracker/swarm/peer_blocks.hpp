@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/swarm/peer.hpp"
 
 namespace shoal::tracker {

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "common/mutex.hpp"
+#include "common/base/mutex.hpp"
 #include "tracker/swarm/host_load.hpp"
 #include "tracker/swarm/peer_directory.hpp"
 #include "tracker/swarm/peer_pool.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/ip_network.hpp"
+#include "common/net/ip_network.hpp"
 
 namespace shoal::tracker {
 

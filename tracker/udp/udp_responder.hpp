@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/ip_address.hpp"
 #include "common/metrics/histogram.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/model/failure_counts.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/protocol/connection_id.hpp"

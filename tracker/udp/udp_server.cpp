@@ -14,10 +14,10 @@
 #include <thread>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/log.hpp"
-#include "common/socket_address.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/net/socket_address.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "common/ip_address.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/udp/datagram.hpp"
 
 namespace shoal::tracker {

@@ -9,11 +9,11 @@
 #include <variant>
 
 #include "channel/release.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "common/text.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/text.hpp"
+#include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/web/api_query.hpp"

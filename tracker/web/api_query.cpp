@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "common/text.hpp"
+#include "common/text/text.hpp"
 #include "tracker/protocol/query.hpp"
 
 namespace shoal::tracker {

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "channel/ed25519.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/text.hpp"
 #include "tracker/web/host_report.hpp"
 #include "tracker/web/json_answer.hpp"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/mutex.hpp"
 #include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
-#include "common/mutex.hpp"
 #include "tracker/access/token.hpp"
 #include "tracker/channels/channels.hpp"
 #include "tracker/model/record.hpp"

@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 
 #include "channel/wave.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "common/error.hpp"
-#include "common/printable.hpp"
-#include "torrentgen/manifest/manifest.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
+#include "common/base/error.hpp"
+#include "common/text/printable.hpp"
+#include "manifest/manifest.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::tracker {
 namespace {

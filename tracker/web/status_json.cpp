@@ -5,8 +5,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "common/ip_address.hpp"
-#include "common/version.hpp"
+#include "common/base/version.hpp"
+#include "common/net/ip_address.hpp"
 #include "tracker/web/client_name.hpp"
 #include "tracker/web/json_answer.hpp"
 

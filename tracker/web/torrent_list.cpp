@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "common/text.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/version.hpp"
 #include "common/metrics/page.hpp"
-#include "common/version.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -1,6 +1,6 @@
 # Fan-out of one file in simulated time, driven by the client's own swarm policy.
 add_library(shoal_simulate STATIC swarm_model.cpp swarm_origin.cpp swarm_outcome.cpp swarm_start.cpp)
-target_link_libraries(shoal_simulate PUBLIC shoal_swarm_policy PRIVATE shoal_common shoal_warnings)
+target_link_libraries(shoal_simulate PUBLIC shoal_policy PRIVATE shoal_common shoal_warnings)
 
 add_executable(shoal-simulate main.cpp)
 target_link_libraries(shoal-simulate PRIVATE shoal_simulate shoal_cli nlohmann_json::nlohmann_json shoal_warnings)

@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "bench/fanout/simulate/scenario.hpp"
+#include "common/base/error.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/run_cli.hpp"
-#include "common/error.hpp"
-#include "common/units.hpp"
+#include "common/text/units.hpp"
 
 namespace {
 

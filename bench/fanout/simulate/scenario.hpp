@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "client/swarm/policy/served_peers.hpp"
+#include "client/policy/served_peers.hpp"
 
 namespace shoal::simulate {
 

@@ -9,8 +9,8 @@
 #include "bench/fanout/simulate/random.hpp"
 #include "bench/fanout/simulate/scenario.hpp"
 #include "bench/fanout/simulate/uplink.hpp"
-#include "client/swarm/policy/leecher.hpp"
-#include "client/swarm/policy/ration.hpp"
+#include "client/policy/leecher.hpp"
+#include "client/policy/ration.hpp"
 
 namespace shoal::simulate {
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "bench/fanout/simulate/swarm_model.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 // What may be run, and what a run came to.
 namespace shoal::simulate {

@@ -14,11 +14,11 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_tree.hpp"
 #include "client/content/reuse.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "common/log.hpp"
-#include "common/printable.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/daemon/hook_facts.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
-#include "common/printable.hpp"
+#include "client/hooks/hook_facts.hpp"
+#include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::daemon {
 

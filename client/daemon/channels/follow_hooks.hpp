@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "client/daemon/channels/local_releases.hpp"
-#include "client/daemon/hook_runner.hpp"
+#include "client/hooks/hook_runner.hpp"
 
 namespace shoal::daemon {
 

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <utility>
 
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "channel/wave.hpp"
-#include "client/daemon/channels.hpp"
+#include "client/daemon/api/channels.hpp"
 #include "client/daemon/channels/local_releases.hpp"
 
 namespace shoal::daemon {

@@ -10,10 +10,10 @@
 #include <system_error>
 
 #include "channel/ed25519.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/hex.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::daemon {
 namespace {

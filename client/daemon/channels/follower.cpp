@@ -4,8 +4,8 @@
 #include <exception>
 #include <utility>
 
-#include "client/daemon/trouble_reason.hpp"
-#include "common/log.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "channel/release.hpp"
 #include "channel/root.hpp"
-#include "client/daemon/channels.hpp"
+#include "client/daemon/api/channels.hpp"
 #include "client/daemon/channels/follow_hooks.hpp"
 #include "client/daemon/channels/follow_record.hpp"
 #include "client/daemon/channels/follower_calls.hpp"
@@ -20,7 +20,7 @@
 #include "client/daemon/channels/release_fetch.hpp"
 #include "client/daemon/channels/repair_limit.hpp"
 #include "client/daemon/channels/trusted_head.hpp"
-#include "client/daemon/hook_runner.hpp"
+#include "client/hooks/hook_runner.hpp"
 
 namespace shoal::daemon {
 

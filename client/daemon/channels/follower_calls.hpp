@@ -4,8 +4,8 @@
 #include <string>
 
 #include "channel/wave.hpp"
-#include "client/daemon/engine.hpp"
-#include "client/daemon/hook_runner.hpp"
+#include "client/daemon/api/engine.hpp"
+#include "client/hooks/hook_runner.hpp"
 
 namespace shoal::daemon {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "channel/head.hpp"
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 
 namespace shoal::client {
 class Swarm;

@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/channels/linked_tree.hpp"
 #include "client/daemon/channels/release_marker.hpp"
 #include "client/daemon/channels/release_request.hpp"
-#include "client/daemon/trouble_reason.hpp"
-#include "common/error.hpp"
-#include "common/hex.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::daemon {
 

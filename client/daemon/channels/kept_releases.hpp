@@ -11,9 +11,9 @@
 
 #include "channel/release.hpp"
 #include "channel/root.hpp"
+#include "client/daemon/api/engine.hpp"
 #include "client/daemon/channels/follow_record.hpp"
 #include "client/daemon/channels/release_folders.hpp"
-#include "client/daemon/engine.hpp"
 
 namespace shoal::daemon {
 

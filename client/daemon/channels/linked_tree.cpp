@@ -8,9 +8,9 @@
 #include <optional>
 #include <system_error>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "torrentgen/manifest/path_rules.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::daemon {
 namespace {

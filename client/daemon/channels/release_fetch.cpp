@@ -10,9 +10,9 @@
 #include "channel/publication.hpp"
 #include "client/channels/channel_tracker.hpp"
 #include "client/daemon/channels/release_request.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -10,10 +10,10 @@
 #include <system_error>
 
 #include "client/daemon/channels/linked_tree.hpp"
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/file_io.hpp"
-#include "common/rename.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/rename.hpp"
 
 namespace shoal::daemon {
 namespace {

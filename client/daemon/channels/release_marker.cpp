@@ -13,12 +13,12 @@
 #include <system_error>
 
 #include "client/daemon/channels/follow_record.hpp"
-#include "common/error.hpp"
-#include "common/file_descriptor.hpp"
-#include "common/file_io.hpp"
-#include "common/hex.hpp"
-#include "common/parse_json.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::daemon {
 namespace {

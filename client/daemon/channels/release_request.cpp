@@ -1,7 +1,7 @@
 #include "client/daemon/channels/release_request.hpp"
 
-#include "common/hex.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/text/hex.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 

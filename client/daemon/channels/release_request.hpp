@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "channel/release.hpp"
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 
 namespace shoal::daemon {
 

@@ -1,7 +1,7 @@
 #include "client/daemon/channels/trusted_head.hpp"
 
-#include "common/error.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 

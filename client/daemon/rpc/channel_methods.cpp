@@ -5,8 +5,8 @@
 
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 
 namespace shoal::daemon {
 

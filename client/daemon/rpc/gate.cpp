@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "common/base64.hpp"
-#include "common/ip_address.hpp"
-#include "common/text.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::daemon {
 namespace {

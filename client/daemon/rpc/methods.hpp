@@ -3,8 +3,8 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "client/daemon/channels.hpp"
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/channels.hpp"
+#include "client/daemon/api/engine.hpp"
 
 /// The methods of the protocol: arguments in, arguments of the answer out (null: none). What cannot be done
 /// throws Error.

@@ -6,9 +6,9 @@
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
 #include "client/source/magnet.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
-#include "common/parse_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::daemon {
 namespace {

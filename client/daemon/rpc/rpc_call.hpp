@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "client/daemon/channels.hpp"
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/channels.hpp"
+#include "client/daemon/api/engine.hpp"
 
 namespace shoal::daemon {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <unordered_set>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -7,8 +7,8 @@
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
 #include "client/daemon/rpc/rpc_call.hpp"
-#include "common/error.hpp"
-#include "common/version.hpp"
+#include "common/base/error.hpp"
+#include "common/base/version.hpp"
 
 namespace shoal::daemon {
 namespace {

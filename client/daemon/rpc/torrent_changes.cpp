@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "client/daemon/rpc/arguments.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 namespace {

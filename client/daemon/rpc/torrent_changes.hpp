@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 
 namespace shoal::daemon {
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "common/base64.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -9,8 +9,8 @@
 #include "client/daemon/rpc/torrent_changes.hpp"
 #include "client/daemon/rpc/torrent_fields.hpp"
 #include "client/source/magnet.hpp"
-#include "common/base64.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::daemon {
 namespace {

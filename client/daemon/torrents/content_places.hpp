@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "client/content/overlap.hpp"
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::client {
 class Swarm;

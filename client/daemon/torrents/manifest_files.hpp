@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 /// The files of a manifest as the daemon counts them: padding has no number.
 namespace shoal::daemon {

@@ -3,8 +3,8 @@
 #include <chrono>
 
 #include "client/source/resolve.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/daemon/torrent_view.hpp"
-#include "common/ip_address.hpp"
+#include "client/daemon/api/torrent_view.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::daemon {
 

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "client/daemon/torrent_view.hpp"
+#include "client/daemon/api/torrent_view.hpp"
 
 namespace shoal::daemon {
 

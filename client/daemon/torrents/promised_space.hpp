@@ -7,8 +7,8 @@
 #include <variant>
 
 #include "client/daemon/torrents/torrent.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 

@@ -4,9 +4,9 @@
 #include <system_error>
 
 #include "client/content/overlap.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
 namespace {

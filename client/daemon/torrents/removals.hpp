@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/content/staging_folder.hpp"
-#include "client/daemon/state_store.hpp"
-#include "client/daemon/torrent_view.hpp"
+#include "client/daemon/api/torrent_view.hpp"
+#include "client/daemon/state/state_store.hpp"
 
 namespace shoal::daemon {
 

@@ -3,8 +3,8 @@
 #include <functional>
 #include <vector>
 
-#include "client/daemon/rate_schedule.hpp"
-#include "client/daemon/session_view.hpp"
+#include "client/daemon/api/session_view.hpp"
+#include "client/daemon/torrents/rate_schedule.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 
 namespace shoal::client {

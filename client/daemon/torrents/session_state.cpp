@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/daemon/session_change.hpp"
-#include "common/error.hpp"
+#include "client/daemon/api/session_change.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 

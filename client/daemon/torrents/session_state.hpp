@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
-#include "client/daemon/session_view.hpp"
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/api/session_view.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/state_health.hpp"
 
 namespace shoal::daemon {

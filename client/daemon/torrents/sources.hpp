@@ -2,10 +2,10 @@
 
 #include <string>
 
-#include "client/daemon/engine.hpp"
+#include "client/daemon/api/engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "manifest/manifest.hpp"
 
 /// Rules for torrents with TorrentRole::kSource.
 namespace shoal::daemon {

@@ -1,6 +1,6 @@
 #include "client/daemon/torrents/state_health.hpp"
 
-#include "common/log.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <unordered_set>
 
-#include "client/daemon/torrent_view.hpp"
+#include "client/daemon/api/torrent_view.hpp"
 
 namespace shoal::daemon {
 

@@ -5,7 +5,7 @@
 
 #include "client/swarm/events.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <unordered_set>
 
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/state_health.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
 

@@ -16,17 +16,17 @@
 #include "client/content/legacy_staging.hpp"
 #include "client/content/letter_case.hpp"
 #include "client/content/link_check.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/torrents/manifest_files.hpp"
 #include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
-#include "client/daemon/trouble_reason.hpp"
 #include "client/source/magnet.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "common/sync_file_systems.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/sync_file_systems.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

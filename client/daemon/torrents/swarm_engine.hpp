@@ -13,8 +13,8 @@
 
 #include "client/content/file_jobs.hpp"
 #include "client/content/staging_folder.hpp"
-#include "client/daemon/engine.hpp"
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/api/engine.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/content_places.hpp"
 #include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/join_queue.hpp"

@@ -21,9 +21,9 @@
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/source/magnet.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -10,16 +10,16 @@
 #include "client/content/file_selection.hpp"
 #include "client/content/finish_move.hpp"
 #include "client/content/link_check.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/torrents/sources.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/daemon/torrents/torrent_facts.hpp"
-#include "client/daemon/trouble_reason.hpp"
 #include "client/source/magnet.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 

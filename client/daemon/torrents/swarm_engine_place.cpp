@@ -20,10 +20,10 @@
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/swarm/torrent_spec.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "common/log.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 
@@ -111,7 +111,7 @@ void SwarmEngine::finish_move(Torrent& torrent, const manifest::Manifest& facts)
         for_each_file(facts, [&](std::uint32_t, const manifest::FileEntry& file) {
             files.push_back(client::file_path(facts, file, folder / record.name));
         });
-        // What pieces hold of files that are not wanted, see client/swarm/disk/storage.hpp.
+        // What pieces hold of files that are not wanted, see client/session/disk/storage.hpp.
         for (const std::string& hash : {facts.info_hash_v1, facts.info_hash_v2.substr(0, 40)})
             if (!hash.empty()) files.push_back(folder / fmt::format(".{}.parts", hash));
     };

@@ -5,14 +5,14 @@
 #include <system_error>
 #include <utility>
 
-#include "client/daemon/rate_schedule.hpp"
-#include "client/daemon/seed_goal.hpp"
-#include "client/daemon/session_change.hpp"
+#include "client/daemon/api/session_change.hpp"
+#include "client/daemon/torrents/rate_schedule.hpp"
+#include "client/daemon/torrents/seed_goal.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "common/log.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -12,13 +12,13 @@
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/content_watch.hpp"
 #include "client/content/staging_folder.hpp"
-#include "client/daemon/state_store.hpp"
-#include "client/daemon/torrent_view.hpp"
-#include "client/daemon/trouble_reason.hpp"
+#include "client/daemon/api/torrent_view.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/swarm/torrent_activity.hpp"
 #include "client/webseed/web_seeds.hpp"
-#include "torrentgen/manifest/tree.hpp"
+#include "manifest/tree.hpp"
 
 namespace shoal::daemon {
 

@@ -1,6 +1,6 @@
 #include "client/daemon/torrents/torrent_facts.hpp"
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 

@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/torrent.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 

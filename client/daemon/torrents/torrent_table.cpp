@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/error.hpp"
-#include "common/text.hpp"
+#include "common/base/error.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::daemon {
 namespace {

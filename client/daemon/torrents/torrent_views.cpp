@@ -7,8 +7,8 @@
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/error.hpp"
-#include "torrentgen/manifest/manifest.hpp"
+#include "common/base/error.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

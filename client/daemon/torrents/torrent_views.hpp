@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
-#include "client/daemon/state_store.hpp"
-#include "client/daemon/torrent_view.hpp"
+#include "client/daemon/api/torrent_view.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
 #include "client/daemon/torrents/traffic.hpp"
 

@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "client/daemon/rate_schedule.hpp"
+#include "client/daemon/torrents/rate_schedule.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "client/swarm/steady_rate.hpp"
 

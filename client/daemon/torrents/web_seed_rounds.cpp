@@ -10,7 +10,7 @@
 #include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/webseed/web_seeds.hpp"
-#include "common/log.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::daemon {
 

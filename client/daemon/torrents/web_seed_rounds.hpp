@@ -4,7 +4,7 @@
 #include <functional>
 #include <set>
 
-#include "client/daemon/state_store.hpp"
+#include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
 #include "client/swarm/events.hpp"
 #include "client/webseed/web_seed_watch.hpp"

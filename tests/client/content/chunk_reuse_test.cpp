@@ -9,7 +9,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/reuse.hpp"
-#include "common/file_io.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {

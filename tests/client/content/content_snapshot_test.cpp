@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "common/file_descriptor.hpp"
+#include "common/posix/file_descriptor.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {

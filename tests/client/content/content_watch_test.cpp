@@ -8,7 +8,7 @@
 
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/remove_content.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {

@@ -5,7 +5,7 @@
 
 #include <atomic>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 namespace {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {

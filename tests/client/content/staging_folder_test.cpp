@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/daemon/channels.hpp"
+#include "client/daemon/api/channels.hpp"
 
 namespace shoal::daemon {
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/daemon/engine.hpp"
-#include "common/error.hpp"
+#include "client/daemon/api/engine.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 

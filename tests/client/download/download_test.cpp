@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "common/file_io.hpp"
-#include "tests/client/fake_swarm.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/create.hpp"
+#include "tests/client/swarm/fake_swarm.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "torrentgen/manifest/create.hpp"
 
 namespace shoal::client {
 namespace {

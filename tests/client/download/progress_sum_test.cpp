@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "common/units.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {

@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1]), str(pathlib.Path(__file__).resolve().parents[2] / "support")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from client_support import bencode
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT, TOKEN,

@@ -4,7 +4,7 @@
 import pathlib
 import sys
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1]), str(pathlib.Path(__file__).resolve().parents[2] / "support")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from released_interface import PROGRAMS, command_line, outputs, recorded, takes_setting
 from released_support import ANNOUNCE, RELEASED, Sandbox

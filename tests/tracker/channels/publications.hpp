@@ -7,9 +7,9 @@
 
 #include "channel/publication.hpp"
 #include "channel/release.hpp"
-#include "common/bencode_writer.hpp"
+#include "common/text/bencode_writer.hpp"
+#include "manifest/manifest.hpp"
 #include "tests/channel/channel_fixture.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 /// Publications of a channel as the tracker's tests send them.
 namespace shoal::tracker {

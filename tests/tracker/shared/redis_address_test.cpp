@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::tracker {
 namespace {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::daemon {

@@ -12,11 +12,11 @@
 
 #include "channel/release_manifest.hpp"
 #include "client/daemon/channels/follower.hpp"
-#include "common/bencode_writer.hpp"
+#include "common/text/bencode_writer.hpp"
+#include "manifest/manifest.hpp"
 #include "tests/channel/channel_fixture.hpp"
 #include "tests/client/daemon/fake_engine.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::daemon {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/daemon/channels/release_request.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/client/daemon/channels/follower_fixture.hpp"
 
 namespace shoal::daemon {

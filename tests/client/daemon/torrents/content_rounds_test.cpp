@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "client/content/content_watch.hpp"
+#include "manifest/manifest.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "torrentgen/manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "client/daemon/torrents/swarm_engine.hpp"
-#include "common/error.hpp"
-#include "common/file_io.hpp"
-#include "tests/client/fake_swarm.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "tests/client/swarm/fake_swarm.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::daemon {

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::daemon {

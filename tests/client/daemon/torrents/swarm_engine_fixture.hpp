@@ -14,7 +14,7 @@
 #include "client/daemon/torrents/swarm_engine.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "client/swarm/swarm.hpp"
-#include "common/file_io.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::daemon {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "client/content/staging_folder.hpp"
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 #include "tests/client/daemon/torrents/swarm_engine_fixture.hpp"
 
 namespace shoal::daemon {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "common/error.hpp"
-#include "common/file_io.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 #include "tests/client/daemon/torrents/swarm_engine_fixture.hpp"
 
 namespace shoal::daemon {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "common/error.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 namespace {

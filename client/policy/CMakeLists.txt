@@ -1,0 +1,20 @@
+# Pure: no libtorrent, no clock, no sockets. The plugin and the simulator in bench/fanout drive the same code.
+add_library(shoal_policy STATIC
+  leecher.cpp
+  link_window.cpp
+  origin_set.cpp
+  piece_book.cpp
+  places.cpp
+  rack.cpp
+  rack_imports.cpp
+  ration.cpp
+  ration_state.cpp
+  request_depth.cpp
+  roster.cpp
+  served_peers.cpp
+  standard_share.cpp
+  suppliers.cpp
+  wanted_pieces.cpp
+  window.cpp)
+target_include_directories(shoal_policy PUBLIC "${PROJECT_SOURCE_DIR}")
+target_link_libraries(shoal_policy PRIVATE shoal_warnings)

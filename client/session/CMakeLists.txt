@@ -1,0 +1,71 @@
+add_subdirectory(disk)
+
+add_library(shoal_session_plugins STATIC
+  abuse/damage_watch.cpp
+  abuse/place_keeper.cpp
+  fanout/equal_slots.cpp
+  fanout/eviction_shield.cpp
+  fanout/fan_out.cpp
+  fanout/have_batches.cpp
+  fanout/leecher_peer.cpp
+  fanout/origin_peer.cpp
+  fanout/rack_dialling.cpp
+  fanout/rack_key.cpp
+  fanout/receive_window.cpp
+  fanout/slot_peer.cpp
+  fanout/standard_peer.cpp
+  fanout/torrent_policy.cpp
+  internals/fading_rates.cpp
+  internals/send_hold.cpp
+  internals/udp_sockets.cpp
+  interop/added_places.cpp
+  interop/request_limits.cpp
+  interop/torrent_dialler.cpp
+  interop/transmission_nudge.cpp
+  interop/udp_receive_buffer.cpp
+  interop/utp_refusal.cpp
+  interop/utp_window.cpp
+  items/item_talk.cpp
+  small_torrents/first_dial.cpp
+  small_torrents/known_supplier.cpp
+  small_torrents/one_piece_peer.cpp
+  small_torrents/passive_close.cpp
+  small_torrents/upload_queue.cpp
+  transport/no_delay.cpp
+  transport/own_address.cpp
+  transport/plain_handshake.cpp
+  wire/connection.cpp
+  wire/wire.cpp)
+target_link_libraries(shoal_session_plugins
+  PUBLIC shoal_policy shoal_common LibtorrentRasterbar::torrent-rasterbar
+  PRIVATE shoal_warnings)
+# libtorrent hides the type information of the classes that internals/ uses.
+if(SHOAL_SANITIZE)
+  target_compile_options(shoal_session_plugins PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)
+endif()
+# It needs the kernel's own TCP header, which clashes with the C library's.
+set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+add_library(shoal_session STATIC
+  alert_translation.cpp
+  dormant/announcer.cpp
+  dormant/dormant_torrents.cpp
+  dormant/idle_torrents.cpp
+  dormant/tracker_exchange.cpp
+  dormant/udp_trackers.cpp
+  internals/certificate_lookup.cpp
+  items/dht_items.cpp
+  layer_waits.cpp
+  session_settings.cpp
+  session_torrents.cpp
+  torrent/piece_layers.cpp
+  torrent/torrent_control.cpp
+  torrent/torrent_params.cpp
+  torrent/torrent_status.cpp
+  torrent_plugins.cpp
+  torrent_session.cpp
+  trust.cpp)
+target_link_libraries(shoal_session
+  PUBLIC shoal_swarm
+  PRIVATE shoal_disk shoal_fetch shoal_magnet shoal_source shoal_session_plugins OpenSSL::Crypto shoal_warnings)
+target_precompile_headers(shoal_session PRIVATE <libtorrent/session.hpp> <libtorrent/alert_types.hpp>)

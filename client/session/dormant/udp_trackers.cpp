@@ -1,0 +1,185 @@
+#include "client/session/dormant/udp_trackers.hpp"
+
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "client/source/resolve.hpp"
+#include "common/base/error.hpp"
+#include "common/net/socket_address.hpp"
+
+namespace shoal::client {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::uint64_t kProtocol = 0x41727101980;
+constexpr auto kConnectionLasts = 60s;
+constexpr auto kRepeatAfter = 5s;
+constexpr auto kRequestTimeout = 30s;
+enum Action : std::uint32_t { kConnect = 0, kAnnounce = 1, kError = 3 };
+
+template <typename Number>
+void put(std::string& packet, Number number) {
+    for (std::size_t byte = sizeof(Number); byte-- > 0;)
+        packet += static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * byte) & 0xff);
+}
+
+std::uint64_t number_at(std::string_view packet, std::size_t at, std::size_t bytes) {
+    std::uint64_t number = 0;
+    for (const char byte : packet.substr(at, bytes)) number = number << 8 | static_cast<unsigned char>(byte);
+    return number;
+}
+
+int count_at(std::string_view packet, std::size_t at) {
+    return static_cast<int>(number_at(packet, at, 4) & 0x7fffffff);
+}
+
+std::uint32_t number_of(AnnounceEvent event) {
+    return event == AnnounceEvent::kStarted ? 2 : event == AnnounceEvent::kStopped ? 3 : 0;
+}
+
+}  // namespace
+
+std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet) {
+    constexpr std::size_t kHead = 8;
+    constexpr std::size_t kCounts = 20;
+    if (packet.size() < kHead) return std::nullopt;
+    const auto action = number_at(packet, 0, 4);
+    UdpTrackerPacket said;
+    said.transaction = static_cast<std::uint32_t>(number_at(packet, 4, 4));
+    if (action == kConnect && packet.size() >= 2 * kHead) {
+        said.connection = number_at(packet, kHead, 8);
+    } else if (action == kError) {
+        said.answer.why = packet.size() > kHead ? packet.substr(kHead) : "the tracker refuses";
+    } else if (action == kAnnounce && packet.size() >= kCounts) {
+        said.answer.interval = count_at(packet, 8);
+        said.answer.leechers = count_at(packet, 12);
+        said.answer.seeds = count_at(packet, 16);
+    } else {
+        return std::nullopt;
+    }
+    return said;
+}
+
+UdpTrackers::Id UdpTrackers::announce(const std::string& url, const Announcing& self,
+                                      const SeedAnnounce& announce, Clock::time_point now) {
+    const auto begin = url.find("://") + 3;
+    const auto path = std::min(url.find('/', begin), url.size());
+    std::string body(announce.info_hash.data(), announce.info_hash.size());
+    body += self.peer_id;
+    put<std::uint64_t>(body, announce.downloaded);
+    put<std::uint64_t>(body, 0);  // left
+    put<std::uint64_t>(body, announce.uploaded);
+    put<std::uint32_t>(body, number_of(announce.event));
+    put<std::uint32_t>(body, 0);  // the address that it comes from
+    put<std::uint32_t>(body, self.key);
+    put<std::uint32_t>(body, 0);  // peers
+    put<std::uint16_t>(body, self.port);
+    constexpr std::size_t kLongestPart = 255;
+    for (std::size_t at = path; at < url.size(); at += kLongestPart) {
+        const std::string part = url.substr(at, kLongestPart);
+        body += '\x02';
+        put<std::uint8_t>(body, static_cast<std::uint8_t>(part.size()));
+        body += part;
+    }
+    Id id = 0;
+    while (id == 0 || requests_.contains(id)) id = static_cast<Id>(random_());
+    requests_[id] = {url.substr(begin, path - begin), std::move(body), now, {}};
+    return id;
+}
+
+std::vector<UdpTrackers::Answer> UdpTrackers::step(Clock::time_point now) {
+    std::vector<Answer> answers;
+    receive(now, answers);
+    std::vector<std::string> failed;
+    for (auto& [id, request] : requests_) {
+        Tracker& tracker = trackers_[request.host];
+        try {
+            if (now - request.begun > kRequestTimeout)
+                throw Error(ExitCode::kNoPeer, request.host, "the tracker does not answer", "");
+            if (!connect(request.host, tracker, now) || now - request.sent < kRepeatAfter) continue;
+            request.sent = now;
+            std::string packet;
+            put<std::uint64_t>(packet, tracker.connection);
+            put<std::uint32_t>(packet, kAnnounce);
+            put<std::uint32_t>(packet, id);
+            send(*tracker.address, packet + request.body);
+        } catch (const Error& failure) {
+            TrackerAnswer answer;
+            answer.why = failure.what();
+            answers.push_back({id, std::move(answer)});
+            failed.push_back(request.host);  // it may have moved
+        }
+    }
+    for (const Answer& answer : answers) requests_.erase(answer.id);
+    for (const std::string& host : failed) trackers_.erase(host);
+    return answers;
+}
+
+bool UdpTrackers::connect(const std::string& host, Tracker& tracker, Clock::time_point now) {
+    if (!tracker.address) {
+        if (!tracker.lookup.valid())
+            tracker.lookup = std::async(std::launch::async, [host] { return resolve(host); });
+        if (tracker.lookup.wait_for(0s) != std::future_status::ready) return false;
+        tracker.address = tracker.lookup.get().front();
+    }
+    if (now < tracker.connected_until) return true;
+    if (tracker.connecting != 0 && now - tracker.asked < kRepeatAfter) return false;
+    tracker.asked = now;
+    tracker.connecting = static_cast<Id>(random_()) | 1;
+    std::string packet;
+    put<std::uint64_t>(packet, kProtocol);
+    put<std::uint32_t>(packet, kConnect);
+    put<std::uint32_t>(packet, tracker.connecting);
+    send(*tracker.address, packet);
+    return false;
+}
+
+void UdpTrackers::send(const Endpoint& to, const std::string& packet) {
+    FileDescriptor& socket = sockets_[to.address.is_v6()];
+    const SocketAddress address(to);
+    if (socket.get() < 0)
+        socket =
+            FileDescriptor(::socket(address.get()->sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    // What is lost is sent again.
+    ::sendto(socket.get(), packet.data(), packet.size(), 0, address.get(), address.size());
+}
+
+void UdpTrackers::receive(Clock::time_point now, std::vector<Answer>& answers) {
+    std::array<char, 1500> bytes{};
+    for (const auto& [is_v6, socket] : sockets_) {
+        while (true) {
+            sockaddr_storage from{};
+            socklen_t size = sizeof from;
+            const ssize_t got = ::recvfrom(socket.get(), bytes.data(), bytes.size(), 0,
+                                           reinterpret_cast<sockaddr*>(&from), &size);
+            if (got < 0) break;
+            take({bytes.data(), static_cast<std::size_t>(got)}, to_endpoint(from), now, answers);
+        }
+    }
+}
+
+void UdpTrackers::take(std::string_view packet, const Endpoint& from, Clock::time_point now,
+                       std::vector<Answer>& answers) {
+    std::optional<UdpTrackerPacket> said = parse_udp_tracker_packet(packet);
+    if (!said) return;
+    if (said->connection) {
+        for (auto& [host, tracker] : trackers_) {
+            if (tracker.connecting != said->transaction || tracker.address != from) continue;
+            tracker.connection = *said->connection;
+            tracker.connected_until = now + kConnectionLasts;
+            tracker.connecting = 0;
+            return;
+        }
+        return;
+    }
+    const auto request = requests_.find(said->transaction);
+    if (request == requests_.end() || trackers_[request->second.host].address != from) return;
+    requests_.erase(request);
+    answers.push_back({said->transaction, std::move(said->answer)});
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,237 @@
+#include "client/session/fanout/equal_slots.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <libtorrent/peer_connection.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/session/internals/request_queue.hpp"
+#include "client/session/internals/send_hold.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/wire.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+EqualSlots::EqualSlots(std::uint64_t self, std::uint64_t seed)
+    : served_(seed, std::bind_front(&EqualSlots::pieces_of, this)),
+      suppliers_(std::bind_front(&EqualSlots::has, this)),
+      imports_(self, suppliers_.wanted(),
+               {std::bind_front(&EqualSlots::has, this), std::bind_front(&EqualSlots::pieces_of, this)}) {}
+
+bool EqualSlots::has(policy::PeerId id, policy::PieceIndex piece) const {
+    const Peer& peer = peers_.at(id);
+    if (peer.connection.native_handle() == nullptr) return false;
+    return peer.announcing == piece || peer.connection.has_piece(to_libtorrent(piece));
+}
+
+std::uint32_t EqualSlots::pieces_of(policy::PeerId peer) const {
+    const auto native = peers_.at(peer).connection.native_handle();
+    return native == nullptr ? 0 : static_cast<std::uint32_t>(native->num_have_pieces());
+}
+
+std::uint32_t EqualSlots::median_pieces() const {
+    if (peers_.empty()) return 0;
+    std::vector<std::uint32_t> counts;
+    counts.reserve(peers_.size());
+    for (const auto& [id, peer] : peers_) counts.push_back(pieces_of(id));
+    const auto middle = counts.begin() + std::ssize(counts) / 2;
+    std::nth_element(counts.begin(), middle, counts.end());
+    return *middle;
+}
+
+bool EqualSlots::is_idle(policy::PeerId id) const {
+    const Peer& peer = peers_.at(id);
+    if (peer.import_id != 0 || served_.serves(id) || suppliers_.serves(id)) return false;
+    // An origin waits for the HAVE of each piece that it has shown.
+    if (peer.rations) return peer.connection.native_handle() != nullptr && !peer.connection.is_interesting();
+    // A peer without a piece may be waiting for the metadata.
+    return pieces_of(id) > 0;
+}
+
+void EqualSlots::begin(const policy::Layout& layout) {
+    suppliers_.begin(layout);
+    depth_.begin(layout);
+}
+
+policy::PeerId EqualSlots::add(const Connection& connection, std::uint8_t message_id) {
+    const policy::PeerId peer = next_++;
+    peers_.emplace(peer, Peer{connection, message_id});
+    suppliers_.joined(peer, message_id != 0);
+    if (message_id != 0) batches_.add(peer, connection);
+    return peer;
+}
+
+void EqualSlots::remove(policy::PeerId peer) {
+    served_.left(peer);
+    suppliers_.left(peer);
+    imports_.left(peer);
+    batches_.remove(peer);
+    peers_.erase(peer);
+    act();
+}
+
+void EqualSlots::mark_outsider(policy::PeerId peer, std::uint8_t import_id) {
+    peers_.at(peer).import_id = import_id;
+    imports_.outsider_joined(peer);
+    suppliers_.bar(peer, outsiders_barred_);
+}
+
+void EqualSlots::serve(policy::PeerId peer) {
+    served_.joined(peer);
+    served_.interested(peer, peers_.at(peer).connection.is_peer_interested());
+    act();
+}
+
+void EqualSlots::heard(policy::PeerId peer, Message message) {
+    peers_.at(peer).rations = false;
+    switch (message) {
+        case Message::kOffer:
+            suppliers_.offered(peer);
+            break;
+        case Message::kRevoke:
+            suppliers_.revoked(peer);
+            break;
+        case Message::kDecline:
+            served_.declined(peer);
+            break;
+        case Message::kWant:
+            served_.wants(peer);
+            break;
+        case Message::kStarve:
+            served_.starves(peer);
+            break;
+    }
+    act();
+}
+
+void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
+    Peer& peer = peers_.at(id);
+    // libtorrent is about to say that it is interested, and the peer waits for that.
+    const bool takes = peer.rations || (suppliers_.room() && !peer.connection.is_interesting());
+    if (takes && suppliers_.wanted().wants(piece)) batches_.release(id);
+    set_depth(id);
+    peer.announcing = piece;
+    served_.announced(id);
+    suppliers_.announced(id, piece);
+    imports_.announced(id, piece);
+    answer();
+    peer.announcing.reset();
+}
+
+void EqualSlots::set_depth(policy::PeerId id) {
+    const Peer& peer = peers_.at(id);
+    const auto native = peer.connection.native_handle();
+    if (native == nullptr || peer.message_id == 0) return;
+    std::uint16_t& desired = native.get()->*RequestQueue::kDesired;
+    const std::uint32_t most = native.get()->*RequestQueue::kMost;
+    desired = static_cast<std::uint16_t>(
+        std::min(depth_.blocks(desired, suppliers_.serving().size(), peers_.size()), most));
+}
+
+void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
+    suppliers_.asked(peer, piece);
+    depth_.asked({piece, start}, policy::TimePoint::clock::now());
+    limit_window(peers_.at(peer));
+    batches_.release(peer);
+}
+
+void EqualSlots::limit_window(Peer& peer) {
+    lt::tcp::socket* const socket = tcp_socket(peer.connection);
+    if (socket == nullptr || peer.message_id == 0) return;
+    peer.window.asks(socket->native_handle(), peer.connection.native_handle().get()->*RequestQueue::kDesired,
+                     suppliers_.serving().size());
+}
+
+void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
+    suppliers_.received(peer, piece, start);
+    imports_.received(peer);
+    batches_.turns().got_block();
+    depth_.received({piece, start}, policy::TimePoint::clock::now());
+    set_depth(peer);
+    answer();
+    // The last block of a piece: its HAVEs come next.
+    if (!suppliers_.wanted().lacks(piece) && !suppliers_.wanted().complete())
+        batches_.hold(std::bind_front(&EqualSlots::is_idle, this));
+}
+
+void EqualSlots::verified(policy::PieceIndex piece) {
+    suppliers_.verified(piece);
+    suppliers_.compare_with(median_pieces());
+    imports_.verified(piece);
+    served_.got_piece();
+    // libtorrent asks them for more now, and its tick may have put its own depth back.
+    for (const policy::PeerId supplier : suppliers_.serving()) set_depth(supplier);
+    act();
+    batches_.turns().got_piece();
+    send_haves();
+}
+
+void EqualSlots::tick() {
+    served_.tick();
+    suppliers_.tick();
+    imports_.tick();
+    act();
+    batches_.turns().tick();
+    send_haves();
+}
+
+void EqualSlots::send_haves() {
+    // A HAVE waits only for those of pieces that are on their way.
+    if (!suppliers_.awaits_blocks() || suppliers_.wanted().complete()) batches_.turns().all_are_due();
+    batches_.release_due();
+}
+
+void EqualSlots::ask_for_imports() {
+    if (const bool bar = imports_.divides(); std::exchange(outsiders_barred_, bar) != bar) {
+        for (const auto& [id, peer] : peers_) {
+            if (peer.import_id != 0) suppliers_.bar(id, bar);
+        }
+    }
+    for (const auto& [from, piece] : imports_.take_imports()) {
+        const Peer& peer = peers_.at(from);
+        send(peer.connection, wire::import_request(peer.import_id, piece));
+    }
+}
+
+void EqualSlots::act() {
+    for (const auto& change : served_.take_changes())
+        tell(change.peer, change.serve ? Message::kOffer : Message::kRevoke);
+    answer();
+}
+
+void EqualSlots::answer() {
+    ask_for_imports();
+    for (const auto& [peer, need] : suppliers_.take_answers()) {
+        switch (need) {
+            case policy::Suppliers::Need::kNone:
+                tell(peer, Message::kDecline);
+                break;
+            case policy::Suppliers::Need::kOne:
+                tell(peer, Message::kWant);
+                break;
+            case policy::Suppliers::Need::kUrgent:
+                tell(peer, Message::kStarve);
+                break;
+        }
+    }
+}
+
+void EqualSlots::tell(policy::PeerId to, Message message) {
+    const auto found = peers_.find(to);
+    if (found == peers_.end()) return;
+    Connection& connection = found->second.connection;
+    if (connection.native_handle() == nullptr || connection.is_disconnecting()) return;
+    SendHold one_packet(connection);
+    one_packet.hold();
+    send(connection, wire::slots(found->second.message_id, static_cast<std::uint8_t>(message)));
+    if (message == Message::kRevoke) send(connection, wire::choke());
+    if (message == Message::kOffer) unchoke(connection);
+    one_packet.release();
+    batches_.release(to);
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,103 @@
+#pragma once
+
+#include <cstdint>
+#include <libtorrent/peer_connection_handle.hpp>
+#include <optional>
+#include <unordered_map>
+
+#include "client/policy/rack_imports.hpp"
+#include "client/policy/request_depth.hpp"
+#include "client/policy/served_peers.hpp"
+#include "client/policy/suppliers.hpp"
+#include "client/session/fanout/have_batches.hpp"
+#include "client/session/fanout/receive_window.hpp"
+
+namespace shoal::client {
+
+/// Who serves whom among the hosts of a torrent, at this host: tells its neighbours what ServedPeers,
+/// Suppliers and RackImports decide. On libtorrent's network thread alone.
+///
+/// To libtorrent nobody is choked here. A host asks a neighbour for blocks only after it was offered a slot
+/// and took it: until then it hides the neighbour's UNCHOKE from its own libtorrent.
+class EqualSlots {
+  public:
+    using Connection = libtorrent::peer_connection_handle;
+    /// The one byte of a "shoal_slots" message (BEP 10).
+    enum class Message : std::uint8_t {
+        kOffer = 0,    ///< you have a slot; an UNCHOKE follows
+        kRevoke = 1,   ///< you have none; a CHOKE follows
+        kDecline = 2,  ///< I need none now
+        kWant = 3,     ///< I need one
+        kStarve = 4    ///< the same, and nobody has offered me a free one
+    };
+
+    /// @param self  the number by which the hosts of its rack know this one
+    EqualSlots(std::uint64_t self, std::uint64_t seed);
+
+    /// Once the manifest is here.
+    void begin(const policy::Layout& layout);
+    /// @param message_id  what its handshake calls the message; 0: it does not know it
+    policy::PeerId add(const Connection& connection, std::uint8_t message_id);
+    void remove(policy::PeerId peer);
+    /// The peer is in another rack. @param import_id  what its handshake calls "shoal_import"
+    void mark_outsider(policy::PeerId peer, std::uint8_t import_id);
+    /// The peer is an origin that rations: it serves without slots until it speaks of them.
+    void mark_rationing(policy::PeerId peer) { peers_.at(peer).rations = true; }
+    [[nodiscard]] bool rations(policy::PeerId peer) const { return peers_.at(peer).rations; }
+    /// From now on it needs a slot here.
+    void serve(policy::PeerId peer);
+    /// It was served without one until now.
+    void revoke(policy::PeerId peer) { tell(peer, Message::kRevoke); }
+    void heard(policy::PeerId peer, Message message);
+    /// The peer sent a HAVE, which libtorrent has not seen yet.
+    void announced(policy::PeerId peer, policy::PieceIndex piece);
+    /// Before libtorrent asks the peer for blocks: sets for how many.
+    void set_depth(policy::PeerId peer);
+    /// @param start  of the block, bytes
+    void asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start);
+    void received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start);
+    /// libtorrent has just written its HAVEs.
+    void verified(policy::PieceIndex piece);
+    /// About once a second.
+    void tick();
+    /// Gives away free slots, and tells the peers what changed.
+    void act();
+
+    [[nodiscard]] policy::ServedPeers& served() { return served_; }
+    [[nodiscard]] policy::Suppliers& suppliers() { return suppliers_; }
+    [[nodiscard]] policy::RackImports& imports() { return imports_; }
+    [[nodiscard]] HaveBatches& batches() { return batches_; }
+    [[nodiscard]] bool in_use() const { return !peers_.empty(); }
+
+  private:
+    struct Peer {
+        Connection connection;
+        std::uint8_t message_id;
+        std::uint8_t import_id = 0;  ///< not 0: it is in another rack
+        bool rations = false;
+        std::optional<policy::PieceIndex> announcing = std::nullopt;  ///< during announced()
+        ReceiveWindow window{};
+    };
+    [[nodiscard]] bool has(policy::PeerId peer, policy::PieceIndex piece) const;
+    [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
+    [[nodiscard]] std::uint32_t median_pieces() const;
+    [[nodiscard]] bool is_idle(policy::PeerId peer) const;
+    /// To the idle neighbours whose turn it is.
+    void send_haves();
+    void limit_window(Peer& peer);
+    /// Less work than act(), for each block.
+    void answer();
+    void ask_for_imports();
+    void tell(policy::PeerId peer, Message message);
+
+    std::unordered_map<policy::PeerId, Peer> peers_;
+    policy::PeerId next_ = 1;
+    policy::ServedPeers served_;
+    policy::Suppliers suppliers_;
+    policy::RackImports imports_;
+    bool outsiders_barred_ = false;
+    policy::RequestDepth depth_;
+    HaveBatches batches_;
+};
+
+}  // namespace shoal::client

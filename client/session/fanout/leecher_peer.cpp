@@ -1,0 +1,202 @@
+#include "client/session/fanout/leecher_peer.hpp"
+
+#include <algorithm>
+#include <libtorrent/bdecode.hpp>
+#include <libtorrent/entry.hpp>
+#include <libtorrent/error_code.hpp>
+#include <libtorrent/peer_connection.hpp>
+#include <utility>
+
+#include "client/session/fanout/rack_key.hpp"
+#include "client/session/fanout/slot_peer.hpp"
+#include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/wire.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+void LeecherPeer::add_handshake(lt::entry& handshake) {
+    const auto torrent = torrent_.lock();
+    offered_ = torrent != nullptr && torrent->wants_everything();
+    if (!offered_) return;
+    lt::entry& ours = handshake[std::string(wire::kHandshakeKey)];
+    ours = lt::entry(lt::entry::dictionary_type{});
+    rack_key::add(ours, torrent->racks().rack(), torrent->self());
+}
+
+bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
+    const auto torrent = torrent_.lock();
+    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
+    if (torrent == nullptr || !theirs || !offered_) return false;
+    // A second extended handshake (BEP 10 allows it) changes nothing here.
+    if (met_) return true;
+    met_ = true;
+    torrent->neighbours().met();
+    grace_.give();
+    const auto ration = theirs.dict_find_int(std::string(wire::kRationKey));
+    if (!ration) {
+        const std::string_view rack = rack_key::of(theirs);
+        if (!rack.empty() && !torrent->racks().rack().empty())
+            neighbour_ =
+                torrent->racks().joined(connection_, rack, rack_key::host_of(theirs), TorrentPolicy::now());
+        return true;
+    }
+    link_.emplace(true, TorrentPolicy::now());
+    const std::uint8_t message = message_id(handshake, wire::kOriginsMessage);
+    torrent->origin_is(connection_, message, static_cast<policy::OriginId>(ration.int_value()));
+    return true;
+}
+
+void LeecherPeer::on_disconnect(const lt::error_code&) {
+    const auto torrent = torrent_.lock();
+    if (torrent != nullptr && link_ && link_->rationed()) torrent->origin_is(connection_, 0, std::nullopt);
+    if (torrent != nullptr && neighbour_) torrent->racks().left(*neighbour_);
+    want(false);
+    if (torrent != nullptr && met_) torrent->neighbours().parted();
+    met_ = false;
+    neighbour_.reset();
+    link_.reset();
+}
+
+void LeecherPeer::want(bool now) {
+    const auto torrent = torrent_.lock();
+    if (torrent == nullptr || !met_ || std::exchange(wanted_, now) == now) return;
+    torrent->neighbours().wants(now);
+}
+
+bool LeecherPeer::on_unchoke() {
+    const auto torrent = torrent_.lock();
+    const auto native = connection_.native_handle();
+    // Without this libtorrent reserves many pieces of a fast peer at once, which nobody else may bring then.
+    if (met_ && torrent != nullptr && native != nullptr)
+        native->prefer_contiguous_blocks(torrent->blocks_at_once());
+    return false;
+}
+
+bool LeecherPeer::on_interested() {
+    want(true);
+    return false;
+}
+
+bool LeecherPeer::on_not_interested() {
+    want(false);
+    return false;
+}
+
+bool LeecherPeer::on_cancel(const lt::peer_request&) {
+    answered();
+    return false;
+}
+
+void LeecherPeer::sent_piece(const lt::peer_request&) {
+    answered();
+}
+
+void LeecherPeer::answered() {
+    unanswered_ = std::max(unanswered_ - 1, 0);
+}
+
+void LeecherPeer::sent_have(lt::piece_index_t) {
+    const bool idle = unanswered_ == 0 && !connection_.is_choked() && connection_.is_peer_interested();
+    if (met_ && idle && SlotPeer::may_ask(connection_)) unchoke(connection_);
+}
+
+void LeecherPeer::sent_choke() {
+    unanswered_ = 0;
+    grace_.choked(TorrentPolicy::now());
+}
+
+void LeecherPeer::heard_have() {
+    const policy::TimePoint now = TorrentPolicy::now();
+    if (link_) link_->heard(now);
+    const auto torrent = torrent_.lock();
+    if (torrent != nullptr && met_) pulse_.beat(now, torrent->neighbours().heard_have());
+}
+
+void LeecherPeer::heard() {
+    const policy::TimePoint now = TorrentPolicy::now();
+    if (link_) link_->heard(now);
+    const auto torrent = torrent_.lock();
+    if (torrent != nullptr && met_) pulse_.heard(now, torrent->neighbours().haves());
+}
+
+bool LeecherPeer::on_have(lt::piece_index_t) {
+    heard_have();
+    return false;
+}
+
+bool LeecherPeer::on_request(const lt::peer_request&) {
+    heard();
+    if (!connection_.is_choked()) ++unanswered_;
+    return false;
+}
+
+bool LeecherPeer::shown_everything() {
+    if (!link_ || !link_->rationed()) return false;
+    if (link_->swallow_have_all()) return true;
+    if (const auto torrent = torrent_.lock()) torrent->origin_is(connection_, 0, std::nullopt);
+    return false;
+}
+
+bool LeecherPeer::on_bitfield(const lt::bitfield&) {
+    return shown_everything();
+}
+
+bool LeecherPeer::on_have_all() {
+    return shown_everything();
+}
+
+bool LeecherPeer::on_allowed_fast(lt::piece_index_t) {
+    return link_ && link_->swallow_shortcuts();
+}
+
+bool LeecherPeer::on_piece(const lt::peer_request& block, lt::span<const char>) {
+    heard();
+    if (const auto torrent = torrent_.lock(); torrent != nullptr && met_)
+        torrent->received_block(block.length);
+    return false;
+}
+
+bool LeecherPeer::silent(const Neighbours& neighbours) const {
+    // An origin speaks when it is our turn, and who has all that it wants (BEP 21) has nothing more to say.
+    if (link_ || connection_.is_seed() || connection_.upload_only()) return false;
+    return neighbours.silent(pulse_, TorrentPolicy::now());
+}
+
+bool LeecherPeer::can_disconnect(const lt::error_code& why) {
+    if (why == lt::errors::too_many_requests_when_choked) {
+        const auto torrent = torrent_.lock();
+        return torrent == nullptr || !torrent->neighbours().forgive(grace_, TorrentPolicy::now());
+    }
+    // When a HAVE makes a peer a seed, libtorrent asks whether it is of any use before it looks whether this
+    // host lacks that piece.
+    if (why == lt::errors::uninteresting_upload_peer && connection_.is_seed()) return false;
+    if (!link_ || !link_->keep()) return true;
+    return why != lt::errors::uninteresting_upload_peer && why != lt::errors::timed_out_no_interest &&
+           why != lt::errors::timed_out_no_request;
+}
+
+void LeecherPeer::tick() {
+    const auto torrent = torrent_.lock();
+    if (torrent == nullptr) return;
+    if (neighbour_ && torrent->racks().is_too_many(*neighbour_)) {
+        hang_up(connection_, lt::errors::too_many_connections);
+        return;
+    }
+    if (silent(torrent->neighbours())) {
+        hang_up(connection_, lt::errors::timed_out_inactivity);
+        return;
+    }
+    // libtorrent fills slots that came free every few seconds.
+    if (connection_.is_choked() && connection_.is_peer_interested()) connection_.maybe_unchoke_this_peer();
+    if (!link_) return;
+    if (link_->rationed() && !torrent->wants_everything()) {
+        torrent->reconnect_as_standard(connection_);
+        return;
+    }
+    if (link_->distrust(TorrentPolicy::now(), torrent->idle_since(connection_.remote().address())))
+        torrent->reconnect_as_standard(connection_);
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,175 @@
+#include "client/session/fanout/slot_peer.hpp"
+
+#include <libtorrent/bdecode.hpp>
+#include <libtorrent/entry.hpp>
+#include <libtorrent/peer_request.hpp>
+#include <string>
+#include <utility>
+
+#include "client/session/fanout/rack_key.hpp"
+#include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/wire.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+SlotPeer* SlotPeer::of(const lt::peer_connection_handle& connection) {
+    if (connection.native_handle() == nullptr) return nullptr;
+    // Found by its name, so it is one. The handle has no other way to it.
+    return const_cast<SlotPeer*>(static_cast<const SlotPeer*>(connection.find_plugin(kType)));
+}
+
+bool SlotPeer::may_ask(const lt::peer_connection_handle& connection) {
+    const SlotPeer* peer = of(connection);
+    EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
+    return slots == nullptr || !peer->equal_ || peer->rations_ || slots->served().serves(*peer->id_);
+}
+
+void SlotPeer::release(const lt::peer_connection_handle& connection) {
+    SlotPeer* peer = of(connection);
+    EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
+    if (slots == nullptr || !peer->equal_ || !std::exchange(peer->rations_, false)) return;
+    slots->revoke(*peer->id_);
+    slots->serve(*peer->id_);
+}
+
+EqualSlots* SlotPeer::slots() const {
+    const auto torrent = torrent_.lock();
+    return torrent == nullptr ? nullptr : torrent->equal_slots();
+}
+
+policy::PeerId SlotPeer::id(EqualSlots& slots) {
+    if (!id_) id_ = slots.add(connection_, 0);
+    return *id_;
+}
+
+void SlotPeer::add_handshake(lt::entry& handshake) {
+    const auto torrent = torrent_.lock();
+    if (torrent == nullptr || !torrent->wants_everything()) return;
+    handshake["m"][std::string(wire::kSlotsMessage)] = std::int64_t{wire::kSlotsId};
+    handshake["m"][std::string(wire::kImportMessage)] = std::int64_t{wire::kImportId};
+    rations_ = torrent->ration() != nullptr && !torrent->ration()->released();
+}
+
+bool SlotPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
+    const auto torrent = torrent_.lock();
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || equal_ || !torrent->wants_everything()) return true;
+    const std::uint8_t message = message_id(handshake, wire::kSlotsMessage);
+    if (message == 0) return true;
+    equal_ = true;
+    if (id_) slots->remove(*id_);
+    id_ = slots->add(connection_, message);
+    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
+    if (theirs && theirs.dict_find_int(std::string(wire::kRationKey))) slots->mark_rationing(*id_);
+    const std::string_view rack = rack_key::of(theirs);
+    const std::uint8_t import_id = message_id(handshake, wire::kImportMessage);
+    if (import_id != 0 && !rack.empty() && !torrent->racks().rack().empty()) {
+        if (rack == torrent->racks().rack())
+            slots->imports().mate_joined(*id_, rack_key::host_of(theirs));
+        else
+            slots->mark_outsider(*id_, import_id);
+    }
+    torrent->chooses();
+    if (!rations_) slots->serve(*id_);
+    return true;
+}
+
+void SlotPeer::on_disconnect(const lt::error_code&) {
+    EqualSlots* slots = this->slots();
+    if (slots != nullptr && id_) slots->remove(*id_);
+    id_.reset();
+    equal_ = false;
+}
+
+bool SlotPeer::on_unchoke() {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->set_depth(*id_);
+    return !slots->rations(*id_) && !slots->suppliers().serves(*id_);
+}
+
+bool SlotPeer::interested(bool now) {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->served().interested(*id_, now);
+    slots->act();
+    return false;
+}
+
+bool SlotPeer::on_have(lt::piece_index_t piece) {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->announced(*id_, from_libtorrent(piece));
+    return false;
+}
+
+bool SlotPeer::announced_many() {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->suppliers().announced_many(*id_);
+    slots->imports().announced_many();
+    return false;
+}
+
+bool SlotPeer::on_allowed_fast(lt::piece_index_t piece) {
+    EqualSlots* slots = this->slots();
+    return equal_ && (slots == nullptr || !slots->imports().awaits({*id_, from_libtorrent(piece)}));
+}
+
+bool SlotPeer::on_request(const lt::peer_request&) {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_) return false;
+    slots->served().asked(*id_);
+    slots->batches().release(*id_);
+    return false;
+}
+
+void SlotPeer::sent_piece(const lt::peer_request&) {
+    EqualSlots* slots = this->slots();
+    if (slots != nullptr && equal_) slots->batches().release(*id_);
+}
+
+bool SlotPeer::on_piece(const lt::peer_request& block, lt::span<const char>) {
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr) return false;
+    slots->received(id(*slots), from_libtorrent(block.piece), static_cast<std::uint32_t>(block.start));
+    return false;
+}
+
+bool SlotPeer::on_reject(const lt::peer_request& block) {
+    if (EqualSlots* slots = this->slots())
+        slots->suppliers().refused(id(*slots), from_libtorrent(block.piece));
+    return false;
+}
+
+void SlotPeer::sent_request(const lt::peer_request& block) {
+    if (EqualSlots* slots = this->slots())
+        slots->asked(id(*slots), from_libtorrent(block.piece), static_cast<std::uint32_t>(block.start));
+}
+
+void SlotPeer::allow(policy::PieceIndex piece) {
+    // A peer that asks and never reads must not fill this host's memory with answers.
+    constexpr int kLongestBacklog = 1 << 20;
+    if (connection_.native_handle()->send_buffer_size() < kLongestBacklog)
+        send(connection_, wire::allowed_fast(piece));
+}
+
+bool SlotPeer::on_extended(int length, int message, lt::span<const char> body) {
+    if (message == wire::kImportId) {
+        const auto piece = wire::parse_import_request({body.data(), static_cast<std::size_t>(body.size())});
+        if (equal_ && piece && body.size() == length) allow(*piece);
+        return true;
+    }
+    if (message != wire::kSlotsId) return false;
+    EqualSlots* slots = this->slots();
+    if (slots == nullptr || !equal_ || length != 1 || body.size() != 1) return true;
+    const auto kind = static_cast<std::uint8_t>(body[0]);
+    if (kind > static_cast<std::uint8_t>(EqualSlots::Message::kStarve)) return true;
+    slots->heard(*id_, static_cast<EqualSlots::Message>(kind));
+    return true;
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,311 @@
+#include "client/session/fanout/torrent_policy.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <libtorrent/download_priority.hpp>
+#include <libtorrent/torrent_info.hpp>
+#include <libtorrent/torrent_status.hpp>
+
+#include "client/session/fanout/leecher_peer.hpp"
+#include "client/session/fanout/origin_peer.hpp"
+#include "client/session/fanout/slot_peer.hpp"
+#include "client/session/fanout/standard_peer.hpp"
+#include "client/session/internals/fading_rates.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/wire.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+namespace {
+
+policy::Layout layout_of(const lt::torrent_info& info) {
+    const auto last = info.last_piece();
+    return {static_cast<std::uint32_t>(info.num_pieces()), static_cast<std::uint32_t>(info.piece_length()),
+            static_cast<std::uint32_t>(info.piece_size(last))};
+}
+
+policy::HostId host_of(const lt::peer_connection_handle& peer) {
+    return std::hash<std::string>()(peer.remote().address().to_string());
+}
+
+/// Whom so many hosts serve gets as much as the others: of a hundred hosts those with fewer were last.
+constexpr int kEnoughNeighbours = 22;
+/// Less is over before more neighbours are found.
+constexpr int kManyPieces = 32;
+
+}  // namespace
+
+TorrentPolicy::TorrentPolicy(lt::torrent_handle torrent, std::shared_ptr<const FanOutOptions> options,
+                             policy::OriginId self, std::uint64_t seed, std::shared_ptr<FanOutView> view,
+                             std::shared_ptr<Uplink> uplink)
+    : torrent_(std::move(torrent)),
+      options_(std::move(options)),
+      self_(self),
+      seed_(seed),
+      neighbours_(options_->neighbour_silence),
+      racks_(torrent_, options_->rack, self, options_->neighbours, now()),
+      view_(std::move(view)),
+      uplink_(std::move(uplink)),
+      idle_since_(now()) {}
+
+void TorrentPolicy::on_files_checked() {
+    // libtorrent 2.0.11 also calls this when it adds the plugin, before it knows which pieces are there.
+    if (!checking_) begin();
+}
+
+void TorrentPolicy::begin() {
+    // A torrent that was downloaded here is checked once, before it is complete: it never rations.
+    if (checked_) return;
+    checked_ = true;
+    begin_slots();
+    idle_since_ = now();
+    const auto info = torrent_.torrent_file();
+    const bool one_piece = info != nullptr && info->num_pieces() == 1;
+    // The whole status is much to ask for, of thousands of small torrents.
+    complete_from_start_ = one_piece ? torrent_.have_piece(info->last_piece())
+                                     : torrent_.status(lt::status_flags_t{}).is_seeding;
+    if (!options_->ration || info == nullptr) return;
+    rations_ = complete_from_start_ && info->num_pieces() > 1;
+    if (!complete_from_start_ && options_->short_trips && info->num_pieces() >= kManyPieces) racks_.search();
+    if (info->num_pieces() == 1) {
+        one_piece_ = std::make_shared<OnePieceSwarm>();
+        one_piece_->queue = uplink_->queue;
+    }
+}
+
+std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection& connection) {
+    if (connection.type() != lt::connection_type::bittorrent) return nullptr;
+    connections_.push_back(connection);
+    if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
+    use_equal_slots(connection);
+    if (rations_) {
+        if (ration_ == nullptr) {
+            const auto info = torrent_.torrent_file();
+            ration_ = std::make_unique<policy::Ration>(layout_of(*info), self_, seed_, options_->rationing,
+                                                       uplink_->window, [this] { send_decisions(); });
+            publish();
+        }
+        return std::make_shared<OriginPeer>(connection, weak_from_this());
+    }
+    if (one_piece_ != nullptr)
+        Connection(connection).add_extension(std::make_shared<OnePiecePeer>(connection, one_piece_));
+    if (complete_from_start_ || distrusted_.count(connection.remote().address()) != 0) return nullptr;
+    if (options_->ration)
+        Connection(connection).add_extension(std::make_shared<StandardPeer>(connection, weak_from_this()));
+    return std::make_shared<LeecherPeer>(connection, weak_from_this());
+}
+
+void TorrentPolicy::ration_beside_large_ones() {
+    // While others ration, libtorrent chokes nobody. The queue of slots would send it to all peers at once.
+    constexpr auto kTwoTicks = std::chrono::seconds(2);
+    if (one_piece_ == nullptr || !complete_from_start_ || now() - uplink_->large_rationed > kTwoTicks) return;
+    one_piece_ = nullptr;
+    rations_ = true;
+}
+
+void TorrentPolicy::use_equal_slots(const Connection& connection) {
+    const bool seeds = complete_from_start_ && !rations_;
+    const bool distrusted = distrusted_.count(connection.remote().address()) != 0;
+    if (!options_->short_trips || one_piece_ != nullptr || seeds || distrusted) return;
+    if (slots_ == nullptr) {
+        slots_ = std::make_unique<EqualSlots>(self_, seed_);
+        begin_slots();
+    }
+    Connection(connection).add_extension(std::make_shared<SlotPeer>(connection, weak_from_this()));
+}
+
+void TorrentPolicy::begin_slots() {
+    const auto info = torrent_.torrent_file();
+    if (slots_ == nullptr || info == nullptr) return;
+    slots_->begin(layout_of(*info));
+    for (const lt::piece_index_t piece : info->piece_range()) {
+        if (torrent_.have_piece(piece)) slots_->suppliers().verified(from_libtorrent(piece));
+    }
+}
+
+void TorrentPolicy::on_piece_failed(lt::piece_index_t piece) {
+    if (slots_ != nullptr) slots_->suppliers().failed(from_libtorrent(piece));
+}
+
+policy::PeerId TorrentPolicy::add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
+                                       std::uint8_t dont_have_id, std::string_view rack) {
+    const policy::PeerId id = next_peer_++;
+    peers_.emplace(id, Peer{connection, told, dont_have_id});
+    ration_->peer_joined(id, kind, group_of(rack), now(), host_of(connection));
+    act();
+    return id;
+}
+
+std::uint32_t TorrentPolicy::group_of(std::string_view rack) {
+    if (rack.empty()) return 0;
+    const auto next = static_cast<std::uint32_t>(groups_.size() + 1);
+    return groups_.try_emplace(std::string(rack), next).first->second;
+}
+
+void TorrentPolicy::remove_peer(policy::PeerId peer) {
+    if (const auto gone = peers_.extract(peer)) shield_.forget(gone.mapped().connection);
+    ration_->peer_left(peer, now());
+    act();
+    publish();  // without peers there are no more ticks
+}
+
+void TorrentPolicy::act() {
+    send_decisions();
+    uplink_->window->tell();
+}
+
+void TorrentPolicy::send_decisions() {
+    using What = policy::Ration::Action::What;
+    for (const auto& action : ration_->take_actions()) {
+        const auto found = peers_.find(action.peer);
+        if (found == peers_.end()) continue;
+        Peer& peer = found->second;
+        if (peer.connection.native_handle() == nullptr || peer.connection.is_disconnecting()) continue;
+        switch (action.what) {
+            case What::kOffer:
+                shield_.protect(peer.connection);
+                send(peer.connection, wire::have(action.piece));
+                unchoke(peer.connection);
+                break;
+            case What::kWithdraw:
+                if (peer.dont_have_id != 0)
+                    send(peer.connection, wire::dont_have(peer.dont_have_id, action.piece));
+                break;
+            case What::kRelease:
+                shield_.forget(peer.connection);
+                SlotPeer::release(peer.connection);
+                if (peer.told) send(peer.connection, wire::have_all());
+                break;
+            case What::kChoke:
+                peer.connection.choke_this_peer();
+                break;
+            case What::kUnchoke:
+                peer.connection.maybe_unchoke_this_peer();
+                break;
+        }
+    }
+}
+
+void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
+    idle_since_ = now();
+    for (const Origin& origin : origins_) uplink_->origins_at_work[origin.address] = idle_since_;
+    if (slots_ != nullptr) slots_->verified(from_libtorrent(piece));
+    const auto info = torrent_.torrent_file();
+    if (!first_block_ || !on_first_piece_ || info == nullptr || one_piece_ != nullptr) return;
+    // A clock may be coarser than a piece.
+    const auto took = std::max<policy::Duration>(now() - *first_block_, std::chrono::microseconds(100));
+    const double pieces = static_cast<double>(received_) / info->piece_length();
+    std::exchange(on_first_piece_, nullptr)(pieces / std::chrono::duration<double>(took).count());
+    find_more_neighbours();
+}
+
+void TorrentPolicy::find_more_neighbours() {
+    if (!options_->short_trips || !options_->rack.empty()) return;
+    if (torrent_.torrent_file()->num_pieces() < kManyPieces) return;
+    // The limit is the owner's where it is not what hosts begin with.
+    if (torrent_.max_connections() != static_cast<int>(options_->neighbours.connections)) return;
+    if (torrent_.status(lt::status_flags_t{}).num_connections >= kEnoughNeighbours) return;
+    // Who announces last is in nobody's list, and who announces first has a list of almost nobody.
+    torrent_.set_max_connections(kEnoughNeighbours);
+    torrent_.force_reannounce(0, -1, lt::torrent_handle::ignore_min_interval);
+}
+
+int TorrentPolicy::blocks_at_once() const {
+    constexpr int kBlock = 16 << 10;
+    const auto info = options_->short_trips ? torrent_.torrent_file() : nullptr;
+    return info == nullptr ? 0 : (info->piece_length() + kBlock - 1) / kBlock;
+}
+
+void TorrentPolicy::on_state(lt::torrent_status::state_t state) {
+    using Status = lt::torrent_status;
+    checking_ = state == Status::checking_resume_data || state == Status::checking_files;
+    downloads_ = state == Status::downloading || state == Status::downloading_metadata;
+}
+
+bool TorrentPolicy::idles() {
+    const bool had_some = !connections_.empty();
+    std::erase_if(connections_, [](const Connection& connection) {
+        return connection.native_handle() == nullptr || connection.is_disconnecting();
+    });
+    // What the last ones were sent is still to be counted.
+    return !downloads_ && !had_some;
+}
+
+void TorrentPolicy::tick() {
+    if (idles()) return end_fading_rates(torrent_);
+    if (ration_ != nullptr) {
+        ration_->tick(now());
+        act();
+    }
+    if (slots_ != nullptr && slots_->in_use()) {
+        slots_->tick();
+        uplink_->choose();
+    }
+    const lt::torrent_status status = torrent_.status(lt::status_flags_t{});
+    if (!complete_from_start_) racks_.limit(status.num_connections, now());
+    publish(pieces_sent(status.total_payload_upload));
+}
+
+void TorrentPolicy::origin_is(const Connection& connection, std::uint8_t message_id,
+                              std::optional<policy::OriginId> origin) {
+    origins_.erase(std::remove_if(origins_.begin(), origins_.end(),
+                                  [&](const Origin& o) { return o.connection == connection; }),
+                   origins_.end());
+    if (origin) origins_.push_back({connection, connection.remote().address(), message_id, *origin});
+    tell_origins();
+}
+
+policy::TimePoint TorrentPolicy::idle_since(const lt::address& origin) const {
+    const auto other = uplink_->origins_at_work.find(origin);
+    return other == uplink_->origins_at_work.end() ? idle_since_ : std::max(idle_since_, other->second);
+}
+
+bool TorrentPolicy::wants_everything() const {
+    const auto priorities = torrent_.get_piece_priorities();
+    return std::find(priorities.begin(), priorities.end(), lt::dont_download) == priorities.end();
+}
+
+void TorrentPolicy::tell_origins() {
+    for (const Origin& to : origins_) {
+        if (to.message_id == 0) continue;
+        std::vector<policy::OriginId> others;
+        for (const Origin& other : origins_) {
+            if (other.id != to.id) others.push_back(other.id);
+        }
+        send(to.connection, wire::origins(to.message_id, others));
+    }
+}
+
+void TorrentPolicy::reconnect_as_standard(const Connection& connection) {
+    const lt::tcp::endpoint remote = connection.remote();
+    distrusted_.insert(remote.address());
+    const bool outgoing = connection.is_outgoing();
+    hang_up(connection, lt::errors::timed_out_inactivity);
+    // Of an incoming connection only the peer knows where it listens; the tracker will say.
+    if (outgoing) torrent_.connect_peer(remote);
+}
+
+double TorrentPolicy::pieces_sent(std::int64_t uploaded) {
+    const auto info = torrent_.torrent_file();
+    if (info == nullptr) return 0;
+    const std::int64_t since = uploaded - std::exchange(uploaded_, uploaded);
+    return static_cast<double>(std::max<std::int64_t>(since, 0)) / info->piece_length();
+}
+
+void TorrentPolicy::publish(double pieces_sent) {
+    (one_piece_ != nullptr ? uplink_->single_pieces_sent : uplink_->pieces_sent) += pieces_sent;
+    const Lock lock(view_->mutex);
+    if (ration_ != nullptr) {
+        view_->ration = ration_->status();
+        if (!view_->ration->released) uplink_->choose();
+        if (!view_->ration->released && torrent_.torrent_file()->num_pieces() > 1)
+            uplink_->large_rationed = now();
+    }
+    view_->rationing_origins = static_cast<int>(origins_.size());
+    for (const Origin& origin : origins_)
+        view_->origins_at_work = std::max(view_->origins_at_work, idle_since(origin.address));
+}
+
+}  // namespace shoal::client

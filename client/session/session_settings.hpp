@@ -1,0 +1,37 @@
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <libtorrent/fwd.hpp>
+#include <memory>
+
+#include "client/session/disk/disk_times.hpp"
+#include "client/swarm/network_profile.hpp"
+#include "client/swarm/session_profile.hpp"
+
+/// Inside client/session only: the one place where a profile becomes libtorrent's settings.
+namespace shoal::client {
+
+/// @param times  what the session's disk counts
+/// @param refused  see UtpRefusal
+libtorrent::session_params make_session_params(
+    const SessionProfile& profile,
+    const std::shared_ptr<disk::DiskTimes>& times = std::make_shared<disk::DiskTimes>(),
+    const std::shared_ptr<std::atomic<bool>>& refused = nullptr);
+
+/// libtorrent dials until it has as many connections as its limit says, and takes more from those who dial
+/// us.
+/// @param connections  all of a torrent's, whoever dialled
+/// @return the limit for that
+int torrent_limit(const NetworkProfile& network, int connections);
+
+/// The same for all torrents together. A fifth of the open files stays for content: otherwise strangers who
+/// only dial could keep it from being written. Of a low limit more stays, for what the process needs anyway.
+/// @param open_files  how many the process may have
+int session_limit(const NetworkProfile& network, int connections, std::size_t open_files);
+
+/// Puts every peer, also one on a private or loopback address, under the global limits and upload slots, and
+/// takes as many from those who dial us as the network's profile says.
+void reset_peer_classes(libtorrent::session& session, const NetworkProfile& network);
+
+}  // namespace shoal::client

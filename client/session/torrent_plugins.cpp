@@ -1,0 +1,50 @@
+#include "client/session/torrent_plugins.hpp"
+
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_info.hpp>
+
+#include "client/session/interop/request_limits.hpp"
+#include "client/session/interop/transmission_nudge.hpp"
+#include "client/session/small_torrents/first_dial.hpp"
+#include "client/session/small_torrents/known_supplier.hpp"
+#include "client/session/small_torrents/passive_close.hpp"
+#include "client/session/transport/no_delay.hpp"
+#include "client/session/transport/plain_handshake.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+void add_torrent_plugins(lt::session& session, const NetworkProfile& network, Encryption encryption,
+                         const PluginNews& news) {
+    using Torrent = const lt::torrent_handle&;
+    using Data = lt::client_data_t;
+    session.add_extension([one = std::make_shared<NoDelay>()](Torrent, Data) { return one; });
+    session.add_extension([one = std::make_shared<PassiveClose>()](Torrent, Data) { return one; });
+    session.add_extension([](Torrent, Data) { return std::make_shared<TransmissionNudge>(); });
+    session.add_extension([between_hosts = network.request_queue](Torrent, Data) {
+        return std::make_shared<RequestLimits>(between_hosts);
+    });
+    session.add_extension([log = news.blocks, percent = network.incoming_percent](Torrent torrent, Data) {
+        return std::make_shared<PlaceKeeper>(torrent, percent, log);
+    });
+    session.add_extension(
+        [log = news.damage](Torrent torrent, Data) { return std::make_shared<DamageWatch>(torrent, log); });
+    session.add_extension(
+        [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
+    if (network.short_trips) {
+        session.add_extension([others = std::make_shared<TinyTorrents>()](Torrent torrent, Data) {
+            return FirstDial::of(torrent, others);
+        });
+        // Before PlainHandshake, which would dial a wrong guess a second time.
+        session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
+            return KnownSupplier::of(torrent, others);
+        });
+    }
+    if (encryption != Encryption::kAllowed) return;
+    session.add_extension([always = network.plain_handshake](Torrent torrent, Data) {
+        // It leads to v2 at once, where a link with a wrong v2 hash would find nobody.
+        return std::make_shared<PlainHandshake>(always && torrent.torrent_file() != nullptr);
+    });
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,487 @@
+#include "client/policy/served_peers.hpp"
+#include "client/swarm/swarm.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <exception>
+#include <iterator>
+#include <libtorrent/add_torrent_params.hpp>
+#include <libtorrent/address.hpp>
+#include <libtorrent/alert.hpp>
+#include <libtorrent/ip_filter.hpp>
+#include <libtorrent/session.hpp>
+#include <libtorrent/session_params.hpp>
+#include <libtorrent/settings_pack.hpp>
+#include <libtorrent/torrent_flags.hpp>
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_info.hpp>
+#include <libtorrent/torrent_status.hpp>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "client/session/alert_translation.hpp"
+#include "client/session/dormant/idle_torrents.hpp"
+#include "client/session/fanout/fan_out.hpp"
+#include "client/session/internals/certificate_lookup.hpp"
+#include "client/session/items/dht_items.hpp"
+#include "client/session/layer_waits.hpp"
+#include "client/session/network_thread.hpp"
+#include "client/session/session_settings.hpp"
+#include "client/session/session_torrents.hpp"
+#include "client/session/torrent/piece_layers.hpp"
+#include "client/session/torrent/torrent_control.hpp"
+#include "client/session/torrent/torrent_params.hpp"
+#include "client/session/torrent_plugins.hpp"
+#include "client/session/trust.hpp"
+#include "client/session/wire/endpoint.hpp"
+#include "client/swarm/network_profile.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/posix/wake_event.hpp"
+
+namespace shoal::client {
+namespace {
+
+FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfile& network) {
+    FanOutOptions options;
+    options.ration = network.ration;
+    options.short_trips = network.short_trips;
+    if (network.short_trips) options.rationing.open_window = policy::kOpenWindow;
+    options.slots = {network.fewest_slots, network.most_slots, network.short_trips};
+    options.rack = profile.rack;
+    options.neighbours.connections = static_cast<std::uint32_t>(network.connections);
+    // Hosts that do not divide the pieces (see RackImports) take any piece over each of these connections.
+    if (!network.short_trips) options.neighbours.outside = 3;
+    if (network.peer_turnover == 0) options.max_failcount = network.max_failcount;
+    return options;
+}
+
+lt::session start(lt::session_params params, const NetworkProfile& network) {
+    params.settings.set_int(lt::settings_pack::connections_limit,
+                            session_limit(network, network.session_connections, open_files_allowed()));
+    const CertificateLookup lookup;
+    return lt::session(std::move(params));
+}
+
+bool complete(const lt::add_torrent_params& params) {
+    return !params.have_pieces.empty() && params.have_pieces.all_set();
+}
+
+/// Has an error stopped it with a piece whose blocks are all there? Where that piece could not be read back,
+/// libtorrent neither hashes it again nor asks for it.
+bool has_unverified_piece(const lt::torrent_handle& torrent) {
+    if (!torrent.status({}).errc) return false;
+    const std::vector<lt::partial_piece_info> pieces = torrent.get_download_queue();
+    return std::any_of(pieces.begin(), pieces.end(), [](const lt::partial_piece_info& piece) {
+        return piece.finished + piece.writing == piece.blocks_in_piece;
+    });
+}
+
+/// A Swarm on a session of libtorrent.
+class TorrentSession final : public Swarm {
+  public:
+    explicit TorrentSession(const SessionProfile& profile)
+        : profile_(profile),
+          network_(network_profile(profile.network)),
+          fan_out_(fan_out_options(profile, network_)),
+          session_(start(make_session_params(profile, disk_times_, refused_), network_)),
+          torrents_(session_, network_, profile.idle_patience(), refused_) {
+        reset_peer_classes(session_, network_);
+        session_.set_ip_filter(filter_for(profile_.peers_from));
+        fan_out_.attach(session_);
+        add_torrent_plugins(session_, network_, profile_.encryption, news_);
+        session_.set_alert_notify([this] { wake_up_.signal(); });
+    }
+    ~TorrentSession() override {
+        session_.set_alert_notify([] {});
+    }
+
+    TorrentId add(const TorrentSpec& spec) override {
+        lt::add_torrent_params params = torrent_params(spec);
+        params.save_path = spec.folder.string();
+        params.flags = lt::torrent_flags::update_subscribe | lt::torrent_flags::apply_ip_filter |
+                       lt::torrent_flags::need_save_resume | lt::torrent_flags::duplicate_is_error;
+        params.max_connections = spec.peer_limit > 0 ? torrent_limit(network_, spec.peer_limit)
+                                 : complete(params)  ? network_.origin_connections
+                                                     : network_.connections;
+        params.download_limit = native_rate(spec.limit_down);
+        params.upload_limit = native_rate(spec.limit_up);
+        const bool gossips = network_.public_dht || !tracker_is_enough(params);
+        if (!profile_.pex || !gossips) params.flags |= lt::torrent_flags::disable_pex;
+        if (spec.paused) params.flags |= lt::torrent_flags::paused;
+        if (spec.hold) params.flags |= lt::torrent_flags::upload_mode;
+        if (spec.manifest.empty()) {
+            params.flags |= lt::torrent_flags::upload_mode;
+            keep_idle_connections(true);
+        }
+        for (const std::string& url : spec.trackers) {
+            params.trackers.push_back(url);
+            params.tracker_tiers.resize(params.trackers.size(), 0);
+        }
+        if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
+            const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
+            told_.emplace_back(BecameDormant{id});
+            return id;
+        }
+        const std::shared_ptr<lt::torrent_info> info = params.ti;
+        if (info) require_certificate(*info, profile_);
+        // Before libtorrent has it: it takes the layers out.
+        const bool lacks_layers = info && lacks_piece_layers(*info);
+        lt::error_code error;
+        const lt::torrent_handle handle =
+            on_network_thread(session_, [&] { return session_.add_torrent(std::move(params), error); });
+        if (error == lt::errors::duplicate_torrent)
+            throw Error(ExitCode::kFailed, spec.label, "the same torrent is here already");
+        if (error) throw refused(spec, error);
+        if (info) show_certificate(handle, *info, profile_);
+        // Peers in the parameters would wait for the next round of connecting (libtorrent 2.0.9 dials them).
+        for (const Endpoint& peer : spec.peers) handle.connect_peer(to_libtorrent(peer));
+        const TorrentId id = torrents_.add(handle, spec.read_manifest);
+        dial_for_all();
+        if (spec.manifest.empty()) unapproved_.insert(id);
+        if (lacks_layers) layer_waits_.add(id, Clock::now());
+        return id;
+    }
+
+    void approve(TorrentId id) override {
+        at(id).unset_flags(lt::torrent_flags::upload_mode);
+        // Not before: libtorrent would hang up on the seeds, and dial them again half a second later.
+        forget_unapproved(id);
+    }
+
+    void retry(TorrentId id) override {
+        if (torrents_.pause_dormant(id, false)) return;
+        const bool unverified = has_unverified_piece(at(id));
+        at(id).clear_error();
+        // A full disk turns it on, and nothing but this turns it off again.
+        if (unapproved_.count(id) == 0) at(id).unset_flags(lt::torrent_flags::upload_mode);
+        at(id).resume();
+        if (unverified) at(id).force_recheck();
+    }
+
+    void remove(TorrentId id, bool delete_content) override {
+        if (!delete_content && torrents_.remove_dormant(id)) return;
+        const lt::torrent_handle handle = at(id);
+        forget_unapproved(id);
+        layer_waits_.remove(id);
+        torrents_.forget(id);
+        session_.remove_torrent(handle,
+                                delete_content ? lt::session_handle::delete_files : lt::remove_flags_t{});
+    }
+
+    std::vector<Event> wait(std::chrono::milliseconds timeout, int wake_fd) override {
+        std::vector<lt::alert*> alerts;
+        session_.pop_alerts(&alerts);
+        if (alerts.empty() && told_.empty()) {
+            const Clock::time_point now = Clock::now();
+            wake_up_.wait_for(std::min({timeout, layer_waits_.left(now), torrents_.left(now)}), wake_fd);
+            wake_up_.take();
+            session_.pop_alerts(&alerts);
+        }
+        std::vector<Event> events = std::exchange(told_, {});
+        for (Event& event : torrents_.take_woken()) events.push_back(std::move(event));
+        for (const lt::alert* alert : alerts) take(*alert, events);
+        for (Event& event : torrents_.step()) events.push_back(std::move(event));
+        poll_layers(events);
+        keep_out();
+        for (DamagedPiece& damaged : news_.damage->take()) {
+            const auto id = torrents_.id_of(damaged.torrent);
+            if (!id) continue;
+            PieceRejected event{*id, damaged.piece, {}};
+            for (auto& sender : damaged.senders)
+                event.senders.push_back({sender.peer, std::move(sender.client), sender.banned});
+            events.emplace_back(std::move(event));
+        }
+        for (ItemBoard::Heard& heard : news_.items->take())
+            events.emplace_back(ItemReceived{std::move(heard.item), heard.from});
+        return events;
+    }
+
+    TorrentStatus status(TorrentId torrent) const override {
+        if (torrents_.dormant(torrent)) return dormant_status();
+        const lt::torrent_handle& handle = torrents_.at(torrent);
+        TorrentStatus status = on_network_thread(session_, [&] { return status_of(handle); });
+        status.rationing_origins = rationing_origins(torrent);
+        status.seeds += status.rationing_origins;
+        if (status.rationing_origins > 0)
+            status.origins_at_work = fan_out_.origins_at_work(handle.info_hashes());
+        status.limits_down.session = profile_.limit_down;
+        status.limits_up.session = profile_.limit_up;
+        return status;
+    }
+
+    void dial(TorrentId torrent, const std::vector<Endpoint>& peers) override {
+        for (const Endpoint& peer : peers) at(torrent).connect_peer(to_libtorrent(peer));
+    }
+
+    void flush(TorrentId torrent) override { at(torrent).flush_cache(); }
+
+    void request_resume_data(TorrentId torrent) override {
+        if (const auto dormant = torrents_.dormant(torrent))
+            return told_.push_back(dormant_resume_data(torrent, *dormant));
+        // Without a flush: it tells only of blocks that are in the files.
+        at(torrent).save_resume_data();
+    }
+
+    void reannounce(TorrentId torrent) override {
+        const lt::torrent_handle& handle = at(torrent);
+        handle.force_reannounce(0, -1,
+                                network_.ignore_tracker_minimum ? lt::torrent_handle::ignore_min_interval
+                                                                : lt::reannounce_flags_t{});
+        handle.force_dht_announce();
+        handle.force_lsd_announce();
+    }
+
+    void pause(TorrentId torrent) override {
+        if (!torrents_.pause_dormant(torrent, true)) at(torrent).pause();
+    }
+
+    void hold(TorrentId torrent) override { at(torrent).set_flags(lt::torrent_flags::upload_mode); }
+
+    void put_item(const std::string& item) override { client::put_item(session_, item); }
+
+    void get_item(const std::string& key, const std::string& salt) override {
+        std::array<char, 32> bytes{};
+        std::copy_n(key.begin(), std::min(key.size(), bytes.size()), bytes.begin());
+        session_.dht_get_item(bytes, salt);
+    }
+
+    void tell_peers(const std::map<std::string, std::vector<std::string>>& items) override {
+        news_.items->tell(items);
+    }
+
+    void request_activity() override { session_.post_torrent_updates({}); }
+
+    void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up) override {
+        const bool dormant = torrents_.change_dormant(torrent, [&](DormantTorrent& one) {
+            one.limit_down = native_rate(down);
+            one.limit_up = native_rate(up);
+        });
+        if (dormant) return;
+        at(torrent).set_download_limit(native_rate(down));
+        at(torrent).set_upload_limit(native_rate(up));
+    }
+
+    void limit_peers(TorrentId torrent, int peers) override {
+        const int connections = torrent_limit(network_, peers);
+        const bool dormant = torrents_.change_dormant(
+            torrent, [connections](DormantTorrent& one) { one.connections = connections; });
+        if (!dormant) at(torrent).set_max_connections(connections);
+    }
+
+    void limit_session(std::uint64_t down, std::uint64_t up, int peers) override {
+        profile_.limit_down = down;
+        profile_.limit_up = up;
+        lt::settings_pack settings;
+        settings.set_int(lt::settings_pack::download_rate_limit, native_rate(down));
+        settings.set_int(lt::settings_pack::upload_rate_limit, native_rate(up));
+        settings.set_int(lt::settings_pack::connections_limit,
+                         session_limit(network_, peers, open_files_allowed()));
+        session_.apply_settings(std::move(settings));
+    }
+
+    void recheck(TorrentId torrent) override { at(torrent).force_recheck(); }
+
+    void move(TorrentId torrent, const std::filesystem::path& folder) override {
+        at(torrent).move_storage(folder.string(), lt::move_flags_t::fail_if_exist);
+    }
+
+    void place_files(TorrentId torrent, const std::map<std::uint32_t, std::string>& paths) override {
+        const lt::torrent_handle& handle = at(torrent);
+        const auto info = handle.torrent_file();
+        if (!info) return;
+        const std::vector<lt::file_index_t> files = content_files(info->files());
+        for (const auto& [number, path] : paths) handle.rename_file(files.at(number), path);
+    }
+
+    void choose_files(TorrentId torrent, const std::vector<std::int8_t>& choices) override {
+        const auto info = at(torrent).torrent_file();
+        if (info) at(torrent).prioritize_files(file_priorities(info->files(), choices));
+    }
+
+    void add_web_seed(TorrentId torrent, const std::string& url) override { at(torrent).add_url_seed(url); }
+
+    void remove_web_seed(TorrentId torrent, const std::string& url) override {
+        at(torrent).remove_url_seed(url);
+    }
+
+    void remove_web_seeds(TorrentId torrent) override {
+        const lt::torrent_handle handle = at(torrent);
+        for (const std::string& url : handle.url_seeds()) handle.remove_url_seed(url);
+    }
+
+    void set_trackers(TorrentId torrent, const std::vector<std::vector<std::string>>& tiers) override {
+        replace_trackers(at(torrent), tiers);
+    }
+
+    DiskCounts disk_counts() const override {
+        const disk::DiskTimes& times = *disk_times_;
+        return {times.piece_hash.counts(), times.write.counts()};
+    }
+
+    std::vector<PeerDetail> peer_details(TorrentId torrent) const override {
+        if (torrents_.dormant(torrent)) return {};
+        return peers_of(torrents_.at(torrent));
+    }
+
+    std::vector<int> availability(TorrentId torrent) const override {
+        std::vector<int> counts;
+        if (!torrents_.dormant(torrent)) torrents_.at(torrent).piece_availability(counts);
+        return counts;
+    }
+
+    std::vector<TrackerDetail> tracker_details(TorrentId torrent) const override {
+        if (torrents_.dormant(torrent)) return torrents_.dormant_trackers(torrent);
+        return trackers_of(torrents_.at(torrent));
+    }
+
+    std::vector<std::uint64_t> file_progress(TorrentId torrent) const override {
+        if (const auto dormant = torrents_.dormant(torrent)) return dormant_file_progress(*dormant);
+        return content_file_progress(torrents_.at(torrent));
+    }
+
+    std::vector<bool> have(TorrentId torrent) const override {
+        if (const auto dormant = torrents_.dormant(torrent))
+            return std::vector<bool>(static_cast<std::size_t>(dormant->pieces), true);
+        const lt::torrent_status status = torrents_.at(torrent).status(lt::torrent_handle::query_pieces);
+        std::vector<bool> have;
+        for (const bool piece : status.pieces) have.push_back(piece);
+        return have;
+    }
+
+  private:
+    using Clock = std::chrono::steady_clock;
+
+    /// Brings it back where it is dormant.
+    [[nodiscard]] const lt::torrent_handle& at(TorrentId id) { return torrents_.wake(id); }
+    /// libtorrent does not count those among the seeds.
+    [[nodiscard]] int rationing_origins(TorrentId id) const {
+        return fan_out_.rationing_origins(torrents_.at(id).info_hashes());
+    }
+
+    /// As many peers a second as there are torrents, where nobody minds. What a new torrent dials at once
+    /// counts too: thousands of small ones would leave nothing for those whose first peer did not answer.
+    void dial_for_all() {
+        constexpr std::size_t kMost = 2000;
+        const int speed = static_cast<int>(std::min(torrents_.awake(), kMost));
+        if (network_.smooth_connects || speed < 2 * dialled_a_second_) return;
+        dialled_a_second_ = speed;
+        lt::settings_pack settings;
+        settings.set_int(lt::settings_pack::connection_speed, speed);
+        session_.apply_settings(std::move(settings));
+    }
+
+    /// Whatever goes wrong with one alert is the trouble of its torrent.
+    void take(const lt::alert& alert, std::vector<Event>& events) {
+        const auto find = [this](const lt::torrent_handle& handle) { return torrents_.id_of(handle); };
+        try {
+            auto event = translate(alert, find);
+            if (!event) return;
+            if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
+                add_rationing_origins(*changed);
+                for (const TorrentActivity& activity : changed->torrents) torrents_.update(activity);
+            }
+            if (const auto* const listening = std::get_if<Listening>(&*event))
+                torrents_.listening(listening->endpoint);
+            if (const auto* const metadata = std::get_if<MetadataReceived>(&*event)) {
+                const auto info = at(metadata->torrent).torrent_file();
+                if (info && lacks_piece_layers(*info)) layer_waits_.add(metadata->torrent, Clock::now());
+            }
+            events.push_back(std::move(*event));
+        } catch (const std::exception& failure) {
+            const auto* const of_torrent = dynamic_cast<const lt::torrent_alert*>(&alert);
+            const auto id = of_torrent == nullptr ? std::nullopt : find(of_torrent->handle);
+            if (id) {
+                events.push_back(TorrentFailed{*id, {}, 0, failure.what()});
+            } else {
+                log::error("an event of the session is lost",
+                           {{"event", alert.what()}, {"why", failure.what()}});
+            }
+        }
+    }
+
+    void add_rationing_origins(ActivityChanged& changed) const {
+        for (TorrentActivity& torrent : changed.torrents) {
+            if (torrent.peers == 0) continue;  // thousands whose rates only fade out
+            try {
+                torrent.seeds += rationing_origins(torrent.torrent);
+            } catch (const lt::system_error&) {
+                continue;  // it is gone from the session: there is nothing to count
+            }
+        }
+    }
+
+    void keep_out() {
+        const Clock::time_point now = Clock::now();
+        bool changed = false;
+        for (const auto& [address, duration] : news_.blocks->take()) {
+            blocked_[address] = now + duration;
+            changed = true;
+        }
+        for (auto it = blocked_.begin(); it != blocked_.end();) {
+            const bool over = it->second <= now;
+            changed = changed || over;
+            it = over ? blocked_.erase(it) : std::next(it);
+        }
+        if (!changed) return;
+        lt::ip_filter filter = filter_for(profile_.peers_from);
+        for (const auto& [address, until] : blocked_) {
+            const lt::address one = lt::make_address(address);
+            filter.add_rule(one, one, lt::ip_filter::blocked);
+        }
+        session_.set_ip_filter(filter);
+        log::debug("addresses that only took places are kept out",
+                   {{"count", std::to_string(blocked_.size())}});
+    }
+
+    void poll_layers(std::vector<Event>& events) {
+        layer_waits_.poll(Clock::now(), [&](TorrentId id) {
+            try {
+                const auto info = at(id).torrent_file_with_hashes();
+                if (!info || lacks_piece_layers(*info)) return false;
+                events.push_back(PieceLayersReceived{id, piece_layers_of(*info)});
+            } catch (const std::exception& failure) {
+                events.push_back(TorrentFailed{id, {}, 0, failure.what()});
+            }
+            return true;
+        });
+    }
+
+    /// libtorrent would close the connections to seeds of a torrent that downloads nothing yet.
+    void keep_idle_connections(bool keep) {
+        lt::settings_pack settings;
+        settings.set_bool(lt::settings_pack::close_redundant_connections, !keep);
+        session_.apply_settings(std::move(settings));
+    }
+
+    void forget_unapproved(TorrentId id) {
+        if (unapproved_.erase(id) > 0 && unapproved_.empty()) keep_idle_connections(false);
+    }
+
+    WakeEvent wake_up_;  // there are alerts: libtorrent's thread signals it
+    std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
+    std::shared_ptr<std::atomic<bool>> refused_ = std::make_shared<std::atomic<bool>>();
+    SessionProfile profile_;
+    const NetworkProfile& network_;
+    FanOut fan_out_;
+    PluginNews news_;
+    std::map<std::string, Clock::time_point> blocked_;
+    std::set<TorrentId> unapproved_;
+    LayerWaits layer_waits_;
+    std::vector<Event> told_;  ///< with the next events
+    int dialled_a_second_ = network_.connection_speed;
+    lt::session session_;
+    SessionTorrents torrents_;  ///< ends before the session
+};
+
+}  // namespace
+
+std::unique_ptr<Swarm> open_swarm(const SessionProfile& profile) {
+    return std::make_unique<TorrentSession>(profile);
+}
+
+}  // namespace shoal::client

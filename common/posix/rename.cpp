@@ -1,0 +1,107 @@
+#include "common/posix/rename.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <system_error>
+#include <vector>
+
+namespace shoal {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool lacks_rename_flags(int error_number) {
+    return error_number == EINVAL || error_number == ENOSYS || error_number == ENOTSUP;
+}
+
+int plain_rename(const fs::path& from, const fs::path& to) {
+    return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
+}
+
+/// overlayfs answers EXDEV for a directory of a lower layer.
+bool is_unmovable_directory(const fs::path& path, int rename_error) {
+    std::error_code ignored;
+    return rename_error == EXDEV && fs::is_directory(fs::symlink_status(path, ignored));
+}
+
+}  // namespace
+
+int rename_to_free_name(const fs::path& from, const fs::path& to, int from_folder, int to_folder) {
+    if (::renameat2(from_folder, from.c_str(), to_folder, to.c_str(), RENAME_NOREPLACE) == 0) return 0;
+    if (!lacks_rename_flags(errno)) return errno;
+    struct stat source {};
+    struct stat target {};
+    const auto target_exists = [&] {
+        return ::fstatat(to_folder, to.c_str(), &target, AT_SYMLINK_NOFOLLOW) == 0;
+    };
+    if (::fstatat(from_folder, from.c_str(), &source, AT_SYMLINK_NOFOLLOW) != 0) return errno;
+    // A directory needs no link: rename(2) replaces neither a file nor a directory with entries by it.
+    if (!S_ISDIR(source.st_mode)) {
+        if (::linkat(from_folder, from.c_str(), to_folder, to.c_str(), 0) == 0) {
+            // Callers recognise a renamed file by its inode, and some FUSE file systems give a link another.
+            if (target_exists() && target.st_ino == source.st_ino) {
+                if (::unlinkat(from_folder, from.c_str(), 0) != 0 && errno != ENOENT) return errno;
+                // That has changed the file's ctime. Learnt later, it would look like somebody else's change.
+                struct statx fresh {};
+                ::statx(to_folder, to.c_str(), AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, STATX_BASIC_STATS,
+                        &fresh);
+                return 0;
+            }
+            ::unlinkat(to_folder, to.c_str(), 0);
+        } else if (errno == EEXIST) {
+            return EEXIST;
+        }
+    }
+    if (target_exists()) return EEXIST;
+    if (errno != ENOENT) return errno;
+    return ::renameat(from_folder, from.c_str(), to_folder, to.c_str()) == 0 ? 0 : errno;
+}
+
+int move_to_free_name(const fs::path& from, const fs::path& to) {
+    const int reason = rename_to_free_name(from, to);
+    if (!is_unmovable_directory(from, reason)) return reason;
+    struct stat original {};
+    if (::lstat(from.c_str(), &original) != 0 || ::mkdir(to.c_str(), S_IRWXU) != 0) return errno;
+    std::error_code error;
+    std::vector<fs::path> names;
+    for (fs::directory_iterator entry(from, error), end; !error && entry != end; entry.increment(error))
+        names.push_back(entry->path().filename());
+    if (error) return error.value();
+    for (const fs::path& name : names)
+        if (const int failure = move_to_free_name(from / name, to / name)) return failure;
+    static_cast<void>(::chown(to.c_str(), original.st_uid, original.st_gid) != 0);  // only root may
+    return ::chmod(to.c_str(), original.st_mode & ALLPERMS) == 0 && ::rmdir(from.c_str()) == 0 ? 0 : errno;
+}
+
+int exchange_names(const fs::path& one, const fs::path& other) {
+    if (::renameat2(AT_FDCWD, one.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE) == 0) return 0;
+    const int reason = errno;
+    return lacks_rename_flags(reason) || is_unmovable_directory(other, reason) ? ENOTSUP : reason;
+}
+
+int replace_in_steps(const fs::path& from, const fs::path& to, const fs::path& discarded) {
+    std::error_code error;
+    fs::remove_all(discarded, error);
+    if (error) return error.value();
+    int reason = plain_rename(to, discarded);
+    if (reason == 0) {
+        reason = plain_rename(from, to);
+        if (reason != 0) rename_to_free_name(discarded, to);
+        return reason;
+    }
+    if (!is_unmovable_directory(to, reason)) return reason;
+    // EXDEV may also mean another mount, or that `from` cannot be renamed either. A trial tells.
+    const fs::path trial = to / ".shoal-replacement";
+    fs::remove_all(trial, error);
+    reason = plain_rename(from, trial);
+    if (reason == 0) reason = plain_rename(trial, from);
+    if (reason != 0) return reason;
+    // Moving the files aside would copy all of them into the upper layer.
+    fs::remove_all(to, error);
+    return error ? error.value() : plain_rename(from, to);
+}
+
+}  // namespace shoal

@@ -1,0 +1,125 @@
+#include "common/posix/text_file.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <system_error>
+
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal {
+namespace {
+
+void append_utf8(std::string& out, std::uint32_t code_point) {
+    constexpr std::array<std::uint32_t, 4> kLeadingBits{0, 0xc0, 0xe0, 0xf0};
+    unsigned following = 0;
+    for (const std::uint32_t first : {0x80U, 0x800U, 0x10000U}) following += code_point >= first ? 1 : 0;
+    out += static_cast<char>(kLeadingBits.at(following) | code_point >> (6 * following));
+    while (following > 0) {
+        --following;
+        out += static_cast<char>(0x80U | (code_point >> (6 * following) & 0x3fU));
+    }
+}
+
+/// RFC 2781. iconv(3) would need conversion modules that small container images leave out.
+std::string utf8_of_utf16(std::string_view bytes, std::string_view source) {
+    const std::size_t high_byte = bytes.starts_with('\xfe') ? 0 : 1;
+    const auto damaged = [source] {
+        return Error(ExitCode::kUsage, source, "it is damaged UTF-16", "save it as UTF-8");
+    };
+    const auto take_unit = [&] {
+        if (bytes.size() < 2) throw damaged();
+        const std::uint32_t high = static_cast<unsigned char>(bytes[high_byte]);
+        const std::uint32_t low = static_cast<unsigned char>(bytes[1 - high_byte]);
+        bytes.remove_prefix(2);
+        return high << 8U | low;
+    };
+    constexpr std::uint32_t kSurrogateMask = 0xfc00;
+    constexpr std::uint32_t kHighSurrogate = 0xd800;
+    constexpr std::uint32_t kLowSurrogate = 0xdc00;
+    std::string out;
+    while (!bytes.empty()) {
+        std::uint32_t code_point = take_unit();
+        if ((code_point & kSurrogateMask) == kLowSurrogate) throw damaged();
+        if ((code_point & kSurrogateMask) == kHighSurrogate) {
+            const std::uint32_t second = take_unit();
+            if ((second & kSurrogateMask) != kLowSurrogate) throw damaged();
+            code_point = 0x10000 + ((code_point - kHighSurrogate) << 10U) + (second - kLowSurrogate);
+        }
+        append_utf8(out, code_point);
+    }
+    return out;
+}
+
+}  // namespace
+
+bool is_utf16(std::string_view bytes) {
+    return bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff");
+}
+
+std::string_view without_byte_order_mark(std::string_view bytes) {
+    constexpr std::string_view kMark = "\xef\xbb\xbf";
+    return bytes.starts_with(kMark) ? bytes.substr(kMark.size()) : bytes;
+}
+
+std::string decode_text(std::string_view bytes, std::string_view source) {
+    const std::string converted = is_utf16(bytes) ? utf8_of_utf16(bytes, source) : std::string();
+    if (is_utf16(bytes)) bytes = converted;
+    if (bytes.find('\0') != std::string_view::npos)
+        throw Error(ExitCode::kUsage, source,
+                    "it contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte order mark",
+                    "save it as UTF-8 text");
+    std::string text;
+    text.reserve(bytes.size());
+    while (!bytes.empty()) {
+        bytes = without_byte_order_mark(bytes);  // Concatenated files have one in later lines too.
+        const std::size_t end = bytes.find_first_of("\r\n");
+        text += bytes.substr(0, end);
+        if (end == std::string_view::npos) break;
+        text += '\n';
+        bytes.remove_prefix(end + (bytes.substr(end).starts_with("\r\n") ? 2 : 1));
+    }
+    return text;
+}
+
+std::string read_text_file(const std::filesystem::path& path, std::size_t max_bytes) {
+    return decode_text(read_file(path, max_bytes), path == "-" ? "standard input" : path.string());
+}
+
+std::string_view TextLine::before_comment() const {
+    const auto blank_at = [this](std::size_t at) { return trimmed(text.substr(at, 1)).empty(); };
+    if (!is_entry()) return {};
+    for (auto at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
+        if (blank_at(at - 1) && blank_at(at + 1)) return trimmed(text.substr(0, at));
+    }
+    return text;
+}
+
+void for_each_line(std::string_view text, const std::function<void(const TextLine&)>& visit) {
+    for (std::size_t number = 1; !text.empty(); ++number) {
+        const std::string_view raw = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(text.size(), raw.size() + 1));
+        visit({number, raw, trimmed(raw)});
+    }
+}
+
+void for_each_entry(std::string_view text, const std::function<void(const TextLine&)>& visit) {
+    for_each_line(text, [&visit](const TextLine& line) {
+        if (line.is_entry()) visit(line);
+    });
+}
+
+std::string_view listed_path(const TextLine& line, const std::filesystem::path& directory) {
+    const std::string_view clean = line.before_comment();
+    for (const std::string_view written : {line.raw, line.text}) {
+        std::error_code ignored;
+        if (!written.empty() && written != clean &&
+            std::filesystem::exists(std::filesystem::symlink_status(directory / written, ignored)))
+            return written;
+    }
+    return clean;
+}
+
+}  // namespace shoal

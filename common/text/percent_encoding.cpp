@@ -1,0 +1,43 @@
+#include "common/text/percent_encoding.hpp"
+
+#include "common/text/text.hpp"
+
+namespace shoal {
+
+std::string percent_encoded(std::string_view text, std::string_view kept) {
+    constexpr std::string_view kUnreserved =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+    constexpr std::string_view kDigits = "0123456789ABCDEF";
+    std::string out;
+    for (const char c : text) {
+        if (kUnreserved.find(c) != std::string_view::npos || kept.find(c) != std::string_view::npos) {
+            out += c;
+            continue;
+        }
+        const auto byte = static_cast<unsigned char>(c);
+        out += '%';
+        out += kDigits[byte >> 4];
+        out += kDigits[byte & 15];
+    }
+    return out;
+}
+
+std::optional<std::string> percent_decoded(std::string_view text) {
+    constexpr std::size_t kDigits = 2;
+    std::string out;
+    while (!text.empty()) {
+        if (text.front() != '%') {
+            out += text.front();
+            text.remove_prefix(1);
+            continue;
+        }
+        const auto byte =
+            text.size() > kDigits ? parse_number<unsigned>(text.substr(1, kDigits), 16) : std::nullopt;
+        if (!byte) return std::nullopt;
+        out += static_cast<char>(*byte);
+        text.remove_prefix(1 + kDigits);
+    }
+    return out;
+}
+
+}  // namespace shoal

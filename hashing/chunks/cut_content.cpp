@@ -1,0 +1,150 @@
+#include "hashing/chunks/cut_content.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstring>
+#include <future>
+#include <memory>
+#include <span>
+
+#include "common/base/error.hpp"
+#include "hashing/piece_hasher.hpp"
+
+namespace shoal::chunks {
+namespace {
+
+constexpr std::uint64_t kRead = 1u << 20;      // what stays in a processor's cache while it is cut
+constexpr std::uint64_t kSection = 64u << 20;  // what a thread takes at a time
+
+/// Where a chunk ends whatever the content is: both ends of each file that is long enough, and the end of
+/// all.
+std::vector<std::uint64_t> edges_of(const hashing::Content& content, std::uint64_t long_enough) {
+    std::vector<std::uint64_t> edges;
+    for (std::size_t i = 0; i < content.files().size(); ++i) {
+        if (content.files()[i].size < long_enough) continue;
+        edges.push_back(content.offset(i));
+        edges.push_back(content.offset(i + 1));
+    }
+    edges.push_back(content.size());
+    return edges;
+}
+
+class Cutter {
+  public:
+    Cutter(const hashing::Content& content, const std::vector<std::uint64_t>& edges,
+           const CutOptions& options, hashing::ReadPolicy& policy)
+        : content_(content),
+          edges_(edges),
+          options_(options),
+          chunker_(options.sizes),
+          reader_(content, policy),
+          buffer_(std::make_unique_for_overwrite<std::byte[]>(std::max(kRead, options.sizes.most))) {}
+
+    /// Chunks from `begin`, where one is taken to begin, until one ends at `end` or behind it.
+    std::vector<Chunk> cut(std::uint64_t begin, std::uint64_t end, std::atomic<std::uint64_t>& done,
+                           const std::atomic<bool>& stop) {
+        std::vector<Chunk> chunks;
+        reader_.seek(begin);
+        held_begin_ = held_end_ = begin;
+        const std::uint64_t most = std::min(content_.size(), end + options_.sizes.most);
+        for (std::uint64_t at = begin; at < end && !stop;) {
+            const std::uint64_t edge = *std::upper_bound(edges_.begin(), edges_.end(), at);
+            const std::uint64_t longest = std::min(options_.sizes.most, edge - at);
+            if (at + longest > held_end_) read(at, std::max(at + longest, std::min(at + kRead, most)));
+            const std::span<const std::byte> data(buffer_.get() + (at - held_begin_), longest);
+            const std::size_t size = chunker_.cut(data);
+            Chunk& chunk = chunks.emplace_back(Chunk{at, size, {}});
+            if (!options_.wants || options_.wants(size)) chunk.id = id_of(data.first(size));
+            at += size;
+            done += size;
+        }
+        return chunks;
+    }
+
+  private:
+    /// Holds the bytes from `begin` to `end` then, some of which it may hold already.
+    void read(std::uint64_t begin, std::uint64_t end) {
+        const std::uint64_t kept = held_end_ - begin;
+        if (kept > 0) std::memmove(buffer_.get(), buffer_.get() + (begin - held_begin_), kept);
+        reader_.read(buffer_.get() + kept, end - begin - kept);
+        held_begin_ = begin;
+        held_end_ = end;
+    }
+
+    const hashing::Content& content_;
+    const std::vector<std::uint64_t>& edges_;
+    const CutOptions& options_;
+    Chunker chunker_;
+    hashing::ContentReader reader_;
+    std::unique_ptr<std::byte[]> buffer_;
+    std::uint64_t held_begin_ = 0;
+    std::uint64_t held_end_ = 0;
+};
+
+/// Waits for the threads; what one of them throws ends the others.
+void wait_for(std::vector<std::future<void>>& threads, const std::function<bool()>& go_on,
+              std::atomic<bool>& stop) {
+    using namespace std::chrono_literals;
+    std::exception_ptr failure;
+    bool abandoned = false;
+    for (std::future<void>& thread : threads) {
+        while (thread.wait_for(100ms) != std::future_status::ready)
+            if (!stop && !go_on()) stop = abandoned = true;
+        try {
+            thread.get();
+        } catch (...) {
+            if (!failure) failure = std::current_exception();
+            stop = true;
+        }
+    }
+    if (failure) std::rethrow_exception(failure);
+    if (abandoned) throw Error(ExitCode::kInterrupted, "the content", "interrupted");
+}
+
+}  // namespace
+
+std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions& options,
+                               const CutProgress& progress) {
+    const std::vector<std::uint64_t> edges = edges_of(content, options.sizes.average);
+    hashing::ReadPolicy policy;
+    policy.on_unreadable = options.on_unreadable;
+    std::vector<std::vector<Chunk>> sections((content.size() + kSection - 1) / kSection);
+    std::atomic<std::size_t> next{0};
+    std::atomic<std::uint64_t> done{0};
+    std::atomic<bool> stop{false};
+    const std::size_t wanted = options.threads != 0 ? options.threads : hashing::default_threads();
+    std::vector<std::future<void>> threads;
+    for (std::size_t i = 0; i < std::min(wanted, sections.size()); ++i) {
+        threads.push_back(std::async(std::launch::async, [&] {
+            Cutter cutter(content, edges, options, policy);
+            for (std::size_t section = next++; section < sections.size() && !stop; section = next++) {
+                const std::uint64_t begin = section * kSection;
+                sections[section] = cutter.cut(begin, std::min(begin + kSection, content.size()), done, stop);
+            }
+        }));
+    }
+    wait_for(
+        threads, [&] { return !progress || progress(std::min<std::uint64_t>(done, content.size())); }, stop);
+
+    // A section need not begin where a chunk does. The chunks of the one before it are carried on until both
+    // agree, which they soon do.
+    std::vector<Chunk> all;
+    Cutter cutter(content, edges, options, policy);
+    std::uint64_t at = 0;
+    for (const std::vector<Chunk>& section : sections) {
+        while (at < section.back().end()) {
+            const auto same = std::lower_bound(
+                section.begin(), section.end(), at,
+                [](const Chunk& chunk, std::uint64_t offset) { return chunk.offset < offset; });
+            if (same != section.end() && same->offset == at)
+                all.insert(all.end(), same, section.end());
+            else
+                all.push_back(cutter.cut(at, at + 1, done, stop).front());
+            at = all.back().end();
+        }
+    }
+    return all;
+}
+
+}  // namespace shoal::chunks

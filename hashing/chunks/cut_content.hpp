@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "hashing/chunks/chunk_index.hpp"
+#include "hashing/content.hpp"
+
+namespace shoal::chunks {
+
+struct CutOptions {
+    ChunkSizes sizes;
+    unsigned threads = 0;  ///< 0: as many as this process may run on
+    hashing::OnUnreadable on_unreadable = hashing::OnUnreadable::kThrow;
+    /// Is the id of a chunk with so many bytes of interest? Others get none, which saves most of the time.
+    /// Called by all threads. Null: all are.
+    std::function<bool(std::uint64_t size)> wants;
+};
+
+/// Called a few times a second on the calling thread; returning false ends the work with Error
+/// (kInterrupted).
+using CutProgress = std::function<bool(std::uint64_t bytes_done)>;
+
+/// The chunks of the content, by offset; they do not depend on the number of threads. A single file is cut as
+/// casync does it. Of several files, one that is as long as an average chunk begins and ends with one of its
+/// own: so it has the same chunks wherever it lies. Memory: some 5 MiB a thread, more for large chunks.
+std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions& options,
+                               const CutProgress& progress);
+
+}  // namespace shoal::chunks

@@ -1,0 +1,27 @@
+add_library(shoal_manifest STATIC
+  content_walk.cpp
+  create.cpp
+  create_options.cpp
+  decode.cpp
+  edit.cpp
+  find_content.cpp
+  find_manifests.cpp
+  lint.cpp
+  magnet.cpp
+  manifest.cpp
+  manifest_writer.cpp
+  parse_files.cpp
+  parse_info.cpp
+  parse_tree_entries.cpp
+  path_filter.cpp
+  path_rules.cpp
+  source_links.cpp
+  tree.cpp
+  verify.cpp)
+target_link_libraries(shoal_manifest
+  PUBLIC shoal_common
+  PRIVATE shoal_chunks shoal_hashing LibtorrentRasterbar::torrent-rasterbar shoal_warnings)
+
+add_subdirectory(each)
+add_subdirectory(options)
+add_subdirectory(origin)

@@ -1,0 +1,258 @@
+#include "manifest/content_walk.hpp"
+
+#include <dirent.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "common/base/error.hpp"
+#include "common/text/printable.hpp"
+#include "manifest/path_rules.hpp"
+#include "manifest/source_links.hpp"
+
+namespace shoal::manifest {
+namespace {
+
+using Identity = std::pair<dev_t, ino_t>;
+
+Identity identity(const struct stat& status) {
+    return {status.st_dev, status.st_ino};
+}
+
+struct stat status_of(const std::string& path, bool follow) {
+    struct stat status {};
+    if ((follow ? ::stat(path.c_str(), &status) : ::lstat(path.c_str(), &status)) != 0) {
+        throw file_error(printable(path), errno);
+    }
+    return status;
+}
+
+WalkedFile to_file(std::string path, std::string on_disk, const struct stat& status) {
+    WalkedFile file;
+    file.path = std::move(path);
+    file.on_disk = std::move(on_disk);
+    file.size = static_cast<std::uint64_t>(status.st_size);
+    file.modified = std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec;
+    file.inode = status.st_ino;
+    file.executable = (status.st_mode & S_IXUSR) != 0;
+    return file;
+}
+
+std::vector<std::string> entries_of(const std::string& folder) {
+    const auto close = [](DIR* dir) { ::closedir(dir); };
+    const std::unique_ptr<DIR, decltype(close)> dir(::opendir(folder.c_str()), close);
+    if (!dir) throw file_error(printable(folder), errno);
+    std::vector<std::string> names;
+    while (true) {
+        errno = 0;
+        const dirent* entry = ::readdir(dir.get());  // NOLINT(concurrency-mt-unsafe): a stream of our own
+        if (entry == nullptr && errno != 0) throw file_error(printable(folder), errno);
+        if (entry == nullptr) return names;
+        const std::string_view name = entry->d_name;
+        if (name != "." && name != "..") names.emplace_back(name);
+    }
+}
+
+/// Is that above the root, or the root itself? `path` is relative, and without needless dots.
+bool leaves_root(const std::string& path) {
+    return path.empty() || path == "." || path == ".." || path.starts_with("../");
+}
+
+class Walker {
+  public:
+    Walker(std::string root, const WalkOptions& options, std::set<Identity> ignore)
+        : root_(std::move(root)), options_(options), filter_(options.filter), ignore_(std::move(ignore)) {
+        filter_.hidden = true;  // visit() counts the dot files that it leaves out
+    }
+
+    Walk run() {
+        if (options_.only) {
+            for (const std::string& path : *options_.only) visit_listed(path);
+        } else {
+            walk_folder("", root_, status_of(root_, true));
+        }
+        sort_by_path(walk_.files);
+        sort_by_path(walk_.tree_entries);
+        if (options_.whole_tree) separate_links(walk_, root_);
+        for (const LeftOut* left_out : {&links_, &special_, &dot_files_, &empty_, &working_})
+            left_out->report(walk_.warnings);
+        return std::move(walk_);
+    }
+
+  private:
+    template <typename Entry>
+    static void sort_by_path(std::vector<Entry>& entries) {
+        std::sort(entries.begin(), entries.end(),
+                  [](const Entry& a, const Entry& b) { return path_less(a.path, b.path); });
+        entries.erase(std::unique(entries.begin(), entries.end()), entries.end());
+    }
+
+    [[nodiscard]] std::size_t found() const {
+        return walk_.files.size() + walk_.tree_entries.size() + empty_.count();
+    }
+
+    void walk_folder(const std::string& path, const std::string& on_disk, const struct stat& status) {
+        if (!above_.insert(identity(status)).second) {
+            throw Error(ExitCode::kFileSystem, printable(on_disk),
+                        "a symbolic link leads back to a folder above", "remove it, or leave links out");
+        }
+        const std::size_t before = found();
+        for (const std::string& name : entries_of(on_disk)) {
+            visit(path.empty() ? name : path + "/" + name, on_disk + "/" + name, name);
+        }
+        above_.erase(identity(status));
+        if (path.empty() || found() != before || !filter_.takes_file(path)) return;
+        options_.whole_tree ? walk_.tree_entries.push_back({path, ""}) : empty_.add(path);
+    }
+
+    /// A path of WalkOptions::only; every folder on the way must be fit for a manifest too.
+    void visit_listed(const std::string& listed) {
+        const std::string path = std::filesystem::path(listed).lexically_normal().string();
+        const std::string trimmed = path.ends_with('/') ? path.substr(0, path.size() - 1) : path;
+        if (trimmed.starts_with('/') || leaves_root(trimmed)) {
+            throw Error(ExitCode::kUsage, printable(listed), "is not below the folder to share",
+                        "list paths relative to it");
+        }
+        const auto elements = split_path(trimmed);
+        for (const std::string_view name : elements) check_name(std::string(name), root_ + "/" + trimmed);
+        visit(trimmed, root_ + "/" + trimmed, std::string(elements.back()), true);
+    }
+
+    void visit(const std::string& path, const std::string& on_disk, const std::string& name,
+               bool listed = false) {
+        struct stat status = status_of(on_disk, false);
+        const bool is_link = S_ISLNK(status.st_mode);
+        const bool wanted =
+            listed || (S_ISDIR(status.st_mode) ? filter_.enters_folder(path) : filter_.takes_file(path));
+        if (!wanted) return;
+        if (!listed && !options_.filter.hidden && name.starts_with('.')) return dot_files_.add(path);
+        if (options_.whole_tree && is_working_directory(name)) return working_.add(path);
+        if (is_link && options_.symlinks == Symlinks::kSkip) return links_.add(path);
+        if (is_link && keep_link(path, on_disk, name)) return;
+        if (is_link) status = status_of(on_disk, true);
+        if (S_ISDIR(status.st_mode)) {
+            if (is_link && !filter_.enters_folder(path)) return;
+            check_name(name, on_disk);
+            const bool was_outside = std::exchange(outside_, outside_ || is_link);
+            walk_folder(path, on_disk, status);
+            outside_ = was_outside;
+            return;
+        }
+        if (!S_ISREG(status.st_mode)) {
+            if (options_.whole_tree) throw special_file_error(on_disk);
+            return special_.add(path);
+        }
+        if (ignore_.contains(identity(status))) return;
+        check_name(name, on_disk);
+        walk_.files.push_back(to_file(path, on_disk, status));
+    }
+
+    /// Records the link, or returns false if it is to be followed.
+    bool keep_link(const std::string& path, const std::string& on_disk, const std::string& name) {
+        if (options_.symlinks == Symlinks::kFollow || outside_) return false;
+        std::error_code error;
+        std::string text = std::filesystem::read_symlink(on_disk, error).string();
+        if (error) throw file_error(printable(on_disk), error.value());
+        std::string target = link_target(path, text);
+        // Only a whole tree keeps the text, whose ".." elements must then be safe as they are.
+        if (!options_.whole_tree && !text.starts_with('/')) text = link_text(path, target);
+        const auto is_directory = [this](const std::string& one) {
+            std::error_code missing;
+            const std::filesystem::path real = std::filesystem::canonical(root_ + "/" + one, missing);
+            return !missing && real == std::filesystem::canonical(root_) / one &&
+                   std::filesystem::is_directory(real, missing);
+        };
+        if (target == ".." || target.starts_with("../") || !link_stays_inside(path, text, is_directory)) {
+            if (options_.symlinks == Symlinks::kFollowOutside || is_hugging_face_blob(root_, on_disk))
+                return false;
+            throw Error(ExitCode::kFileSystem, printable(on_disk),
+                        fmt::format("the link points outside the content, to {}",
+                                    printable(std::filesystem::read_symlink(on_disk, error).string())),
+                        "send its target with --symlinks follow-outside, or leave it out with --exclude");
+        }
+        check_name(name, on_disk);
+        if (options_.whole_tree || target == ".") {
+            walk_.tree_entries.push_back({path, std::move(text)});
+            return true;
+        }
+        WalkedFile& file = walk_.files.emplace_back();
+        file.path = path;
+        file.on_disk = on_disk;
+        file.symlink = std::move(target);
+        return true;
+    }
+
+    static void check_name(const std::string& name, const std::string& on_disk) {
+        auto problem = name_problem(name);
+        if (name.find("_____padding_file_") != std::string::npos) problem = "marks a padding file";
+        if (problem) {
+            throw Error(ExitCode::kFileSystem, printable(on_disk), fmt::format("the name {}", *problem),
+                        "other clients would rename it: rename it, or leave it out with --exclude");
+        }
+    }
+
+    std::string root_;
+    const WalkOptions& options_;
+    PathFilter filter_;
+    std::set<Identity> ignore_;
+    std::set<Identity> above_;  // folders from the root down to here, against links in a circle
+    bool outside_ = false;      // below a followed link, where the text of a link means something else
+    Walk walk_;
+    LeftOut links_ = LeftOut::links();
+    LeftOut special_ = LeftOut::special_files();
+    LeftOut dot_files_ = LeftOut::dot_files();
+    LeftOut empty_{"empty folder", "left out, see --whole-tree"};
+    LeftOut working_{"temporary shoal folder", "left out"};
+};
+
+}  // namespace
+
+void LeftOut::add(const std::string& path) {
+    if (count_++ == 0 || path_less(path, first_)) first_ = path;
+}
+
+void LeftOut::report(std::vector<std::string>& warnings) const {
+    if (count_ == 0) return;
+    warnings.push_back(
+        count_ == 1 ? fmt::format("{}: {} {}", printable(first_), what_, why_)
+                    : fmt::format("{} {}s {} (the first: {})", count_, what_, why_, printable(first_)));
+}
+
+Error special_file_error(const std::string& on_disk) {
+    return {ExitCode::kFileSystem, printable(on_disk), "a socket, FIFO or device cannot be sent",
+            "leave it out with --exclude"};
+}
+
+Walk walk_content(const std::filesystem::path& root, const WalkOptions& options) {
+    // A link that the user names is what it points to, whatever the policy for links inside.
+    std::string path = root.string();
+    while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+    const struct stat status = status_of(path, true);
+    if (S_ISDIR(status.st_mode)) {
+        std::set<Identity> ignored;
+        for (const auto& file : options.ignore) {
+            struct stat other {};
+            if (::stat(file.c_str(), &other) == 0) ignored.insert(identity(other));
+        }
+        return Walker(path, options, std::move(ignored)).run();
+    }
+    if (!S_ISREG(status.st_mode)) {
+        throw Error(ExitCode::kFileSystem, printable(path), "neither a regular file nor a folder",
+                    "name a file or a folder");
+    }
+    if (options.only) {
+        throw Error(ExitCode::kUsage, printable(path), "a list of files needs the folder that they are in",
+                    "name the folder");
+    }
+    Walk walk;
+    walk.single_file = true;
+    walk.files.push_back(to_file(root.filename().string(), path, status));
+    return walk;
+}
+
+}  // namespace shoal::manifest

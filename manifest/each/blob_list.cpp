@@ -1,0 +1,154 @@
+#include "manifest/each/blob_list.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <iterator>
+#include <system_error>
+#include <utility>
+
+#include "hashing/hex_digest.hpp"
+#include "manifest/path_rules.hpp"
+#include "manifest/source_links.hpp"
+
+namespace shoal::each {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The coarsest clock of a file system in use (FAT).
+constexpr std::int64_t kClockStep = 2'000'000'000;
+
+class Finder {
+  public:
+    Finder(const manifest::CreateOptions& options, const fs::path& manifests, std::int64_t now)
+        : options_(options),
+          inside_(manifest::walk_options(options)),
+          whole_(inside_),
+          filter_{options.include, options.exclude, true},
+          now_(now) {
+        whole_.filter.include.clear();
+        std::error_code ignored;
+        const fs::path folder = fs::weakly_canonical(options.content, ignored);
+        const fs::path target = fs::weakly_canonical(manifests, ignored);
+        beside_ = folder == target;
+        if (target.parent_path() == folder) manifests_ = target.filename().string();
+    }
+
+    BlobList run() {
+        std::error_code error;
+        for (fs::directory_iterator entry(options_.content, error);
+             !error && entry != fs::directory_iterator(); entry.increment(error)) {
+            look_at(*entry);
+        }
+        if (error) throw file_error(options_.content.string(), error.value());
+        std::sort(list_.blobs.begin(), list_.blobs.end(),
+                  [](const Blob& a, const Blob& b) { return a.name < b.name; });
+        for (const manifest::LeftOut* left_out : {&links_, &special_, &dot_files_})
+            left_out->report(list_.warnings);
+        return std::move(list_);
+    }
+
+  private:
+    void look_at(const fs::directory_entry& entry) {
+        std::string name = entry.path().filename().string();
+        if (name == manifests_ || (beside_ && name.ends_with(".torrent"))) return;
+        std::error_code gone;  // between the listing and now: there is nothing to share any more
+        const bool folder = entry.is_directory(gone);
+        if (!(folder ? filter_.enters_folder(name) : filter_.takes_file(name))) return;
+        if (name == ".torrentgen" || manifest::is_working_directory(name)) return;
+        if (!options_.hidden && name.starts_with('.')) return dot_files_.add(name);
+        Blob blob;
+        using manifest::Symlinks;
+        const Symlinks links = options_.symlinks;
+        if (entry.is_symlink(gone) && links != Symlinks::kFollow && links != Symlinks::kFollowOutside) {
+            if (links == Symlinks::kSkip || !options_.whole_tree) return links_.add(name);
+            if (!manifest::is_hugging_face_blob(options_.content, entry.path()))
+                blob.trouble =
+                    Error(ExitCode::kFileSystem, entry.path().string(),
+                          "a symbolic link cannot be a torrent of its own",
+                          "send its target with --symlinks follow-outside, or leave it out with --exclude");
+        }
+        blob.path = entry.path().string();
+        blob.single_file = !folder;
+        blob.whole = folder && !filter_.include.empty() && filter_.takes_file(name);
+        if (const auto problem = manifest::name_problem(name)) {
+            blob.trouble = Error(ExitCode::kFileSystem, blob.path, fmt::format("the name {}", *problem),
+                                 "other clients would rename it: rename it, or leave it out with --exclude");
+        }
+        blob.name = std::move(name);
+        if (!blob.trouble && !(folder ? look_inside(blob) : look_at_file(blob))) return;
+        list_.blobs.push_back(std::move(blob));
+    }
+
+    /// @return false where it is no blob
+    bool look_at_file(Blob& blob) {
+        struct stat status {};
+        if (::stat(blob.path.c_str(), &status) != 0) {
+            if (errno == ENOENT) return false;
+            blob.trouble = file_error(blob.path, errno);
+            return true;
+        }
+        if (!S_ISREG(status.st_mode)) {
+            if (options_.whole_tree)
+                blob.trouble = manifest::special_file_error(blob.path);
+            else
+                special_.add(blob.name);
+            return options_.whole_tree;
+        }
+        blob.executable = (status.st_mode & S_IXUSR) != 0;
+        blob.size = static_cast<std::uint64_t>(status.st_size);
+        blob.modified = std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec;
+        if (blob.modified < now_ - kClockStep) {
+            blob.stamp = fmt::format("{}-{}-{}{}", blob.size, blob.modified, status.st_ino,
+                                     blob.executable && options_.executable ? "-x" : "");
+        }
+        return true;
+    }
+
+    /// @return false where the filter takes nothing of it
+    bool look_inside(Blob& blob) {
+        try {
+            const manifest::WalkOptions& inside = blob.whole ? whole_ : inside_;
+            const manifest::Walk walk = manifest::walk_content(blob.path, inside);
+            if (walk.files.empty() && !inside.filter.include.empty()) return false;
+            std::string all;
+            std::int64_t newest = 0;
+            for (const manifest::WalkedFile& file : walk.files) {
+                blob.size += file.size;
+                newest = std::max(newest, file.modified);
+                fmt::format_to(std::back_inserter(all), "{} {} {} {} {}\n", file.path, file.size,
+                               file.modified, file.inode, file.executable);
+                if (!file.symlink.empty()) fmt::format_to(std::back_inserter(all), "-> {}\n", file.symlink);
+            }
+            for (const manifest::TreeEntry& one : walk.tree_entries)
+                fmt::format_to(std::back_inserter(all), "{} => {}\n", one.path, one.link);
+            if (newest < now_ - kClockStep) blob.stamp = hashing::hex_digest(hashing::Algorithm::kSha1, all);
+        } catch (const Error& error) {
+            blob.trouble = error;
+        }
+        return true;
+    }
+
+    const manifest::CreateOptions& options_;
+    const manifest::WalkOptions inside_;
+    manifest::WalkOptions whole_;        // of Blob::whole
+    const manifest::PathFilter filter_;  // takes dot files, so that look_at() can count them
+    const std::int64_t now_;
+    bool beside_ = false;    // manifests and content in one folder
+    std::string manifests_;  // the folder of manifests, where it is among the blobs
+    BlobList list_;
+    manifest::LeftOut links_ = manifest::LeftOut::links();
+    manifest::LeftOut special_ = manifest::LeftOut::special_files();
+    manifest::LeftOut dot_files_ = manifest::LeftOut::dot_files();
+};
+
+}  // namespace
+
+BlobList find_blobs(const manifest::CreateOptions& options, const fs::path& manifests, std::int64_t now) {
+    return Finder(options, manifests, now).run();
+}
+
+}  // namespace shoal::each

@@ -1,0 +1,103 @@
+#include "manifest/each/made_record.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "common/text/bencode_writer.hpp"
+#include "hashing/hex_digest.hpp"
+
+namespace shoal::each {
+namespace {
+
+constexpr std::string_view kTitle = "torrentgen manifests 1 ";
+constexpr std::string_view kNone = "-";
+
+/// What stands before `separator`, which goes with it.
+std::string_view take(std::string_view& text, char separator) {
+    const std::size_t end = std::min(text.find(separator), text.size());
+    const std::string_view part = text.substr(0, end);
+    text.remove_prefix(std::min(end + 1, text.size()));
+    return part;
+}
+
+template <typename Number>
+bool read_number(std::string_view text, Number& out) {
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
+    return error == std::errc{} && end == text.data() + text.size();
+}
+
+std::string_view or_none(std::string_view text) {
+    return text.empty() ? kNone : text;
+}
+
+std::string none_to_empty(std::string_view text) {
+    return std::string(text == kNone ? std::string_view() : text);
+}
+
+void write_list(BencodeWriter& out, const std::vector<std::string>& values) {
+    out.begin_list();
+    for (const std::string& value : values) out.string(value);
+    out.end();
+}
+
+}  // namespace
+
+std::string write_record(const MadeRecord& record, std::string_view settings) {
+    std::string text = fmt::format("{}{}\n", kTitle, settings);
+    for (const auto& [name, made] : record) {
+        fmt::format_to(std::back_inserter(text), "{} {} {} {} {} {} {}\n", made.stamp, made.manifest.size,
+                       made.manifest.modified, made.size, or_none(made.info_hash_v1),
+                       or_none(made.info_hash_v2), name);
+    }
+    return text;
+}
+
+MadeRecord read_record(std::string_view text, std::string_view settings) {
+    MadeRecord record;
+    std::string_view title = take(text, '\n');
+    if (!title.starts_with(kTitle)) return record;
+    const bool current = title.substr(kTitle.size()) == settings;
+    record.reserve(text.size() / 128);
+    while (!text.empty()) {
+        std::string_view line = take(text, '\n');
+        Made made;
+        const std::string_view stamp = take(line, ' ');
+        if (current) made.stamp = stamp;
+        const bool good = read_number(take(line, ' '), made.manifest.size) &&
+                          read_number(take(line, ' '), made.manifest.modified) &&
+                          read_number(take(line, ' '), made.size);
+        made.info_hash_v1 = none_to_empty(take(line, ' '));
+        made.info_hash_v2 = none_to_empty(take(line, ' '));
+        if (!good || line.empty()) return {};
+        record.emplace(line, std::move(made));
+    }
+    return record;
+}
+
+std::string settings_of(const manifest::CreateOptions& options) {
+    std::string all;
+    BencodeWriter out(all);
+    out.begin_list();
+    out.integer(static_cast<int>(options.format));
+    out.integer(static_cast<std::int64_t>(options.piece_size.value_or(0)));
+    for (const auto& tier : options.trackers) write_list(out, tier);
+    for (const auto* list : {&options.web_seeds, &options.dht_nodes, &options.include, &options.exclude,
+                             &options.similar, &options.collections}) {
+        write_list(out, *list);
+    }
+    for (const std::string* text : {&options.comment, &options.source, &options.ssl_ca}) out.string(*text);
+    for (const bool flag : {options.is_private, options.hidden, options.executable})
+        out.integer(flag ? 1 : 0);
+    out.integer(static_cast<int>(options.symlinks));
+    if (options.whole_tree) out.string("whole tree");  // absent otherwise, so that older records stay valid
+    out.end();
+    return hashing::hex_digest(hashing::Algorithm::kSha1, all);
+}
+
+}  // namespace shoal::each

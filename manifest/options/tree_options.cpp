@@ -1,0 +1,92 @@
+#include "manifest/options/tree_options.hpp"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+
+#include "common/base/error.hpp"
+#include "common/cli/choice.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/text_file.hpp"
+
+namespace shoal::torrentgen {
+namespace {
+
+using manifest::Symlinks;
+
+/// One path a line, or separated by NUL as `find -print0` writes them.
+std::vector<std::string> read_list(const std::string& file, const std::filesystem::path& content) {
+    constexpr std::size_t kMaxBytes = 256u << 20;
+    const std::string text = read_file(file, kMaxBytes);
+    std::vector<std::string> paths;
+    if (is_utf16(text) || text.find('\0') == std::string::npos) {
+        for_each_line(decode_text(text, file), [&](const TextLine& line) {
+            if (const std::string_view path = listed_path(line, content); !path.empty())
+                paths.emplace_back(path);
+        });
+        return paths;
+    }
+    std::size_t start = 0;
+    while (start < text.size()) {
+        const std::size_t end = std::min(text.find('\0', start), text.size());
+        if (end > start) paths.push_back(text.substr(start, end - start));
+        start = end + 1;
+    }
+    return paths;
+}
+
+}  // namespace
+
+void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default) {
+    options.whole_tree_by_default = whole_tree_by_default;
+    const auto add_switch = [&](const std::string& name, TreeOptions::Switch& flags, const std::string& on,
+                                const std::string& off) {
+        command.add_flag("--" + name, flags.on, on + (whole_tree_by_default ? " (default)" : ""));
+        command.add_flag("--no-" + name, flags.off, off + (whole_tree_by_default ? "" : " (default)"));
+    };
+    command.add_option("--include", options.include, "Take only paths that match; repeatable")
+        ->type_name("GLOB")
+        ->allow_extra_args(false);
+    command
+        .add_option("--exclude", options.exclude,
+                    "Leave out what matches: '*.o' a name at any depth, 'a/b/*' a path; repeatable")
+        ->type_name("GLOB")
+        ->allow_extra_args(false);
+    command
+        .add_option("--from-list", options.from_list,
+                    "Take only these paths below PATH, one on each line; - is standard input")
+        ->type_name("FILE");
+    add_switch("whole-tree", options.whole_tree,
+               "Take dot files, symbolic links, empty directories and executable bits",
+               "Take only regular files with visible names, unless other options add more");
+    add_switch("hidden", options.hidden, "Take names that start with a dot",
+               "Leave out names that start with a dot");
+    add_switch("executable", options.executable, "Record which files are executable (BEP 47)",
+               "Do not record which files are executable");
+    add_choice<Symlinks>(command, "--symlinks", options.symlinks,
+                         {{"skip", Symlinks::kSkip},
+                          {"follow", Symlinks::kFollow},
+                          {"keep", Symlinks::kKeep},
+                          {"follow-outside", Symlinks::kFollowOutside}},
+                         "Leave symbolic links out, send their targets, keep them as links (BEP 47), or send "
+                         "only the targets that are outside PATH",
+                         whole_tree_by_default ? "keep" : "skip");
+}
+
+void apply_tree_options(const TreeOptions& options, Selects selects, manifest::CreateOptions& create) {
+    const bool listed = !options.from_list.empty();
+    if (selects == Selects::kEach && listed)
+        throw Error(ExitCode::kUsage, "--from-list", "cannot be combined with --each",
+                    "choose with --include and --exclude");
+    if (selects == Selects::kUrl && (listed || !options.include.empty() || !options.exclude.empty()))
+        throw Error(ExitCode::kUsage, create.content.string(), "is one file: there is nothing to choose from",
+                    "leave out --include, --exclude and --from-list");
+    create.whole_tree = options.whole_tree.value_or(options.whole_tree_by_default);
+    create.hidden = options.hidden.value_or(create.whole_tree);
+    create.executable = options.executable.value_or(create.whole_tree);
+    create.symlinks = options.symlinks.value_or(create.whole_tree ? Symlinks::kKeep : Symlinks::kSkip);
+    create.include = options.include;
+    create.exclude = options.exclude;
+    if (listed) create.only = read_list(options.from_list, create.content);
+}
+
+}  // namespace shoal::torrentgen

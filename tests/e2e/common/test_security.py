@@ -1,0 +1,257 @@
+"""What listens and what is written at the programs' defaults, beside the tables of docs/security.md."""
+
+import json
+import os
+import pathlib
+import re
+import signal
+import tempfile
+import unittest
+
+from channel_support import ChannelCase
+from shoal_testing.clients import announce_url
+from shoal_testing.content import large_file
+from shoal_testing.network import Network
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.tools import program
+
+DOCUMENT = pathlib.Path(__file__).parents[3] / "docs" / "security.md"
+LISTENS = "0A"  # of TCP, in /proc/net
+ROOT_FOLDER = pathlib.Path("/var/lib")
+
+
+def table(title):
+    """The rows below a heading of the document, as lists of cells without backquotes."""
+    part = DOCUMENT.read_text().split(f"## {title}\n")[1].split("\n## ")[0]
+    rows = [line for line in part.splitlines() if line.startswith("|")]
+    return [[cell.strip().replace("`", "") for cell in row.strip("|").split("|")] for row in rows[2:]]
+
+
+def sockets(pid):
+    """What a process accepts connections or datagrams on: two cells of the document's table."""
+    own = set()
+    for descriptor in os.listdir(f"/proc/{pid}/fd"):
+        found = re.match(r"socket:\[(\d+)\]", os.readlink(f"/proc/{pid}/fd/{descriptor}"))
+        if found:
+            own.add(found.group(1))
+    cells = []
+    for protocol in ("tcp", "udp"):
+        ports = {}
+        for version in ("", "6"):
+            for line in pathlib.Path(f"/proc/{pid}/net/{protocol}{version}").read_text().splitlines()[1:]:
+                fields = line.split()
+                if fields[9] not in own or (protocol == "tcp" and fields[3] != LISTENS):
+                    continue
+                address, port = fields[1].split(":")
+                loopback = address.endswith("7F") if version == "" else address == "0" * 24 + "01000000"
+                ports.setdefault(int(port, 16), set()).add(loopback)
+        words = [f"{port}, {'all addresses' if False in where else 'this machine'}" for port, where in sorted(ports.items())]
+        cells.append("; ".join(words) or "none")
+    return cells
+
+
+def written(root, name):
+    """(path, mode) of all below, as the document has them."""
+    return [[f"{name}/{path.relative_to(root)}", f"{path.stat().st_mode & 0o7777:04o}"] for path in sorted(root.rglob("*"))]
+
+
+_UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
+_TRACKER_CODE, _CLIENT_CODE, _SESSION = "tracker/web/api.cpp", "client/daemon/control_server.cpp", "client/session/session_settings.cpp"
+_REPORT = "tracker/web/host_report.cpp"
+
+# Where each figure of "What a stranger can make grow" comes from: an option's default, or a constant of a source.
+_LIMITS = {
+    "HTTP connections": "--max-connections",
+    "request line and headers": "--max-header-size",
+    "body of a request without a token": (_TRACKER_CODE, "kOthers"),
+    "bodies of all requests at a time": ("common/http/server.hpp", "bodies_limit"),
+    "peers in an answer": "--max-peers",
+    "swarms": "--max-swarms",
+    "peers of all swarms": "--max-total-peers",
+    "addresses whose requests are counted": ("tracker/access/rate_limiter.hpp", "kBuckets"),
+    "events that wait for a listener": ("common/http/connection.cpp", "kMostFrames"),
+    "hosts that report, of all channels": ("tracker/channels/host_table.hpp", "most"),
+    "bytes of a host's id": (_REPORT, "kMostHost"),
+    "bytes of a host's name": (_REPORT, "kMostName"),
+    "bytes of a host's reason": (_REPORT, "kMostWhy"),
+    "labels of a host": ("channel/wave.hpp", "kMostLabels"),
+    "entries in a channel's log": ("tracker/channels/channel_log.hpp", "kMost"),
+    "changes of channels that wait for Redis": ("tracker/channels/channel_feed.cpp", "kMostWaiting"),
+    "connections of all torrents": "--max-peers",
+    "connections of one torrent in the daemon": "--max-peers-per-torrent",
+    "known peers of a torrent": (_SESSION, "max_peerlist_size"),
+    "requests of a peer that wait": ("client/session/interop/request_limits.hpp", "kTakenFromOthers"),
+    "received, not yet written to the disk": (_SESSION, "max_queued_disk_bytes"),
+    "metadata of a magnet link": (_SESSION, "max_metadata_size"),
+    "DHT: torrents": (_SESSION, "dht_max_torrents"),
+    "DHT: peers of a torrent": (_SESSION, "dht_max_peers"),
+    "DHT: other items": (_SESSION, "dht_max_dht_items"),
+    "connections to the control port": (_CLIENT_CODE, "kMaxConnections"),
+    "body of a request that is not let in": (_CLIENT_CODE, "kMaxBodyOfStrangers"),
+    "characters of a value in the log": ("common/base/log.cpp", "kMost"),
+}
+
+
+def amount(text):
+    """`16 KiB`, `16KiB` or `16384` as a number."""
+    number, unit = re.fullmatch(r"(\d+) ?(\w*)", text).groups()
+    return int(number) * _UNITS.get(unit, 1)
+
+
+def constant(source, name):
+    """The value of `name = VALUE;`, of a constructor's `name = VALUE) :`, or of libtorrent's setting `pack::name, VALUE)`."""
+    text = (DOCUMENT.parents[1] / source).read_text()
+    found = re.search(rf"\b(?:pack::{name},|{name} =) ([^;]*?)(?:\)?;|\) :)", text)
+    value = re.sub(r"std::size_t\{(\d+)\}", r"\1", found.group(1)).replace("'", "").replace("kMiB", str(1 << 20))
+    value = re.sub(r"(\d)u\b", r"\1", value)
+    product = re.fullmatch(r"\(?(\d+)\)?(?: (\*|<<) (\d+))?", value)
+    first, operation, second = product.groups()
+    return int(first) if operation is None else int(first) * int(second) if operation == "*" else int(first) << int(second)
+
+
+class Limits(unittest.TestCase):
+    def test_the_figures_are_the_programs(self):
+        help_of = {name: " ".join(run([program(name.split()[0]), *name.split()[1:], "--help-all"]).stdout.split())
+                   for name in ("shoal-tracker", "shoal daemon")}
+        rows = table("What a stranger can make grow")
+        self.assertEqual([row[1] for row in rows], list(_LIMITS))
+        for name, what, most, beyond in rows:
+            with self.subTest(what):
+                source = _LIMITS[what]
+                if isinstance(source, tuple):
+                    self.assertEqual(amount(most), constant(*source))
+                    continue
+                text = help_of["shoal-tracker" if name == "shoal-tracker" else "shoal daemon"].split(f" {source} ")[1]
+                self.assertEqual(amount(most), amount(re.search(r"\[(\w+)\]|default: (\d+)", text)[0].strip("[]").removeprefix("default: ")))
+                self.assertIn(source, beyond)
+
+
+class Channels(ChannelCase):
+    def setUp(self):
+        super().setUp()
+        self.channel()
+
+    def test_a_report_is_no_larger_than_told(self):
+        most = {row[1]: amount(row[2]) for row in table("What a stranger can make grow")}
+        report = {"host": "1", "name": "", "state": "waiting", "why": "", "labels": [], "current": 0, "newest": 0, "sequence": 0}
+        for what, field, one in (("bytes of a host's id", "host", "x"), ("bytes of a host's name", "name", "x"),
+                                 ("bytes of a host's reason", "why", "x"), ("labels of a host", "labels", ["x"])):
+            with self.subTest(what):
+                answers = [self.call("PUT", "?host", json.dumps({**report, field: one * count}).encode())[0]
+                           for count in (most[what], most[what] + 1)]
+                self.assertEqual(answers, [200, 400])
+
+    def test_a_stranger_adds_nothing_to_the_log(self):
+        self.publish()
+        log = self.call("GET", "?log")
+        self.assertEqual(self.call("PUT", "", self.call("GET")[1])[0], 200, "what was published, once more")
+        self.assertEqual(self.call("PUT", "?head", self.call("GET", "?part=head")[1])[0], 200)
+        for query in ("", "?head", "?release", "?host"):
+            self.assertIn(self.call("PUT", query, b"de")[0], (400, 403))
+        self.assertEqual(self.call("GET", "?log"), log)
+
+    def dumpable(self, *words, wait_for):
+        """Whether the kernel would write a core of this command, wherever the machine puts them. It gives the files in /proc/PID of a process
+        that refuses it to root's group, so the command runs in another one."""
+        group = 65534
+        with Background([program("shoal"), *words, "--seed-for", "1h", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"],
+                        self.folder / f"{words[0]}.log", cwd=self.folder, group=group) as process:
+            process.wait_for(wait_for)
+            return os.stat(f"/proc/{process.process.pid}/status").st_gid == group
+
+    def test_who_holds_a_secret_key_leaves_no_core(self):
+        self.assertTrue(self.dumpable("share", self.content, wait_for="listening on"))
+        self.assertFalse(self.dumpable("publish", "camera/latest", self.content, "--key", "camera.key", wait_for="published: "))
+
+
+class Defaults(unittest.TestCase):
+    """Every program on a host of its own, in a folder of its own, as root; /var/lib is one for this test."""
+
+    @classmethod
+    def setUpClass(cls):
+        temporary = tempfile.TemporaryDirectory(prefix="shoal-security-")
+        cls.addClassCleanup(temporary.cleanup)
+        cls.folder = pathlib.Path(temporary.name)
+        network = Network(6, prefix="shoalsec").__enter__()
+        cls.addClassCleanup(network.__exit__)
+        cls.hub, *cls.hosts = network.hosts
+        before = os.umask(0o022)
+        cls.addClassCleanup(os.umask, before)
+
+    def start(self, host, name, *args):
+        folder = self.folder / name
+        folder.mkdir()
+        environment = {**{k: v for k, v in os.environ.items() if not k.startswith(("XDG_", "SHOAL_")) and k != "STATE_DIRECTORY"},
+                       "HOME": str(self.folder / "home")}
+        # Mounts in a network namespace of `ip netns exec` are seen there alone.
+        command = ["sh", "-c", f'mount -t tmpfs -o mode=755 shoal {ROOT_FOLDER} && exec "$@"', "sh", *args]
+        process = Background(command, self.folder / f"{name}.log", host, cwd=folder, env=environment)
+        self.addCleanup(process.stop)
+        return process, folder
+
+    def check_sockets(self, name, process):
+        rows = {row[0]: row[1:] for row in table("What listens")}
+        self.assertEqual(sockets(process.process.pid), rows[name], name)
+
+    def check_files(self, found):
+        told = [row[1:] for row in table("What is written") if row[1] != "nothing"]
+        self.assertEqual(sorted(told), sorted(found))
+
+    def test_sockets_and_files(self):
+        (self.folder / "home").mkdir()
+        tracker, of_tracker = self.start(self.hub, "tracker", program("shoal-tracker"))
+        tracker.wait_for("listening")
+        made = self.folder / "made"
+        made.mkdir()
+        source = self.folder / "source"
+        source.mkdir()
+        content = large_file(source / "m.bin", 3 << 20)
+        done = run([program("torrentgen"), "create", content, "-a", announce_url(self.hub)], cwd=made)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        torrent = made / "m.bin.torrent"
+
+        seed, of_seed = self.start(self.hosts[0], "seed", program("shoal"), "seed", torrent, content)
+        seed.wait_for("listening on")
+        get, of_get = self.start(self.hosts[1], "get", program("shoal"), "get", torrent, "--seed-for", "10m")
+        daemon, of_daemon = self.start(self.hosts[2], "daemon", program("shoal"), "daemon")
+        daemon.wait_for("control port address=")
+        node, _ = self.start(self.hosts[3], "dht-node", program("shoal"), "dht-node")
+        node.wait_for("listening on")
+        shared = self.folder / "shared"
+        shared.mkdir()
+        share, of_share = self.start(self.hosts[4], "share", program("shoal"), "share", large_file(shared / "m.bin", 1 << 20))
+        share.wait_for("listening on")
+        added = run([program("shoal"), "add", torrent], host=self.hosts[2])
+        self.assertEqual(added.returncode, 0, added.stderr)
+        state = pathlib.Path(f"/proc/{daemon.process.pid}/root{ROOT_FOLDER}/shoal")
+        wait_until(lambda: (state / "downloads" / "m.bin").exists() and (state / "state.db-wal").exists(), "the daemon's download")
+        wait_until((of_get / "m.bin").exists, "the download of get")
+        wait_until(lambda: not list((state / "downloads").glob(".shoal-*")), "the daemon's hidden folder gone")
+        wait_until(lambda: (of_tracker / "shoal-tracker.db-wal").exists(), "the tracker's file")
+
+        for name, process in [("shoal-tracker", tracker), ("shoal seed", seed), ("shoal get", get), ("shoal daemon", daemon),
+                              ("shoal dht-node", node), ("shoal share", share)]:
+            self.check_sockets(name, process)
+        get.stop()
+        mode = f"{state.stat().st_mode & 0o7777:04o}"
+        self.check_files([["/var/lib/shoal", mode], *written(state, "/var/lib/shoal"), *written(of_tracker, "."), *written(made, "."),
+                          *written(of_get, "."), *written(of_share, ".")])
+        for empty in (of_seed, of_daemon, self.folder / "home"):
+            self.assertEqual(list(empty.iterdir()), [])
+        for folder in (source, shared):
+            self.assertEqual([path.name for path in folder.iterdir()], ["m.bin"])
+
+    def test_torrentgen_while_it_hashes(self):
+        endless = self.folder / "endless"
+        endless.touch()
+        os.truncate(endless, 1 << 40)  # takes no room, and longer to hash than the test to look
+        process, folder = self.start(self.hub, "torrentgen", program("torrentgen"), "create", endless, "-a", announce_url(self.hub))
+        wait_until(lambda: len(os.listdir(f"/proc/{process.process.pid}/task")) > 1 or process.process.poll() is not None, "it hashes")
+        process.process.send_signal(signal.SIGSTOP)  # its descriptors stay as they are while they are read
+        try:
+            self.assertIsNone(process.process.poll(), process.output())
+            self.check_sockets("torrentgen", process)
+        finally:
+            process.process.send_signal(signal.SIGCONT)
+        process.stop()
+        self.assertEqual(list(folder.iterdir()), [])
