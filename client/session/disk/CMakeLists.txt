@@ -8,9 +8,10 @@ add_library(shoal_disk STATIC
   job_gate.cpp
   job_threads.cpp
   open_files.cpp
+  parts_file.cpp
   pending_blocks.cpp
   storage.cpp
-  storage_files.cpp)
+  storage_jobs.cpp)
 target_link_libraries(shoal_disk
   PUBLIC shoal_common shoal_metrics LibtorrentRasterbar::torrent-rasterbar
   PRIVATE shoal_hashing shoal_warnings)

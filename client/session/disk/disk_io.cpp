@@ -16,6 +16,7 @@
 #include "client/session/disk/hash_queue.hpp"
 #include "client/session/disk/job_threads.hpp"
 #include "client/session/disk/slot.hpp"
+#include "client/session/disk/storage_jobs.hpp"
 #include "hashing/lane_kernel.hpp"
 
 namespace shoal::client::disk {
@@ -93,7 +94,7 @@ class DiskIo final : public lt::disk_interface {
         alone<Result>(
             at(index),
             [folder = std::move(folder), flags](Storage& storage, Result& result) {
-                result.status = storage.move(folder, flags, result.error);
+                result.status = move_files(storage, folder, flags, result.error);
             },
             [slot = at(index), handler = std::move(handler)](const Result& result) {
                 handler(result.status, slot->storage->folder(), result.error);
@@ -124,7 +125,7 @@ class DiskIo final : public lt::disk_interface {
         alone<Result>(
             at(index),
             [resume, paths = std::move(paths)](Storage& storage, Result& result) {
-                result.status = storage.check(resume, paths, result.error);
+                result.status = check_files(storage, resume, paths, result.error);
             },
             [this, torrent = at(index).get(), handler = std::move(handler)](const Result& result) {
                 if ((result.status & ~lt::status_t::oversized_file) != lt::status_t::need_full_check)
@@ -140,7 +141,7 @@ class DiskIo final : public lt::disk_interface {
         std::function<void(const std::string&, lt::file_index_t, const storage_error&)> handler) override {
         alone<storage_error>(
             at(index),
-            [file, name](Storage& storage, storage_error& error) { storage.rename(file, name, error); },
+            [file, name](Storage& storage, storage_error& error) { rename_file(storage, file, name, error); },
             [file, name, handler = std::move(handler)](const storage_error& error) {
                 handler(name, file, error);
             });
@@ -150,7 +151,7 @@ class DiskIo final : public lt::disk_interface {
                             std::function<void(const storage_error&)> handler) override {
         cancel_hashes(at(index));
         alone<storage_error>(
-            at(index), [what](Storage& storage, storage_error& error) { storage.remove(what, error); },
+            at(index), [what](Storage& storage, storage_error& error) { remove_files(storage, what, error); },
             [handler = std::move(handler)](const storage_error& error) { handler(error); });
     }
 
@@ -166,7 +167,7 @@ class DiskIo final : public lt::disk_interface {
             at(index),
             [choices = std::move(choices)](Storage& storage, Result& result) {
                 result.choices = choices;
-                storage.choose(result.choices, result.error);
+                choose_files(storage, result.choices, result.error);
             },
             [handler = std::move(handler)](const Result& result) { handler(result.error, result.choices); });
     }

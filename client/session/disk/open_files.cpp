@@ -15,9 +15,7 @@ namespace {
 int open_for_writing(const std::string& path, std::int64_t size, mode_t permissions) {
     int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, permissions);
     if (descriptor < 0 && errno == ENOENT) {
-        std::error_code error;
-        std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
-        if (error) {
+        if (const std::error_code error = create_parents(path)) {
             errno = error.value();
             return -1;
         }
@@ -36,6 +34,12 @@ int open_for_writing(const std::string& path, std::int64_t size, mode_t permissi
 }
 
 }  // namespace
+
+std::error_code create_parents(const std::string& path) {
+    std::error_code error;
+    std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
+    return error;
+}
 
 OpenFile::OpenFile(int descriptor, bool writable)
     : descriptor_(descriptor), writable_(writable), opened_(stamp()) {}

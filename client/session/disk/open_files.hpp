@@ -8,11 +8,15 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "common/base/mutex.hpp"
 
 namespace shoal::client::disk {
+
+/// Creates the missing directories above `path`.
+std::error_code create_parents(const std::string& path);
 
 /// A file descriptor that is closed with its last user.
 class OpenFile {

@@ -10,17 +10,12 @@
 #include <cstring>
 
 #include "client/session/disk/disk_io.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::client::disk {
 namespace {
 
 constexpr int kPartsIndex = -1;  // in OpenFiles
-
-std::string hex(const lt::sha1_hash& hash) {
-    std::string text;
-    for (const unsigned char byte : hash) text += fmt::format("{:02x}", byte);
-    return text;
-}
 
 /// The first `bytes` of what `parts` still holds; consumes nothing.
 std::size_t take(std::span<iovec> parts, std::int64_t bytes, iovec* out, std::size_t most) {
@@ -58,7 +53,7 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
       open_files_(open_files),
       read_only_(params.mode == kReadOnly),
       folder_(params.path),
-      parts_name_(fmt::format(".{}.parts", hex(params.info_hash))),
+      parts_name_(fmt::format(".{}.parts", hex(params.info_hash.to_string()))),
       choices_(params.priorities) {}
 
 Storage::~Storage() {
@@ -91,6 +86,26 @@ bool Storage::wanted(lt::file_index_t file) const {
     return file >= choices_.end_index() || choices_[file] != lt::dont_download;
 }
 
+void Storage::mark_in_parts(lt::file_index_t file, bool in_parts) {
+    in_parts_.resize(static_cast<std::size_t>(files().num_files()));
+    in_parts_[static_cast<std::size_t>(static_cast<int>(file))] = in_parts;
+}
+
+void Storage::set_choice(lt::file_index_t file, lt::download_priority_t choice) {
+    if (file >= choices_.end_index())
+        choices_.resize(static_cast<std::size_t>(static_cast<int>(file)) + 1, lt::default_priority);
+    choices_[file] = choice;
+}
+
+void Storage::set_folder(std::string folder) {
+    folder_ = std::move(folder);
+    written_ = false;  // what is opened from now on is opened by its new name
+}
+
+mode_t Storage::permissions(lt::file_index_t file) const {
+    return files_.file_flags(file) & lt::file_storage::flag_executable ? 0777 : 0666;
+}
+
 std::string Storage::path_of(lt::file_index_t file) const {
     return files().file_path(file, folder_);
 }
@@ -106,11 +121,9 @@ OpenFiles::File Storage::open(lt::file_index_t file, bool for_writing, lt::stora
     }
     const int index = static_cast<int>(file);
     if (OpenFiles::File known = open_files_.find(this, index, for_writing)) return known;
-    const bool executable = bool(files_.file_flags(file) & lt::file_storage::flag_executable);
-    OpenFiles::File opened =
-        for_writing
-            ? open_files_.create(this, index, path_of(file), files_.file_size(file), executable ? 0777 : 0666)
-            : open_files_.open(this, index, path_of(file));
+    OpenFiles::File opened = for_writing ? open_files_.create(this, index, path_of(file),
+                                                              files_.file_size(file), permissions(file))
+                                         : open_files_.open(this, index, path_of(file));
     if (!opened) fail(error, errno, file, lt::operation_t::file_open);
     return opened;
 }

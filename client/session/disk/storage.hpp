@@ -21,15 +21,13 @@ namespace shoal::client::disk {
 /// Says in `error` what libtorrent is to be told of a system call that failed with `reason` (errno).
 void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::operation_t operation);
 
+using FileChoices = lt::aux::vector<lt::download_priority_t, lt::file_index_t>;
+
 /// The content of one torrent in its files. Offsets are bytes from the torrent's start. read() and write()
 /// may be called by several threads at once, the others only while nothing else runs (see JobGate).
 ///
 /// What belongs to files that are not wanted, but comes with a piece of a wanted one, goes into one sparse
-/// file beside the content, `.INFOHASH.parts`, at the place that it has in the torrent. Below a folder
-/// `.shoal-...` nothing has its final name yet: what is there of a file that is not wanted any more goes into
-/// that file too, so that its owner may move all of the folder into place.
-///
-/// There is a function for each job that libtorrent gives to a disk.
+/// file beside the content, `.INFOHASH.parts`, at the place that it has in the torrent.
 class Storage {
   public:
     enum class Wait { kYes, kNo };
@@ -54,18 +52,27 @@ class Storage {
     /// Tells the kernel that this will be read soon and in order.
     void will_read(std::int64_t offset, std::int64_t bytes);
 
-    /// Compares what is there with the resume data. Empty files and links are left to the owner.
-    lt::status_t check(const lt::add_torrent_params* resume, const std::vector<std::string>& links,
-                       lt::storage_error& error);
-    lt::status_t move(const std::string& folder, lt::move_flags_t flags, lt::storage_error& error);
-    /// Moves it along, if it is there. Fails where something else has the new name.
-    void rename(lt::file_index_t file, const std::string& name, lt::storage_error& error);
-    void remove(lt::remove_flags_t what, lt::storage_error& error);
-    /// Changes `choices` back to what is in force where it fails.
-    void choose(lt::aux::vector<lt::download_priority_t, lt::file_index_t>& choices,
-                lt::storage_error& error);
     void close_files();
+    // For the jobs that concern whole files: storage_jobs.hpp and parts_file.hpp.
     [[nodiscard]] const std::string& folder() const { return folder_; }
+    [[nodiscard]] const std::string& parts_name() const { return parts_name_; }
+    [[nodiscard]] const FileChoices& choices() const { return choices_; }
+    [[nodiscard]] bool read_only() const { return read_only_; }
+    /// Of a new file, before the umask applies.
+    [[nodiscard]] mode_t permissions(lt::file_index_t file) const;
+    [[nodiscard]] bool in_parts(lt::file_index_t file) const;
+    [[nodiscard]] bool wanted(lt::file_index_t file) const;
+    [[nodiscard]] std::string path_of(lt::file_index_t file) const;
+    [[nodiscard]] std::string parts_path() const;
+    /// Null where it fails; `error` says why.
+    OpenFiles::File open(lt::file_index_t file, bool for_writing, lt::storage_error& error);
+    /// @param file  for whom, and what an error names: libtorrent looks the file of a failed hash up
+    OpenFiles::File open_parts(lt::file_index_t file, bool for_writing, lt::storage_error& error);
+    void set_folder(std::string folder);
+    void set_files(std::unique_ptr<lt::file_storage> renamed) { renamed_ = std::move(renamed); }
+    void set_choice(lt::file_index_t file, lt::download_priority_t choice);
+    void mark_in_parts(lt::file_index_t file, bool in_parts = true);
+    void clear_parts() { in_parts_.clear(); }
 
   private:
     /// A run of bytes of one file.
@@ -79,33 +86,8 @@ class Storage {
     /// Calls `visit` for each file in the range until it returns false.
     void for_each_extent(std::int64_t offset, std::int64_t bytes,
                          const std::function<bool(const Extent&)>& visit) const;
-    [[nodiscard]] bool in_parts(lt::file_index_t file) const;
-    [[nodiscard]] bool wanted(lt::file_index_t file) const;
-    [[nodiscard]] std::string path_of(lt::file_index_t file) const;
-    [[nodiscard]] std::string parts_path() const;
-    /// Null where it fails; `error` says why.
-    OpenFiles::File open(lt::file_index_t file, bool for_writing, lt::storage_error& error);
-    /// @param file  for whom, and what an error names: libtorrent looks the file of a failed hash up
-    OpenFiles::File open_parts(lt::file_index_t file, bool for_writing, lt::storage_error& error);
     Done read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error);
     void write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
-
-    // storage_files.cpp: everything but reading and writing
-    lt::status_t prepare(lt::storage_error& error);
-    bool link_files(const std::vector<std::string>& links, bool& linked, lt::storage_error& error) const;
-    bool as_recorded(const lt::add_torrent_params& resume, lt::storage_error& error) const;
-    [[nodiscard]] bool has_any_file() const;
-    /// Is its path in a hidden folder, where nothing is finished?
-    [[nodiscard]] bool hidden(lt::file_index_t file) const;
-    /// Does the parts' file hold something of a file that has its own place?
-    [[nodiscard]] bool left_in_parts(lt::file_index_t file) const;
-    bool take_out_of_parts(lt::file_index_t file, lt::storage_error& error);
-    bool copy_out(lt::file_index_t file, int parts, lt::storage_error& error) const;
-    /// Where what is taken out of the parts' file is until all of it is there: half of it under its name
-    /// would be taken for all of it after a restart.
-    [[nodiscard]] std::string growing_path() const { return parts_path() + ".out"; }
-    bool put_into_parts(lt::file_index_t file, lt::storage_error& error);
-    void mark_in_parts(lt::file_index_t file, bool in_parts = true);
 
     const lt::file_storage& files_;
     std::unique_ptr<lt::file_storage> renamed_;
@@ -113,7 +95,7 @@ class Storage {
     const bool read_only_;
     std::string folder_;
     std::string parts_name_;
-    lt::aux::vector<lt::download_priority_t, lt::file_index_t> choices_;
+    FileChoices choices_;
     std::atomic<bool> written_{false};  // by us: the times of the files say nothing then
     std::vector<bool> in_parts_;        // one a file, as far as any is; empty: none
 };

@@ -17,6 +17,7 @@
 #include <string>
 
 #include "client/session/disk/disk_io.hpp"
+#include "client/session/disk/storage.hpp"
 #include "tests/hashing/reference_hash.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -46,8 +47,6 @@ struct Observer final : lt::disk_observer {
     void on_disk() override { ++calls; }
     int calls = 0;
 };
-
-using FileChoices = lt::aux::vector<lt::download_priority_t, lt::file_index_t>;
 
 /// A torrent of three files, of which the second begins and ends within pieces: "a" (5 blocks and 100 bytes),
 /// "b/c" (one block), "d" (2 pieces).
