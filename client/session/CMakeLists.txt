@@ -4,7 +4,6 @@ add_library(shoal_session_plugins STATIC
   abuse/damage_watch.cpp
   abuse/place_keeper.cpp
   fanout/equal_slots.cpp
-  fanout/eviction_shield.cpp
   fanout/fan_out.cpp
   fanout/have_batches.cpp
   fanout/leecher_peer.cpp
@@ -15,9 +14,11 @@ add_library(shoal_session_plugins STATIC
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
   fanout/torrent_policy.cpp
-  internals/fading_rates.cpp
+  internals/connection_state.cpp
+  internals/peer_list.cpp
   internals/send_hold.cpp
   internals/udp_sockets.cpp
+  internals/utp_socket.cpp
   interop/added_places.cpp
   interop/request_limits.cpp
   interop/torrent_dialler.cpp

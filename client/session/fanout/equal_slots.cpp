@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <functional>
-#include <libtorrent/peer_connection.hpp>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "client/session/internals/request_queue.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/internals/send_hold.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
@@ -29,8 +28,7 @@ bool EqualSlots::has(policy::PeerId id, policy::PieceIndex piece) const {
 }
 
 std::uint32_t EqualSlots::pieces_of(policy::PeerId peer) const {
-    const auto native = peers_.at(peer).connection.native_handle();
-    return native == nullptr ? 0 : static_cast<std::uint32_t>(native->num_have_pieces());
+    return static_cast<std::uint32_t>(internals::piece_count(peers_.at(peer).connection));
 }
 
 std::uint32_t EqualSlots::median_pieces() const {
@@ -124,12 +122,10 @@ void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
 
 void EqualSlots::set_depth(policy::PeerId id) {
     const Peer& peer = peers_.at(id);
-    const auto native = peer.connection.native_handle();
-    if (native == nullptr || peer.message_id == 0) return;
-    std::uint16_t& desired = native.get()->*RequestQueue::kDesired;
-    const std::uint32_t most = native.get()->*RequestQueue::kMost;
-    desired = static_cast<std::uint16_t>(
-        std::min(depth_.blocks(desired, suppliers_.serving().size(), peers_.size()), most));
+    if (peer.message_id == 0) return;
+    const auto by_rate = static_cast<std::uint32_t>(internals::request_depth(peer.connection));
+    const std::uint32_t blocks = depth_.blocks(by_rate, suppliers_.serving().size(), peers_.size());
+    internals::set_request_depth(peer.connection, static_cast<int>(blocks));
 }
 
 void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
@@ -140,9 +136,10 @@ void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint3
 }
 
 void EqualSlots::limit_window(Peer& peer) {
-    lt::tcp::socket* const socket = tcp_socket(peer.connection);
+    lt::tcp::socket* const socket = internals::tcp_socket(peer.connection);
     if (socket == nullptr || peer.message_id == 0) return;
-    peer.window.asks(socket->native_handle(), peer.connection.native_handle().get()->*RequestQueue::kDesired,
+    peer.window.asks(socket->native_handle(),
+                     static_cast<std::uint32_t>(internals::request_depth(peer.connection)),
                      suppliers_.serving().size());
 }
 

@@ -4,12 +4,12 @@
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
 #include <libtorrent/error_code.hpp>
-#include <libtorrent/peer_connection.hpp>
 #include <utility>
 
 #include "client/session/fanout/rack_key.hpp"
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/wire.hpp"
 
@@ -67,10 +67,9 @@ void LeecherPeer::want(bool now) {
 
 bool LeecherPeer::on_unchoke() {
     const auto torrent = torrent_.lock();
-    const auto native = connection_.native_handle();
     // Without this libtorrent reserves many pieces of a fast peer at once, which nobody else may bring then.
-    if (met_ && torrent != nullptr && native != nullptr)
-        native->prefer_contiguous_blocks(torrent->blocks_at_once());
+    if (met_ && torrent != nullptr)
+        internals::reserve_adjacent_blocks(connection_, torrent->blocks_at_once());
     return false;
 }
 

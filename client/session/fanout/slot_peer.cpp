@@ -8,6 +8,7 @@
 
 #include "client/session/fanout/rack_key.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -153,8 +154,7 @@ void SlotPeer::sent_request(const lt::peer_request& block) {
 void SlotPeer::allow(policy::PieceIndex piece) {
     // A peer that asks and never reads must not fill this host's memory with answers.
     constexpr int kLongestBacklog = 1 << 20;
-    if (connection_.native_handle()->send_buffer_size() < kLongestBacklog)
-        send(connection_, wire::allowed_fast(piece));
+    if (internals::unsent_bytes(connection_) < kLongestBacklog) send(connection_, wire::allowed_fast(piece));
 }
 
 bool SlotPeer::on_extended(int length, int message, lt::span<const char> body) {

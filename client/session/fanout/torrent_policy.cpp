@@ -10,7 +10,6 @@
 #include "client/session/fanout/origin_peer.hpp"
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/standard_peer.hpp"
-#include "client/session/internals/fading_rates.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -145,7 +144,7 @@ std::uint32_t TorrentPolicy::group_of(std::string_view rack) {
 }
 
 void TorrentPolicy::remove_peer(policy::PeerId peer) {
-    if (const auto gone = peers_.extract(peer)) shield_.forget(gone.mapped().connection);
+    peers_.erase(peer);
     ration_->peer_left(peer, now());
     act();
     publish();  // without peers there are no more ticks
@@ -165,7 +164,6 @@ void TorrentPolicy::send_decisions() {
         if (peer.connection.native_handle() == nullptr || peer.connection.is_disconnecting()) continue;
         switch (action.what) {
             case What::kOffer:
-                shield_.protect(peer.connection);
                 send(peer.connection, wire::have(action.piece));
                 unchoke(peer.connection);
                 break;
@@ -174,7 +172,6 @@ void TorrentPolicy::send_decisions() {
                     send(peer.connection, wire::dont_have(peer.dont_have_id, action.piece));
                 break;
             case What::kRelease:
-                shield_.forget(peer.connection);
                 SlotPeer::release(peer.connection);
                 if (peer.told) send(peer.connection, wire::have_all());
                 break;
@@ -234,7 +231,7 @@ bool TorrentPolicy::idles() {
 }
 
 void TorrentPolicy::tick() {
-    if (idles()) return end_fading_rates(torrent_);
+    if (idles()) return;
     if (ration_ != nullptr) {
         ration_->tick(now());
         act();

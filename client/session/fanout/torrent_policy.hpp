@@ -17,7 +17,6 @@
 
 #include "client/policy/ration.hpp"
 #include "client/session/fanout/equal_slots.hpp"
-#include "client/session/fanout/eviction_shield.hpp"
 #include "client/session/fanout/fan_out.hpp"
 #include "client/session/fanout/neighbours.hpp"
 #include "client/session/fanout/rack_dialling.hpp"
@@ -169,7 +168,6 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     /// From the first connection on: most torrents of a daemon idle.
     std::unique_ptr<policy::Ration> ration_;
     std::unordered_map<policy::PeerId, Peer> peers_;
-    EvictionShield shield_;
     policy::PeerId next_peer_ = 1;
     std::map<std::string, std::uint32_t, std::less<>> groups_;  ///< racks, in the order they were heard of
     std::vector<Origin> origins_;

@@ -4,10 +4,9 @@
 #include <cstdint>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
-#include <libtorrent/peer_connection.hpp>
 #include <utility>
 
-#include "client/session/internals/request_queue.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/client_id.hpp"
 
 namespace shoal::client {
@@ -51,11 +50,8 @@ class Limited : public lt::peer_plugin {
     /// Before libtorrent sends the first requests.
     bool on_unchoke() override {
         limit();
-        const auto native = connection_.native_handle();
-        if (native != nullptr) {
-            std::uint16_t& desired = native.get()->*RequestQueue::kDesired;
-            desired = std::max(desired, std::exchange(first_, std::uint16_t{0}));
-        }
+        const int first = std::exchange(first_, std::uint16_t{0});
+        if (first > internals::request_depth(connection_)) internals::set_request_depth(connection_, first);
         return false;
     }
 
@@ -64,12 +60,7 @@ class Limited : public lt::peer_plugin {
 
   private:
     void limit() {
-        const auto native = connection_.native_handle();
-        if (most_ == 0 || native == nullptr) return;
-        for (const auto member : {RequestQueue::kMost, RequestQueue::kDesired}) {
-            std::uint16_t& requests = native.get()->*member;
-            requests = std::min(requests, most_);
-        }
+        if (most_ != 0) internals::limit_request_depth(connection_, most_);
     }
 
     lt::peer_connection_handle connection_;

@@ -6,7 +6,7 @@
 #include <libtorrent/torrent_info.hpp>
 #include <utility>
 
-#include "client/session/wire/connection.hpp"
+#include "client/session/internals/peer_list.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -28,7 +28,7 @@ class PossibleSupplier : public lt::peer_plugin {
     }
     void on_disconnect(const lt::error_code&) override {
         // It may get the torrent a moment later, and must not have to wait then as a dead peer does.
-        if (end_guess()) forget_dial(connection_);
+        if (end_guess()) internals::forget_attempt(connection_);
     }
 
   private:

@@ -3,8 +3,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/internals/send_hold.hpp"
-#include "client/session/wire/connection.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -19,13 +19,13 @@ class TcpPeer : public lt::peer_plugin, public std::enable_shared_from_this<TcpP
     /// A socket that dials is not open before.
     bool on_handshake(lt::span<const char>) override {
         lt::error_code failed;  // where the peer has hung up: nothing is sent then
-        if (lt::tcp::socket* const socket = tcp_socket(connection_))
+        if (lt::tcp::socket* const socket = internals::tcp_socket(connection_))
             socket->set_option(boost::asio::ip::tcp::no_delay(true), failed);
         return true;
     }
 
     bool on_request(const lt::peer_request&) override {
-        lt::tcp::socket* const socket = tcp_socket(connection_);
+        lt::tcp::socket* const socket = internals::tcp_socket(connection_);
         if (socket == nullptr || !answers_.hold()) return false;
         // Blocks that are in memory are posted to this thread after this call. The second post comes behind
         // them, and does not wait for a block that has to come from the disk.
@@ -44,7 +44,7 @@ class TcpPeer : public lt::peer_plugin, public std::enable_shared_from_this<TcpP
 }  // namespace
 
 std::shared_ptr<lt::peer_plugin> NoDelay::new_connection(const lt::peer_connection_handle& connection) {
-    if (connection.type() != lt::connection_type::bittorrent || tcp_socket(connection) == nullptr)
+    if (connection.type() != lt::connection_type::bittorrent || internals::tcp_socket(connection) == nullptr)
         return nullptr;
     return std::make_shared<TcpPeer>(connection);
 }

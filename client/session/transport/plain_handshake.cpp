@@ -2,22 +2,15 @@
 
 #include <boost/asio/error.hpp>
 #include <libtorrent/error_code.hpp>
-#include <libtorrent/peer_connection.hpp>
 #include <libtorrent/span.hpp>
 #include <libtorrent/torrent_handle.hpp>
-#include <libtorrent/torrent_peer.hpp>
 #include <utility>
 
-#include "client/session/wire/connection.hpp"
+#include "client/session/internals/peer_list.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
 namespace {
-
-/// libtorrent counts how often it dialled a peer again without a wait, and allows two. So the count is our
-/// mark.
-constexpr std::uint32_t kPlainWasTried = 1;
-constexpr std::uint32_t kBothWereTried = 2;
 
 /// Of one connection, until the peer has answered the plain handshake.
 class PlainDial : public lt::peer_plugin {
@@ -31,18 +24,10 @@ class PlainDial : public lt::peer_plugin {
         // The last one where it did so while our handshake was still on its way.
         const bool hung_up = why == boost::asio::error::eof || why == boost::asio::error::connection_reset ||
                              why == boost::asio::error::broken_pipe;
-        if (connected_ && hung_up) dial_encrypted();
+        if (connected_ && hung_up) internals::reconnect_encrypted(connection_);
     }
 
   private:
-    void dial_encrypted() {
-        const lt::torrent_handle torrent = connection_.associated_torrent();
-        lt::torrent_peer* const peer = torrent.is_valid() ? forget_dial(connection_) : nullptr;
-        if (peer == nullptr) return;
-        peer->fast_reconnects = kBothWereTried;
-        torrent.connect_peer(connection_.remote(), peer->peer_source(), {});
-    }
-
     lt::peer_connection_handle connection_;
     bool connected_ = false;
 };
@@ -52,11 +37,7 @@ class PlainDial : public lt::peer_plugin {
 std::shared_ptr<lt::peer_plugin> PlainHandshake::new_connection(
     const lt::peer_connection_handle& connection) {
     if (connection.type() != lt::connection_type::bittorrent || !connection.is_outgoing()) return nullptr;
-    const auto native = connection.native_handle();
-    lt::torrent_peer* const peer = native == nullptr ? nullptr : native->peer_info_struct();
-    if (peer == nullptr || peer->fast_reconnects != 0 || (peer->pe_support && !always_)) return nullptr;
-    peer->pe_support = false;  // libtorrent turns this over whenever a handshake fails
-    peer->fast_reconnects = kPlainWasTried;
+    if (!internals::begin_with_plain_handshake(connection, always_)) return nullptr;
     return std::make_shared<PlainDial>(connection);
 }
 

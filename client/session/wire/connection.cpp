@@ -1,9 +1,5 @@
 #include "client/session/wire/connection.hpp"
 
-#include <boost/variant/get.hpp>
-#include <libtorrent/aux_/socket_type.hpp>
-#include <libtorrent/peer_connection.hpp>
-
 #include "client/session/wire/wire.hpp"
 
 namespace shoal::client {
@@ -13,15 +9,6 @@ std::uint8_t message_id(const lt::bdecode_node& handshake, std::string_view name
     const auto messages = handshake.dict_find_dict("m");
     const auto id = messages ? messages.dict_find_int_value({name.data(), name.size()}, 0) : std::int64_t{0};
     return static_cast<std::uint8_t>(id > 0 && id <= UINT8_MAX ? id : 0);
-}
-
-lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
-    const auto native = connection.native_handle();
-    if (native == nullptr) return nullptr;
-    lt::aux::socket_type& socket = native->get_socket();
-    if (auto* const plain = boost::get<lt::tcp::socket>(&socket)) return plain;
-    if (auto* const tls = boost::get<lt::ssl_stream<lt::tcp::socket>>(&socket)) return &tls->next_layer();
-    return nullptr;
 }
 
 void send(const lt::peer_connection_handle& to, const std::string& message) {
@@ -43,19 +30,6 @@ void hang_up(const lt::peer_connection_handle& on, lt::errors::error_code_enum w
     auto copy = on;
     if (copy.native_handle() == nullptr || copy.is_disconnecting()) return;
     copy.disconnect(why, lt::operation_t::bittorrent);
-}
-
-lt::torrent_peer* forget_dial(const lt::peer_connection_handle& ended) {
-    const auto native = ended.native_handle();
-    lt::torrent_peer* const peer = native == nullptr ? nullptr : native->peer_info_struct();
-    if (peer == nullptr || peer->connection == nullptr) return nullptr;
-    // libtorrent is about to note a failed dial, after which it waits. It does so only for a peer that has
-    // its connection still.
-    peer->connection = nullptr;
-    peer->connectable = false;
-    peer->last_connected = 0;
-    peer->fast_reconnects = 0;
-    return peer;
 }
 
 }  // namespace shoal::client

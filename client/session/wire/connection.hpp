@@ -4,7 +4,6 @@
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/error_code.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
-#include <libtorrent/torrent_peer.hpp>
 #include <string>
 #include <string_view>
 
@@ -21,12 +20,4 @@ void send(const libtorrent::peer_connection_handle& to, const std::string& messa
 /// others for.
 void unchoke(const libtorrent::peer_connection_handle& peer);
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
-/// From on_disconnect: as if the peer had never been dialled, and nobody knew where it listens. It is dialled
-/// again as soon as somebody names it.
-/// @return null: it was forgotten already
-libtorrent::torrent_peer* forget_dial(const libtorrent::peer_connection_handle& ended);
-
-/// Null where the connection is over uTP or a proxy.
-libtorrent::tcp::socket* tcp_socket(const libtorrent::peer_connection_handle& connection);
-
 }  // namespace shoal::client

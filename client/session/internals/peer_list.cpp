@@ -1,0 +1,51 @@
+#include "client/session/internals/peer_list.hpp"
+
+#include <libtorrent/peer_connection.hpp>
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_peer.hpp>
+
+namespace shoal::client::internals {
+namespace lt = libtorrent;
+
+namespace {
+
+/// libtorrent counts the reconnections that it made without a delay, and allows two. That count also records
+/// which handshakes were tried.
+constexpr std::uint32_t kPlainWasTried = 1;
+constexpr std::uint32_t kBothWereTried = 2;
+
+lt::torrent_peer* entry_of(const lt::peer_connection_handle& connection) {
+    const auto native = connection.native_handle();
+    return native == nullptr ? nullptr : native->peer_info_struct();
+}
+
+}  // namespace
+
+bool forget_attempt(const lt::peer_connection_handle& ended) {
+    lt::torrent_peer* const peer = entry_of(ended);
+    if (peer == nullptr || peer->connection == nullptr) return false;
+    // libtorrent is about to record the failure, which it does only for an entry that has a connection.
+    peer->connection = nullptr;
+    peer->connectable = false;
+    peer->last_connected = 0;
+    peer->fast_reconnects = 0;
+    return true;
+}
+
+bool begin_with_plain_handshake(const lt::peer_connection_handle& connection, bool always) {
+    lt::torrent_peer* const peer = entry_of(connection);
+    if (peer == nullptr || peer->fast_reconnects != 0 || (peer->pe_support && !always)) return false;
+    peer->pe_support = false;  // libtorrent inverts this whenever a handshake fails
+    peer->fast_reconnects = kPlainWasTried;
+    return true;
+}
+
+void reconnect_encrypted(const lt::peer_connection_handle& ended) {
+    const lt::torrent_handle torrent = ended.associated_torrent();
+    if (!torrent.is_valid() || !forget_attempt(ended)) return;
+    lt::torrent_peer& peer = *entry_of(ended);
+    peer.fast_reconnects = kBothWereTried;
+    torrent.connect_peer(ended.remote(), peer.peer_source(), {});
+}
+
+}  // namespace shoal::client::internals
