@@ -1,5 +1,7 @@
 #include "client/hooks/hook_facts.hpp"
 
+#include <fmt/format.h>
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,7 +16,7 @@ bool is_old_fact(const std::string& name) {
 }
 
 bool holds_old_facts() {
-    const std::string mark = std::string(kHookPrefix) + "EVENT=";
+    const std::string mark = fmt::format("{}EVENT=", kHookPrefix);
     for (char** line = ::environ; line != nullptr && *line != nullptr; ++line)
         if (std::string_view(*line).starts_with(mark)) return true;
     return false;
