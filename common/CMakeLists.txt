@@ -38,7 +38,7 @@ add_library(shoal_common STATIC
 target_include_directories(shoal_common PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
-  PRIVATE shoal_warnings spdlog::spdlog nlohmann_json::nlohmann_json)
+  PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)
 
 add_subdirectory(cli)
 add_subdirectory(fetch)

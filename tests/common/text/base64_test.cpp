@@ -15,5 +15,23 @@ TEST(Base64, RoundTripsAndRefuses) {
         EXPECT_FALSE(decode_base64(text)) << text;
 }
 
+TEST(Base64, AcceptsOnlyItsAlphabetInEveryPosition) {
+    const std::string alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    for (int byte = 0; byte < 256; ++byte) {
+        const char c = static_cast<char>(byte);
+        const bool is_digit = alphabet.find(c) != std::string::npos;
+        const bool is_blank = c == ' ' || c == '\t' || c == '\r' || c == '\n';
+        for (std::size_t at = 0; at < 8; ++at) {
+            std::string text = "Zm9vYmFy";
+            text[at] = c;
+            EXPECT_EQ(decode_base64(text).has_value(), is_digit || is_blank || (c == '=' && at == 7))
+                << byte << " at " << at;
+        }
+        EXPECT_EQ(decode_base64("Zm9v" + std::string(4, c)).has_value(), is_digit || is_blank) << byte;
+    }
+    EXPECT_FALSE(decode_base64("="));
+    EXPECT_EQ(decode_base64(" Z g = = "), "f");
+}
+
 }  // namespace
 }  // namespace shoal
