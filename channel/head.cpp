@@ -38,10 +38,7 @@ void write_wave(BencodeWriter& out, const Wave& wave) {
     out.key("wave");
     out.begin_dict();
     if (wave.others) out.entry("digest", view(wave.others->digest));
-    out.key("labels");
-    out.begin_list();
-    for (const std::string& label : wave.labels) out.string(label);
-    out.end();
+    out.list_entry("labels", wave.labels);
     if (wave.others) out.entry("release", wave.others->number);
     out.entry("share", wave.share);
     out.end();

@@ -50,10 +50,8 @@ class Fields {
 std::optional<std::vector<std::string_view>> lines_of(std::string_view text, std::size_t count) {
     std::vector<std::string_view> out;
     while (!text.empty() && out.size() <= count) {
-        const std::size_t end = text.find('\n');
         // minisign ends each line; an editor may have left out the last end.
-        out.push_back(text.substr(0, end));
-        text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+        out.push_back(take_until(text, '\n'));
         if (out.back().ends_with('\r')) out.back().remove_suffix(1);
     }
     if (out.size() != count) return std::nullopt;

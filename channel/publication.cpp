@@ -85,12 +85,7 @@ std::string write_bundle(const Bundle& bundle) {
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
-    if (!bundle.earlier_roots.empty()) {
-        out.key("earlier roots");
-        out.begin_list();
-        for (const std::string& root : bundle.earlier_roots) out.string(root);
-        out.end();
-    }
+    if (!bundle.earlier_roots.empty()) out.list_entry("earlier roots", bundle.earlier_roots);
     out.entry("publication", bundle.publication);
     out.entry("root", bundle.root);
     out.entry("type", kBundleType);

@@ -83,10 +83,7 @@ std::string write_root(const Root& root) {
     write_keys(out, "publish", root.publish_keys);
     write_keys(out, "root", root.root_keys);
     out.entry("threshold", root.threshold);
-    out.key("trackers");
-    out.begin_list();
-    for (const std::string& url : root.trackers) out.string(url);
-    out.end();
+    out.list_entry("trackers", root.trackers);
     out.entry("type", kRootType);
     out.entry("version", root.version);
     out.end();

@@ -10,7 +10,6 @@ add_library(shoal_common STATIC
   posix/empty_folders.cpp
   posix/file_io.cpp
   posix/file_lock.cpp
-  posix/growing_file.cpp
   posix/move_file.cpp
   posix/open_files.cpp
   posix/progress_line.cpp

@@ -7,15 +7,12 @@ add_library(shoal_manifest STATIC
   find_content.cpp
   find_manifests.cpp
   lint.cpp
-  magnet.cpp
   manifest.cpp
   manifest_writer.cpp
   parse_files.cpp
   parse_info.cpp
-  parse_tree_entries.cpp
   path_filter.cpp
   path_rules.cpp
-  source_links.cpp
   tree.cpp
   verify.cpp)
 target_link_libraries(shoal_manifest

@@ -81,4 +81,13 @@ Error special_file_error(const std::string& on_disk);
 /// be read and for names that no manifest may hold.
 Walk walk_content(const std::filesystem::path& root, const WalkOptions& options);
 
+/// Checks whether `root` is in the `snapshots` directory of a Hugging Face cache and `link` points to a file
+/// in the `blobs` directory beside that.
+bool is_hugging_face_blob(const std::filesystem::path& root, const std::filesystem::path& link);
+
+/// Takes a walk that has all its links among the tree entries, and adds to its files those links that other
+/// clients can create. libtorrent replaces any other link by a link to itself. A link remains a tree entry
+/// only if the file list cannot give its exact text. Warns about links whose target is left out.
+void separate_links(Walk& walk, const std::filesystem::path& root);
+
 }  // namespace shoal::manifest

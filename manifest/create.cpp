@@ -7,13 +7,11 @@
 #include <utility>
 
 #include "common/base/error.hpp"
-#include "common/base/version.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/chunks/cut_content.hpp"
 #include "hashing/piece_hasher.hpp"
 #include "hashing/stream_hasher.hpp"
-#include "manifest/create_options.hpp"
 #include "manifest/lint.hpp"
 #include "manifest/manifest_writer.hpp"
 #include "manifest/parse_files.hpp"
@@ -167,28 +165,9 @@ hashing::HashOptions hash_options(const CreateOptions& options, const CreatePlan
 
 /// The bytes, read back by the parser that will judge them at their receivers.
 CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hashing::PieceHashes& hashes,
-                       std::string chunk_index) {
-    InfoFields info;
-    info.name = plan.name;
-    info.single_file = plan.single_file;
-    info.format = plan.format;
-    info.piece_size = plan.piece_size;
-    info.files = std::move(plan.files);
-    info.tree_entries = std::move(plan.tree_entries);
-    info.is_private = options.is_private;
-    info.source = options.source;
-    info.ssl_ca = options.ssl_ca;
-    info.similar = options.similar;
-    info.collections = options.collections;
-    const EnvelopeFields envelope{options.trackers,
-                                  options.web_seeds,
-                                  options.dht_nodes,
-                                  options.comment,
-                                  fmt::format("shoal {}", version()),
-                                  options.date,
-                                  std::move(chunk_index)};
+                       std::string_view chunk_index) {
     CreatedManifest created;
-    created.bytes = write_manifest(info, hashes, envelope);
+    created.bytes = write_manifest(options, plan, hashes, chunk_index);
     created.warnings = std::move(plan.warnings);
     if (created.bytes.size() > kMaxManifestBytes) {
         throw Error(ExitCode::kUsage, plan.name, "the manifest would be larger than clients load",
@@ -249,9 +228,10 @@ CreatedManifest create_manifest(const CreateOptions& options, const CreateProgre
         hashing::hash_pieces(content, hash_options(options, plan), [&](std::uint64_t bytes_done) {
             return !progress || progress({bytes_done, content.size()});
         });
-    std::string chunk_index = options.chunk_index ? index_chunks(options, walk, progress) : std::string();
+    const std::string chunk_index =
+        options.chunk_index ? index_chunks(options, walk, progress) : std::string();
     check_unchanged(options, walk);
-    return finish(options, std::move(plan), hashes, std::move(chunk_index));
+    return finish(options, std::move(plan), hashes, chunk_index);
 }
 
 CreatedManifest create_manifest_from_stream(const CreateOptions& options, int file_descriptor,

@@ -68,6 +68,9 @@ struct CreatedManifest {
 /// Everything that can be judged without looking at the content. Throws Error (kUsage).
 void check_options(const CreateOptions& options);
 
+/// The size asked for, or the format's default. Throws Error (kUsage) that names the nearest right sizes.
+std::uint32_t choose_piece_size(const CreateOptions& options);
+
 /// What create_manifest would do, without reading the content.
 struct CreatePlan {
     std::string name;

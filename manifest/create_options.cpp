@@ -1,4 +1,3 @@
-#include "manifest/create_options.hpp"
 
 #include <fmt/format.h>
 
@@ -11,6 +10,7 @@
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/algorithm.hpp"
+#include "manifest/create.hpp"
 #include "manifest/manifest_writer.hpp"
 #include "manifest/path_rules.hpp"
 

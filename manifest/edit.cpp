@@ -45,20 +45,13 @@ void set_trackers(lt::entry::dictionary_type& top, const Tiers& tiers) {
     top["announce"] = tiers.front().front();
     if (count == 1) return;
     lt::entry::list_type list;
-    for (const auto& tier : tiers) {
-        lt::entry::list_type urls;
-        for (const std::string& url : tier) urls.emplace_back(url);
-        list.emplace_back(std::move(urls));
-    }
+    for (const auto& tier : tiers) list.emplace_back(lt::entry::list_type(tier.begin(), tier.end()));
     top["announce-list"] = std::move(list);
 }
 
 void set_strings(lt::entry::dictionary_type& top, const char* key, const std::vector<std::string>& values) {
     top.erase(key);
-    if (values.empty()) return;
-    lt::entry::list_type list;
-    for (const std::string& value : values) list.emplace_back(value);
-    top[key] = std::move(list);
+    if (!values.empty()) top[key] = lt::entry::list_type(values.begin(), values.end());
 }
 
 void set_nodes(lt::entry::dictionary_type& top, const std::vector<std::string>& nodes) {

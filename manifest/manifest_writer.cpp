@@ -1,5 +1,7 @@
 #include "manifest/manifest_writer.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <bit>
 #include <map>
@@ -7,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/version.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/text/bencode_writer.hpp"
 #include "hashing/merkle.hpp"
@@ -27,16 +30,16 @@ struct Trees {
     std::map<Sha256Digest, std::string> layers;  // two equal files share one
 };
 
-Trees make_trees(const InfoFields& info, const std::vector<Sha256Digest>& piece_roots) {
+Trees make_trees(const CreatePlan& plan, const std::vector<Sha256Digest>& piece_roots) {
     const hashing::LaneKernel& kernel = hashing::portable_kernel(hashing::Algorithm::kSha256);
-    const Sha256Digest filler = hashing::merkle_filler(kernel, info.piece_size / hashing::kBlockBytes);
+    const Sha256Digest filler = hashing::merkle_filler(kernel, plan.piece_size / hashing::kBlockBytes);
     Trees trees;
-    trees.roots.resize(info.files.size());
+    trees.roots.resize(plan.files.size());
     std::size_t piece = 0;
-    for (std::size_t i = 0; i < info.files.size(); ++i) {
-        const FileEntry& file = info.files[i];
+    for (std::size_t i = 0; i < plan.files.size(); ++i) {
+        const FileEntry& file = plan.files[i];
         if (file.pad || file.size == 0) continue;
-        const auto pieces = static_cast<std::size_t>((file.size + info.piece_size - 1) / info.piece_size);
+        const auto pieces = static_cast<std::size_t>((file.size + plan.piece_size - 1) / plan.piece_size);
         const auto layer = std::span(piece_roots).subspan(piece, pieces);
         piece += pieces;
         if (pieces == 1) {
@@ -124,11 +127,7 @@ void write_file_tree(BencodeWriter& out, const std::vector<FileEntry>& files,
 }
 
 void write_strings(BencodeWriter& out, std::string_view key, const std::vector<std::string>& values) {
-    if (values.empty()) return;
-    out.key(key);
-    out.begin_list();
-    for (const std::string& value : values) out.string(value);
-    out.end();
+    if (!values.empty()) out.list_entry(key, values);
 }
 
 void write_tree_entries(BencodeWriter& out, const std::vector<TreeEntry>& entries) {
@@ -144,28 +143,28 @@ void write_tree_entries(BencodeWriter& out, const std::vector<TreeEntry>& entrie
     out.end();
 }
 
-void write_info(BencodeWriter& out, const InfoFields& info, const hashing::PieceHashes& hashes,
-                const Trees& trees) {
-    const bool v1 = info.format != Format::kV2;
-    const bool v2 = info.format != Format::kV1;
+void write_info(BencodeWriter& out, const CreateOptions& options, const CreatePlan& plan,
+                const hashing::PieceHashes& hashes, const Trees& trees) {
+    const bool v1 = plan.format != Format::kV2;
+    const bool v2 = plan.format != Format::kV1;
     out.begin_dict();
-    if (v1 && info.single_file) write_attributes(out, info.files.front());
-    write_strings(out, "collections", info.collections);
-    if (v2) write_file_tree(out, info.files, trees.roots);
-    if (v1 && !info.single_file) write_v1_files(out, info.files);
-    if (v1 && info.single_file) out.entry("length", static_cast<std::int64_t>(info.files.front().size));
+    if (v1 && plan.single_file) write_attributes(out, plan.files.front());
+    write_strings(out, "collections", options.collections);
+    if (v2) write_file_tree(out, plan.files, trees.roots);
+    if (v1 && !plan.single_file) write_v1_files(out, plan.files);
+    if (v1 && plan.single_file) out.entry("length", static_cast<std::int64_t>(plan.files.front().size));
     if (v2) out.entry("meta version", 2);
-    out.entry("name", info.name);
-    out.entry("piece length", std::int64_t{info.piece_size});
+    out.entry("name", plan.name);
+    out.entry("piece length", std::int64_t{plan.piece_size});
     if (v1) {
         out.entry("pieces", std::string_view(reinterpret_cast<const char*>(hashes.sha1.data()),
                                              hashes.sha1.size() * sizeof(hashing::Sha1Digest)));
     }
-    if (info.is_private) out.entry("private", 1);
-    write_tree_entries(out, info.tree_entries);
-    write_strings(out, "similar", info.similar);
-    if (!info.source.empty()) out.entry("source", info.source);
-    if (!info.ssl_ca.empty()) out.entry("ssl-cert", info.ssl_ca);
+    if (options.is_private) out.entry("private", 1);
+    write_tree_entries(out, plan.tree_entries);
+    write_strings(out, "similar", options.similar);
+    if (!options.source.empty()) out.entry("source", options.source);
+    if (!options.ssl_ca.empty()) out.entry("ssl-cert", options.ssl_ca);
     out.end();
 }
 
@@ -177,11 +176,7 @@ void write_trackers(BencodeWriter& out, const std::vector<std::vector<std::strin
     if (count == 1) return;
     out.key("announce-list");
     out.begin_list();
-    for (const auto& tier : tiers) {
-        out.begin_list();
-        for (const std::string& url : tier) out.string(url);
-        out.end();
-    }
+    for (const auto& tier : tiers) out.list(tier);
     out.end();
 }
 
@@ -217,27 +212,27 @@ std::optional<std::pair<std::string, std::uint16_t>> split_node(std::string_view
     return std::pair{std::string(host), *port};
 }
 
-std::string write_manifest(const InfoFields& info, const hashing::PieceHashes& hashes,
-                           const EnvelopeFields& envelope) {
-    const Trees trees = info.format == Format::kV1 ? Trees{} : make_trees(info, hashes.sha256);
+std::string write_manifest(const CreateOptions& options, const CreatePlan& plan,
+                           const hashing::PieceHashes& hashes, std::string_view chunk_index) {
+    const Trees trees = plan.format == Format::kV1 ? Trees{} : make_trees(plan, hashes.sha256);
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
-    write_trackers(out, envelope.trackers);
-    if (!envelope.chunk_index.empty()) out.entry(kChunkIndexKey, envelope.chunk_index);
-    if (!envelope.comment.empty()) out.entry("comment", envelope.comment);
-    if (!envelope.created_by.empty()) out.entry("created by", envelope.created_by);
-    if (envelope.created_at) out.entry("creation date", *envelope.created_at);
+    write_trackers(out, options.trackers);
+    if (!chunk_index.empty()) out.entry(kChunkIndexKey, chunk_index);
+    if (!options.comment.empty()) out.entry("comment", options.comment);
+    out.entry("created by", fmt::format("shoal {}", version()));
+    if (options.date) out.entry("creation date", *options.date);
     out.key("info");
-    write_info(out, info, hashes, trees);
-    write_nodes(out, envelope.dht_nodes);
-    if (info.format != Format::kV1) {
+    write_info(out, options, plan, hashes, trees);
+    write_nodes(out, options.dht_nodes);
+    if (plan.format != Format::kV1) {
         out.key("piece layers");
         out.begin_dict();
         for (const auto& [root, layer] : trees.layers) out.entry(as_text(root), layer);
         out.end();
     }
-    write_strings(out, "url-list", envelope.web_seeds);
+    write_strings(out, "url-list", options.web_seeds);
     out.end();
     return bytes;
 }

@@ -30,4 +30,9 @@ void check_paths_differ(const std::vector<FileEntry>& files, std::string_view so
 /// Throws Error (kBadTorrent) unless `name` may be an element of a path.
 void check_element(std::string_view name, std::string_view source_name);
 
+/// Parses the list under kTreeKey. Throws Error (kBadTorrent) if a path is unsafe or conflicts with `files`,
+/// or if a link could resolve to something outside the content.
+std::vector<TreeEntry> parse_tree_entries(const lt::bdecode_node& list, const std::vector<FileEntry>& files,
+                                          std::string_view source_name);
+
 }  // namespace shoal::manifest

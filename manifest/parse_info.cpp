@@ -13,7 +13,6 @@
 #include "hashing/hex_digest.hpp"
 #include "manifest/decode.hpp"
 #include "manifest/parse_files.hpp"
-#include "manifest/parse_tree_entries.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::manifest {

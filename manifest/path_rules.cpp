@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "common/text/printable.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -33,13 +34,7 @@ std::optional<std::string> name_problem(std::string_view name) {
 }
 
 std::vector<std::string_view> split_path(std::string_view path) {
-    std::vector<std::string_view> elements;
-    while (true) {
-        const auto slash = path.find('/');
-        elements.push_back(path.substr(0, slash));
-        if (slash == std::string_view::npos) return elements;
-        path.remove_prefix(slash + 1);
-    }
+    return split_at(path, '/');
 }
 
 bool path_less(std::string_view left, std::string_view right) {

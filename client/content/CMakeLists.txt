@@ -15,7 +15,6 @@ add_library(shoal_content STATIC
   letter_case.cpp
   link_check.cpp
   mount_points.cpp
-  open_for_writing.cpp
   overlap.cpp
   remove_content.cpp
   resume_record.cpp

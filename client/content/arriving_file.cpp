@@ -44,12 +44,7 @@ ArrivingFile::~ArrivingFile() {
 }
 
 void ArrivingFile::append(std::string_view bytes) {
-    while (!bytes.empty()) {
-        const ssize_t written = ::write(file_.get(), bytes.data(), bytes.size());
-        if (written < 0 && errno == EINTR) continue;
-        if (written < 0) throw file_error(place_.string(), errno);
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-    }
+    if (const int reason = write_all(file_.get(), bytes)) throw file_error(place_.string(), reason);
 }
 
 void ArrivingFile::deliver() {

@@ -13,6 +13,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/reuse.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 #include "hashing/chunks/cut_content.hpp"
 #include "manifest/content_walk.hpp"
 
@@ -177,9 +178,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
 HeldContent reuse_version(const std::string& manifest_bytes, const manifest::Manifest& wanted,
                           const fs::path& from, const fs::path& to,
                           const manifest::CreateProgressFunction& progress) {
-    std::error_code error;
-    fs::remove_all(to, error);
-    if (error) throw file_error(to.string(), error.value());
+    delete_recursively(to);
     reuse_content(wanted, from, to, progress);
     if (!has_chunk_index(manifest_bytes, wanted)) return {};
     return reuse_chunks(manifest_bytes, wanted, from, to, progress);

@@ -12,7 +12,7 @@
 #include <system_error>
 #include <utility>
 
-#include "client/content/open_for_writing.hpp"
+#include "client/content/source_check.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/path_rules.hpp"
@@ -33,10 +33,6 @@ bool has_reflinks(const fs::path& path) {
     return info.f_type == BTRFS_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC;
 }
 
-FileLock lock_folder(const fs::path& folder) {
-    return FileLock(FileDescriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
-}
-
 /// As readable as the original, as far as we may say so: a daemon that runs as another user may read that.
 void copy_access(const struct stat& from, int to) {
     constexpr auto kAsItIs = static_cast<uid_t>(-1);
@@ -54,7 +50,7 @@ void make_folders(const fs::path& from, const fs::path& to) {
         make_folders(from.parent_path(), to.parent_path());
         if (::mkdir(to.c_str(), S_IRWXU) != 0) throw file_error(to.string(), errno);
     }
-    const FileDescriptor folder(::open(to.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    const FileDescriptor folder = open_directory(to);
     struct stat original {};
     if (folder.get() < 0 || ::stat(from.c_str(), &original) != 0) throw file_error(to.string(), errno);
     original.st_mode |= S_IRWXU;  // it is to be deleted one day
@@ -107,7 +103,7 @@ std::unique_ptr<ContentSnapshot> ContentSnapshot::take(const fs::path& content,
     std::string folder = (content.parent_path() / kPrefix).string() + "XXXXXX";
     if (::mkdtemp(folder.data()) == nullptr) return none(file_error(content.parent_path().string(), errno));
     std::unique_ptr<ContentSnapshot> snapshot(
-        new ContentSnapshot(folder, fs::path(folder) / content.filename(), lock_folder(folder)));
+        new ContentSnapshot(folder, fs::path(folder) / content.filename(), FileLock(open_directory(folder))));
     try {
         for (const manifest::WalkedFile& file : walk.files) {
             const fs::path to = walk.single_file ? snapshot->content_ : snapshot->content_ / file.path;
@@ -162,7 +158,7 @@ void ContentSnapshot::remove_leftovers(const fs::path& folder,
     for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
         const fs::path& one = entry->path();
         if (!is_folder(one)) continue;
-        const FileLock lock = lock_folder(one);
+        const FileLock lock(open_directory(one));
         if (lock.state() != FileLock::State::kHeld) continue;  // its maker runs, or it is somebody else's
         if (served_since(one) == fs::file_time_type::min() || !served(one)) remove(one);
     }

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::client {
 namespace {
@@ -37,9 +37,7 @@ bool clone_file(int from, int to) {
 
 void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, const std::filesystem::path& to,
                 std::uint64_t to_offset, std::uint64_t bytes) {
-    std::error_code error;
-    std::filesystem::create_directories(to.parent_path(), error);
-    if (error) throw file_error(to.parent_path().string(), error.value());
+    make_directories(to.parent_path());
     const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
     if (source.get() < 0) throw file_error(from.string(), errno);
     const FileDescriptor target(::open(to.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));

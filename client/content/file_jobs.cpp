@@ -1,17 +1,8 @@
 #include "client/content/file_jobs.hpp"
 
-#include <sys/eventfd.h>
-#include <unistd.h>
-
-#include <cerrno>
-#include <system_error>
 #include <utility>
 
 namespace shoal::client {
-
-FileJobs::FileJobs() : event_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-    if (event_.get() < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
-}
 
 FileJobs::~FileJobs() {
     {
@@ -45,8 +36,7 @@ void FileJobs::cancel(std::int64_t id) {
 
 std::vector<FileJobs::Ended> FileJobs::take() {
     const Lock lock(mutex_);
-    std::uint64_t count = 0;
-    [[maybe_unused]] const auto n = ::read(event_.get(), &count, sizeof count);
+    event_.take();
     return std::exchange(ended_, {});
 }
 
@@ -69,8 +59,7 @@ void FileJobs::run() {
         lock.lock();
         running_.reset();
         ended_.push_back({job.id, std::move(failure)});
-        const std::uint64_t one = 1;
-        [[maybe_unused]] const auto n = ::write(event_.get(), &one, sizeof one);
+        event_.signal();
         changed_.notify_all();
     }
 }

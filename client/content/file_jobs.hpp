@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/mutex.hpp"
-#include "common/posix/file_descriptor.hpp"
+#include "common/posix/wake_event.hpp"
 
 namespace shoal::client {
 
@@ -25,7 +25,7 @@ class FileJobs {
     /// A long job asks now and then whether it is to end.
     using Stopped = std::function<bool()>;
 
-    FileJobs();
+    FileJobs() = default;
     FileJobs(const FileJobs&) = delete;
     FileJobs& operator=(const FileJobs&) = delete;
     /// Stops the one that runs, and forgets the others.
@@ -36,7 +36,7 @@ class FileJobs {
     /// Returns when nothing is done for it any more, milliseconds later. take() does not tell of it then.
     void cancel(std::int64_t id);
     /// Readable when some have ended.
-    [[nodiscard]] int file_descriptor() const { return event_.get(); }
+    [[nodiscard]] int file_descriptor() const { return event_.file_descriptor(); }
     /// What ended since the last call. Does not wait.
     std::vector<Ended> take();
 
@@ -47,7 +47,7 @@ class FileJobs {
     };
     void run();
 
-    FileDescriptor event_;
+    WakeEvent event_;
     Mutex mutex_;
     Condition changed_;
     std::deque<Job> waiting_ SHOAL_GUARDED_BY(mutex_);

@@ -15,7 +15,7 @@
 #include "client/content/link_check.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/empty_folders.hpp"
-#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -32,10 +32,8 @@ class TreeBuilder {
         if (!checked_.insert(path.string()).second) return;
         if (!path.empty()) directory(path.parent_path());
         const fs::path full = path.empty() ? root_ : root_ / path;
-        if (::mkdir(full.c_str(), 0777) == 0) return;
-        if (errno != EEXIST) throw file_error(full.string(), errno);
         std::error_code ignored;
-        if (fs::is_symlink(full, ignored)) throw link_error(full);
+        if (!make_real_directory(full) && fs::is_symlink(full, ignored)) throw link_error(full);
     }
 
     /// Replaces a link with another text, but nothing else.

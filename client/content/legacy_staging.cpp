@@ -34,12 +34,6 @@ std::int64_t blocks_of_files_below(const fs::path& folder) {
     return blocks;
 }
 
-void delete_download(const fs::path& path) {
-    std::error_code error;
-    fs::remove_all(path, error);
-    if (error) throw file_error(path.string(), error.value());
-}
-
 }  // namespace
 
 LegacyStaging::LegacyStaging(fs::path target, std::string_view info_hash)
@@ -63,8 +57,9 @@ void LegacyStaging::adopt(const std::function<void()>& forget_pieces) const {
     if (!fs::is_empty(content)) {
         forget_pieces();
         // A deletion that is interrupted only makes the smaller one smaller, so the next start decides alike.
-        if (blocks_of_files_below(content) > blocks_of_files_below(folder_)) return delete_download(folder_);
-        delete_download(content);
+        if (blocks_of_files_below(content) > blocks_of_files_below(folder_))
+            return delete_recursively(folder_);
+        delete_recursively(content);
     }
     if (::rename(folder_.c_str(), content.c_str()) != 0) throw file_error(folder_.string(), errno);
     sync_folder(staging.folder());
@@ -77,7 +72,7 @@ void LegacyStaging::discard(const std::string& name) const {
     std::error_code error;
     for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
         const fs::path file = entry->path().filename();
-        if (file == name || file == parts) delete_download(entry->path());
+        if (file == name || file == parts) delete_recursively(entry->path());
     }
     if (error) throw file_error(folder_.string(), error.value());
     ::rmdir(folder_.c_str());

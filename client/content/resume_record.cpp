@@ -6,6 +6,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "common/posix/file_io.hpp"
+
 namespace shoal::client {
 namespace {
 
@@ -45,17 +47,13 @@ std::vector<bool> unpack_bits(std::string_view bytes, std::size_t count) {
     return bits;
 }
 
-std::int64_t nanoseconds(const timespec& time) {
-    return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
-}
-
 }  // namespace
 
 std::optional<FileStamp> stamp_of(const std::filesystem::path& path) {
     struct stat info {};
     if (::lstat(path.c_str(), &info) != 0) return std::nullopt;
-    return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds(info.st_mtim),
-                     nanoseconds(info.st_ctim)};
+    return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds_of(info.st_mtim),
+                     nanoseconds_of(info.st_ctim)};
 }
 
 std::string encode_resume_record(const ResumeRecord& record) {

@@ -11,7 +11,7 @@
 #include "client/content/copy_range.hpp"
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
-#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::client {
 
@@ -35,9 +35,7 @@ class Copier {
         struct stat info {};
         if (::fstat(source.get(), &info) != 0) throw file_error(from.string(), errno);
         if (!S_ISREG(info.st_mode)) return;
-        std::error_code error;
-        fs::create_directories(to.parent_path(), error);
-        if (error) throw file_error(to.parent_path().string(), error.value());
+        make_directories(to.parent_path());
         const FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_TRUNC);
         if (target.get() < 0) throw file_error(to.string(), errno);
         if (!clone_file(source.get(), target.get()))

@@ -38,24 +38,17 @@ constexpr const char* kNextLink = "at.next";
 constexpr const char* kReplaced = "replaced";  // by a delivery that could not swap
 constexpr std::size_t kHashDigits = 16;        // 64 bits: two torrents of one folder do not meet by chance
 
-void make_folder(const fs::path& path) {
-    std::error_code error;
-    fs::create_directories(path, error);
-    if (error) throw file_error(path.string(), error.value());
-}
-
 bool is_folder(const fs::path& path) {
     struct stat info {};
     return ::lstat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode);
 }
 
-/// Like make_folder, but not through links: what is below `root` stays below it.
+/// Like make_directories, but not through links: what is below `root` stays below it.
 void make_folders_below(const fs::path& root, const fs::path& relative) {
     fs::path folder = root;
     for (const fs::path& element : relative) {
         folder /= element;
-        if (::mkdir(folder.c_str(), 0777) != 0 && errno != EEXIST) throw file_error(folder.string(), errno);
-        if (!is_folder(folder)) {
+        if (!make_real_directory(folder)) {
             throw Error(ExitCode::kFileSystem, folder.string(), "is there already, and is no folder",
                         "move it away, or choose another folder with -o");
         }
@@ -73,14 +66,6 @@ std::uint64_t inode_of(const fs::path& path) {
     return ::lstat(path.c_str(), &info) == 0 ? info.st_ino : 0;
 }
 
-bool is_hard_link_of(const fs::path& one, const fs::path& other) {
-    struct stat first {};
-    struct stat second {};
-    return ::lstat(one.c_str(), &first) == 0 && S_ISREG(first.st_mode) &&
-           ::lstat(other.c_str(), &second) == 0 && first.st_dev == second.st_dev &&
-           first.st_ino == second.st_ino;
-}
-
 }  // namespace
 
 StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash)
@@ -91,7 +76,7 @@ void StagingFolder::open() {
     if (lock_.descriptor() >= 0) return;
     const fs::path inside = folder_ / kContent;
     const bool is_new = ::mkdir(folder_.c_str(), 0777) == 0 && ::mkdir(inside.c_str(), 0777) == 0;
-    if (!is_new) make_folder(inside);
+    if (!is_new) make_directories(inside);
     FileLock lock(folder_ / kLock, 0666, O_NOFOLLOW);
     if (lock.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, target_.string(),
@@ -178,9 +163,7 @@ void StagingFolder::deliver_files(const std::string& name, const std::vector<std
         rename_into_place(from, to, old);
     }
     // What is left is empty folders, or what was replaced.
-    std::error_code error;
-    fs::remove_all(from, error);
-    if (error) throw file_error(from.string(), error.value());
+    delete_recursively(from);
     const fs::path link_target = fs::path("../..") / name;
     if (::symlink(link_target.c_str(), from.c_str()) != 0) throw file_error(from.string(), errno);
     sync_folder(to);
@@ -265,7 +248,8 @@ StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) 
     const auto note = read_note();
     const fs::path place = target_ / name;
     // Without rename flags a file has both names for a moment: see rename_to_free_name().
-    if (is_hard_link_of(content(name), place) && ::unlink(content(name).c_str()) == 0 && !note)
+    if (is_same_inode(content(name), place) && fs::is_regular_file(fs::symlink_status(place)) &&
+        ::unlink(content(name).c_str()) == 0 && !note)
         return Delivery::kOver;
     if (!note) return leads_to_target() && is_there(place) ? Delivery::kOver : Delivery::kNone;
     if (note->inode != 0 && inode_of(place) == note->inode) {

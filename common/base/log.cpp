@@ -4,6 +4,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include <array>
 #include <atomic>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -18,17 +19,9 @@ namespace {
 std::atomic<Format> current_format{Format::kText};
 
 spdlog::level::level_enum to_spdlog(Level level) {
-    switch (level) {
-        case Level::kDebug:
-            return spdlog::level::debug;
-        case Level::kInfo:
-            return spdlog::level::info;
-        case Level::kWarning:
-            return spdlog::level::warn;
-        case Level::kError:
-            return spdlog::level::err;
-    }
-    return spdlog::level::info;
+    constexpr std::array kLevels{spdlog::level::debug, spdlog::level::info, spdlog::level::warn,
+                                 spdlog::level::err};
+    return kLevels.at(static_cast<std::size_t>(level));
 }
 
 std::shared_ptr<spdlog::logger> make_logger() {

@@ -4,11 +4,11 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cctype>
 #include <sstream>
 
 #include "common/base/error.hpp"
 #include "common/cli/environment.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {
@@ -85,9 +85,7 @@ OptionDoc::Kind OptionDoc::kind() const {
     if (value.empty()) return Kind::kFlag;
     if (!choices.empty()) return Kind::kChoice;
     if (value == kDaemonsTorrent) return Kind::kTorrent;
-    std::string what = names.front().front() == '-' ? value : names.front();
-    std::transform(what.begin(), what.end(), what.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+    const std::string what = upper_case(names.front().front() == '-' ? value : names.front());
     if (what == "DIR") return Kind::kFolder;
     if (what == "FILE" || what == "PATH" || what == "TORRENT") return Kind::kFile;
     return Kind::kOther;

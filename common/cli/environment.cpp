@@ -3,18 +3,17 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstdlib>
 
 #include "common/base/hook_variables.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {
 
 std::string upper(std::string_view text) {
-    std::string name(text);
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](unsigned char c) { return c == '-' ? '_' : static_cast<char>(std::toupper(c)); });
+    std::string name = upper_case(text);
+    std::replace(name.begin(), name.end(), '-', '_');
     return name;
 }
 

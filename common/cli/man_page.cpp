@@ -1,11 +1,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <sstream>
 
 #include "common/base/version.hpp"
 #include "common/cli/command_doc.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {
@@ -27,12 +26,6 @@ std::string plain(std::string_view text) {
         }
     }
     return out;
-}
-
-std::string upper(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-    return text;
 }
 
 std::string page_name(const std::string& program, const std::string& command) {
@@ -96,8 +89,7 @@ void add_synopsis(std::string& page, const CommandDoc& command) {
 void add_footer(std::string& page, const std::string& footer) {
     std::string code;
     std::string text;
-    std::istringstream lines(footer);
-    for (std::string line; std::getline(lines, line);) {
+    for (const std::string_view line : split_at(footer, '\n')) {
         constexpr std::string_view kOnOneLine = "Example: ";
         if (line.rfind(kOnOneLine, 0) == 0) {
             code += plain(line.substr(kOnOneLine.size())) + "\n";
@@ -137,8 +129,9 @@ constexpr std::string_view kExitStatus =
 
 std::string man_page(const CommandDoc& command, const std::vector<CommandDoc>& commands_of_program) {
     const std::string name = page_name(command.program, command.name);
-    std::string page = fmt::format(".TH {} 1 \"\" \"shoal {}\" \"shoal\"\n.SH NAME\n{} \\- {}\n",
-                                   upper(plain(name)), version(), plain(name), plain(command.description));
+    std::string page =
+        fmt::format(".TH {} 1 \"\" \"shoal {}\" \"shoal\"\n.SH NAME\n{} \\- {}\n", upper_case(plain(name)),
+                    version(), plain(name), plain(command.description));
     add_synopsis(page, command);
     add_options(page, command);
     if (!command.commands.empty()) page += ".SH COMMANDS\n";

@@ -77,11 +77,6 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name,
     return add_duration_to(app, name, duration, help);
 }
 
-CLI::Option* add_endpoint(CLI::App& app, const std::string& name, std::optional<Endpoint>& endpoint,
-                          const std::string& help) {
-    return add_parsed(app, name, endpoint, Endpoint::parse, "ADDR:PORT", kEndpointExample, help);
-}
-
 CLI::Option* add_endpoints(CLI::App& app, const std::string& name, std::vector<Endpoint>& endpoints,
                            const std::string& help) {
     auto* option = app.add_option_function<std::vector<std::string>>(

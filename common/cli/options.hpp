@@ -31,8 +31,6 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name, std::chrono::m
                           const std::string& help);
 CLI::Option* add_duration(CLI::App& app, const std::string& name,
                           std::optional<std::chrono::milliseconds>& duration, const std::string& help);
-CLI::Option* add_endpoint(CLI::App& app, const std::string& name, std::optional<Endpoint>& endpoint,
-                          const std::string& help);
 CLI::Option* add_endpoints(CLI::App& app, const std::string& name, std::vector<Endpoint>& endpoints,
                            const std::string& help);
 

@@ -8,8 +8,10 @@
 #include <cstdio>
 #include <exception>
 #include <filesystem>
+#include <libtorrent/version.hpp>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/error.hpp"
@@ -20,11 +22,35 @@
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/hide_secrets.hpp"
-#include "common/cli/libtorrent_version.hpp"
 #include "common/posix/standard_error.hpp"
 
 namespace shoal {
 namespace {
+
+/// libtorrent reports the release 2.0.8 as "2.0.8.0".
+std::string release_name(std::string_view version) {
+    if (std::count(version.begin(), version.end(), '.') == 3 && version.ends_with(".0"))
+        version.remove_suffix(2);
+    return std::string(version);
+}
+
+/// For example "2.0.8".
+std::string loaded_libtorrent_version() {
+    return release_name(lt::version());
+}
+
+/// All 2.0 releases have the same soname, but the classes that shoal's plugins use change their layout
+/// between them.
+void require_compiled_libtorrent_version() {
+    const std::string compiled = release_name(LIBTORRENT_VERSION);
+    const std::string loaded = loaded_libtorrent_version();
+    if (loaded == compiled) return;
+    throw Error(
+        ExitCode::kFailed, "libtorrent",
+        fmt::format("version {} is loaded, but this program was built for {}", loaded, compiled),
+        fmt::format("rebuild shoal, install its packages for this system, or go back to libtorrent {}",
+                    compiled));
+}
 
 void report(std::string_view program, std::string_view text) {
     std::fflush(stdout);  // in a file with both, the error stands behind what was printed before it

@@ -16,8 +16,7 @@ namespace shoal {
 /// Adds `--version`, `--help`, `--help-all` and `help [COMMAND]`, `--config FILE` (TOML) and, for every
 /// option, its environment variable. Command line wins over environment, environment over config file. An
 /// error about a value from the file begins with `file:line`. Secrets are taken off the process list
-/// (hide_secrets.hpp). No command runs with another libtorrent than the compiled one
-/// (libtorrent_version.hpp).
+/// (hide_secrets.hpp). No command runs with another libtorrent than the compiled one.
 /// @param setup  adds options and subcommands to the app; each command stores what to run in its callback
 /// @return the exit code; an error is printed on standard error as `program: what: why: what to do`
 int run_cli(int argc, char** argv, std::string_view program, std::string_view description,

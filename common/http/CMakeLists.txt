@@ -1,12 +1,10 @@
 add_library(shoal_http STATIC
   certificate.cpp
   connection.cpp
-  date.cpp
   event_channel.cpp
   listen.cpp
   message.cpp
   plain_stream.cpp
-  refusal.cpp
   request_parser.cpp
   response_head.cpp
   server.cpp

@@ -8,7 +8,7 @@
 
 #include "common/base/log.hpp"
 #include "common/http/plain_stream.hpp"
-#include "common/http/refusal.hpp"
+#include "common/http/request_parser.hpp"
 #include "common/http/response_head.hpp"
 #include "common/http/tls_stream.hpp"
 #include "common/http/worker.hpp"

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/http/message.hpp"
@@ -58,5 +60,11 @@ class RequestParser final : public beast::http::basic_parser<true> {
     const ServerOptions& options_;
     std::size_t body_limit_ = 0;
 };
+
+/// The status for a request that could not be parsed: 400, 413 or 431.
+int refusal_status(const boost::system::error_code& code);
+
+/// What the answer's body says.
+std::string_view refusal_text(int status);
 
 }  // namespace shoal::http

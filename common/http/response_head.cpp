@@ -1,9 +1,13 @@
 #include "common/http/response_head.hpp"
 
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
 #include <array>
 #include <boost/beast/http/status.hpp>
 #include <charconv>
 #include <cstdint>
+#include <string_view>
 
 namespace shoal::http {
 namespace {
@@ -52,6 +56,10 @@ void write_response_head(const Response& response, int version, bool keep_alive,
         out += "Connection: keep-alive\r\n";
     }
     out += "\r\n";
+}
+
+std::string http_date(std::chrono::system_clock::time_point time) {
+    return fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", fmt::gmtime(time));
 }
 
 }  // namespace shoal::http

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -12,5 +13,8 @@ namespace shoal::http {
 /// @param date  now, as http_date() writes it: caches and clients go by it (RFC 9110, 6.6.1)
 void write_response_head(const Response& response, int version, bool keep_alive, std::string_view date,
                          std::string& out);
+
+/// As headers write a time: "Sun, 06 Nov 1994 08:49:37 GMT" (IMF-fixdate, RFC 9110, 5.6.7), in any locale.
+std::string http_date(std::chrono::system_clock::time_point time);
 
 }  // namespace shoal::http

@@ -10,8 +10,8 @@
 
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
-#include "common/http/date.hpp"
 #include "common/http/plain_stream.hpp"
+#include "common/http/response_head.hpp"
 #include "common/http/tls_stream.hpp"
 #include "common/net/socket_address.hpp"
 

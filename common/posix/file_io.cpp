@@ -9,9 +9,6 @@
 #include <cerrno>
 #include <functional>
 
-#include "common/base/error.hpp"
-#include "common/posix/file_descriptor.hpp"
-#include "common/posix/growing_file.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal {
@@ -81,8 +78,60 @@ void write_file_atomically(const std::filesystem::path& path, std::string_view c
 }
 
 void sync_folder(const std::filesystem::path& folder) {
-    FileDescriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    const FileDescriptor fd = open_directory(folder);
     if (fd.get() >= 0) ::fsync(fd.get());
+}
+
+std::string name_to_grow_under(const std::filesystem::path& path) {
+    constexpr std::size_t kLong = 200;
+    std::string name = path.filename().string();
+    if (name.size() > kLong) name = fmt::format("{:016x}", std::hash<std::string>{}(name));
+    return name;
+}
+
+int write_all(int file, std::string_view bytes) {
+    while (!bytes.empty()) {
+        const ssize_t written = ::write(file, bytes.data(), bytes.size());
+        if (written < 0 && errno == EINTR) continue;
+        if (written < 0) return errno;
+        bytes.remove_prefix(static_cast<std::size_t>(written));
+    }
+    return 0;
+}
+
+Error replaceable_error(std::string_view path) {
+    return {ExitCode::kFileSystem, path, std::generic_category().message(EEXIST),
+            "choose another name, or pass --force to replace it", EEXIST};
+}
+
+FileDescriptor open_directory(const std::filesystem::path& path) {
+    return FileDescriptor(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+}
+
+void make_directories(const std::filesystem::path& path) {
+    std::error_code error;
+    std::filesystem::create_directories(path, error);
+    if (error) throw file_error(path.string(), error.value());
+}
+
+bool make_real_directory(const std::filesystem::path& path) {
+    if (::mkdir(path.c_str(), 0777) == 0) return true;
+    if (errno != EEXIST) throw file_error(path.string(), errno);
+    struct stat info {};
+    return ::lstat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode);
+}
+
+void delete_recursively(const std::filesystem::path& path) {
+    std::error_code error;
+    std::filesystem::remove_all(path, error);
+    if (error) throw file_error(path.string(), error.value());
+}
+
+bool is_same_inode(const std::filesystem::path& one, const std::filesystem::path& other) {
+    struct stat first {};
+    struct stat second {};
+    return ::lstat(one.c_str(), &first) == 0 && ::lstat(other.c_str(), &second) == 0 &&
+           first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
 }  // namespace shoal

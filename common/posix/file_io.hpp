@@ -1,9 +1,15 @@
 #pragma once
 
+#include <sys/stat.h>
+
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
+
+#include "common/base/error.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal {
 
@@ -23,5 +29,35 @@ void write_file_atomically(const std::filesystem::path& path, std::string_view c
 /// Makes a finished rename or creation in `folder` durable. Failures are ignored on purpose: some file
 /// systems cannot sync a folder, and the content itself is already safe.
 void sync_folder(const std::filesystem::path& folder);
+
+/// The base of a temporary name for `path`: its own, or a hash of a long one, since most file systems end
+/// names at 255 bytes.
+std::string name_to_grow_under(const std::filesystem::path& path);
+/// @return 0 or errno
+int write_all(int file, std::string_view bytes);
+
+/// file_error(path, EEXIST) for the commands that have --force.
+Error replaceable_error(std::string_view path);
+
+/// Opens a directory for reading. On failure the descriptor is negative and errno is set.
+FileDescriptor open_directory(const std::filesystem::path& path);
+
+/// Creates a directory and its parents. Throws Error (kFileSystem).
+void make_directories(const std::filesystem::path& path);
+
+/// Creates one directory unless the name is taken. Throws Error (kFileSystem).
+/// @return false if something else has the name, even a symbolic link to a directory
+bool make_real_directory(const std::filesystem::path& path);
+
+/// Deletes a file, or a directory with its content, if it exists. Throws Error (kFileSystem).
+void delete_recursively(const std::filesystem::path& path);
+
+/// Whether both names exist and have the same inode. Symbolic links are not followed.
+bool is_same_inode(const std::filesystem::path& one, const std::filesystem::path& other);
+
+/// A time of stat(2) in nanoseconds since 1970.
+inline std::int64_t nanoseconds_of(const timespec& time) {
+    return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
+}
 
 }  // namespace shoal

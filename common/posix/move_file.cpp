@@ -12,7 +12,6 @@
 
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
-#include "common/posix/growing_file.hpp"
 
 namespace shoal {
 namespace {

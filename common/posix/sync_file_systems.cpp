@@ -1,13 +1,12 @@
 #include "common/posix/sync_file_systems.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <set>
 
-#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal {
 
@@ -15,7 +14,7 @@ bool sync_file_systems(const std::vector<std::filesystem::path>& folders) {
     std::set<dev_t> synced;
     bool all = true;
     for (const std::filesystem::path& folder : folders) {
-        const FileDescriptor file(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        const FileDescriptor file = open_directory(folder);
         struct stat info {};
         if (file.get() < 0 || ::fstat(file.get(), &info) != 0) {
             all = all && errno == ENOENT;

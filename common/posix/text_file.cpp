@@ -99,8 +99,7 @@ std::string_view TextLine::before_comment() const {
 
 void for_each_line(std::string_view text, const std::function<void(const TextLine&)>& visit) {
     for (std::size_t number = 1; !text.empty(); ++number) {
-        const std::string_view raw = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(text.size(), raw.size() + 1));
+        const std::string_view raw = take_until(text, '\n');
         visit({number, raw, trimmed(raw)});
     }
 }

@@ -25,4 +25,15 @@ void BencodeWriter::entry(std::string_view name, std::int64_t value) {
     integer(value);
 }
 
+void BencodeWriter::list(const std::vector<std::string>& values) {
+    begin_list();
+    for (const std::string& value : values) string(value);
+    end();
+}
+
+void BencodeWriter::list_entry(std::string_view name, const std::vector<std::string>& values) {
+    key(name);
+    list(values);
+}
+
 }  // namespace shoal

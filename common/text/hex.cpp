@@ -1,17 +1,8 @@
 #include "common/text/hex.hpp"
 
+#include "common/text/text.hpp"
+
 namespace shoal {
-namespace {
-
-/// 16 for what is no digit.
-unsigned value_of(char digit) {
-    if (digit >= '0' && digit <= '9') return static_cast<unsigned>(digit - '0');
-    if (digit >= 'a' && digit <= 'f') return static_cast<unsigned>(digit - 'a' + 10);
-    if (digit >= 'A' && digit <= 'F') return static_cast<unsigned>(digit - 'A' + 10);
-    return 16;
-}
-
-}  // namespace
 
 std::string hex(std::string_view bytes) {
     constexpr std::string_view kDigits = "0123456789abcdef";
@@ -27,10 +18,9 @@ std::string hex(std::string_view bytes) {
 bool read_hex(std::string_view digits, std::span<std::uint8_t> bytes) {
     if (digits.size() != 2 * bytes.size()) return false;
     for (std::size_t i = 0; i < bytes.size(); ++i) {
-        const unsigned high = value_of(digits[2 * i]);
-        const unsigned low = value_of(digits[2 * i + 1]);
-        if (high > 15 || low > 15) return false;
-        bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
+        const auto byte = parse_number<std::uint8_t>(digits.substr(2 * i, 2), 16);
+        if (!byte) return false;
+        bytes[i] = *byte;
     }
     return true;
 }

@@ -1,5 +1,7 @@
 #include "common/text/percent_encoding.hpp"
 
+#include <fmt/format.h>
+
 #include "common/text/text.hpp"
 
 namespace shoal {
@@ -7,17 +9,12 @@ namespace shoal {
 std::string percent_encoded(std::string_view text, std::string_view kept) {
     constexpr std::string_view kUnreserved =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
-    constexpr std::string_view kDigits = "0123456789ABCDEF";
     std::string out;
     for (const char c : text) {
-        if (kUnreserved.find(c) != std::string_view::npos || kept.find(c) != std::string_view::npos) {
+        if (kUnreserved.find(c) != std::string_view::npos || kept.find(c) != std::string_view::npos)
             out += c;
-            continue;
-        }
-        const auto byte = static_cast<unsigned char>(c);
-        out += '%';
-        out += kDigits[byte >> 4];
-        out += kDigits[byte & 15];
+        else
+            out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
     }
     return out;
 }

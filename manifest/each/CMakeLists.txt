@@ -5,7 +5,6 @@ add_library(shoal_each STATIC
   made_record.cpp
   manifest_folder.cpp
   manifest_workers.cpp
-  small_files.cpp
   verify_each.cpp)
 target_link_libraries(shoal_each
   PUBLIC shoal_manifest shoal_hashing shoal_common

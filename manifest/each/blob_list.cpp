@@ -9,9 +9,10 @@
 #include <system_error>
 #include <utility>
 
+#include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"
+#include "manifest/content_walk.hpp"
 #include "manifest/path_rules.hpp"
-#include "manifest/source_links.hpp"
 
 namespace shoal::each {
 namespace {
@@ -100,7 +101,7 @@ class Finder {
         }
         blob.executable = (status.st_mode & S_IXUSR) != 0;
         blob.size = static_cast<std::uint64_t>(status.st_size);
-        blob.modified = std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec;
+        blob.modified = nanoseconds_of(status.st_mtim);
         if (blob.modified < now_ - kClockStep) {
             blob.stamp = fmt::format("{}-{}-{}{}", blob.size, blob.modified, status.st_ino,
                                      blob.executable && options_.executable ? "-x" : "");

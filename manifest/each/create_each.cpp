@@ -105,7 +105,7 @@ class Run {
         for (Blob& blob : blobs) {
             const auto made = old.find(blob.name);
             if (made != old.end() && !options_.force && is_current(blob, made->second)) {
-                tell_unchanged(blob, made->second);
+                tell(recorded_result(blob.name, made->second, Outcome::kUnchanged));
                 record_.insert(old.extract(made));
                 continue;
             }
@@ -126,15 +126,16 @@ class Run {
                folder_.look(blob.name + ".torrent") == made.manifest;
     }
 
-    void tell_unchanged(const Blob& blob, const Made& made) {
-        BlobResult result;
-        result.name = blob.name;
-        result.outcome = Outcome::kUnchanged;
-        result.manifest = folder_.path_of(blob.name + ".torrent");
-        result.size = made.size;
-        result.info_hash_v1 = made.info_hash_v1;
-        result.info_hash_v2 = made.info_hash_v2;
-        tell(result);
+    [[nodiscard]] BlobResult recorded_result(const std::string& name, const Made& made,
+                                             Outcome outcome) const {
+        return {name,
+                outcome,
+                folder_.path_of(name + ".torrent"),
+                made.size,
+                made.info_hash_v1,
+                made.info_hash_v2,
+                {},
+                {}};
     }
 
     /// Manifests without content stay, and stay in the record until they are gone too.
@@ -144,14 +145,7 @@ class Run {
                 changed_ = true;
                 continue;
             }
-            BlobResult result;
-            result.name = name;
-            result.outcome = Outcome::kGone;
-            result.manifest = folder_.path_of(name + ".torrent");
-            result.size = made.size;
-            result.info_hash_v1 = made.info_hash_v1;
-            result.info_hash_v2 = made.info_hash_v2;
-            reports_.result(result);
+            reports_.result(recorded_result(name, made, Outcome::kGone));
             record_.emplace(name, std::move(made));
         }
     }

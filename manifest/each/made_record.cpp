@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/text/bencode_writer.hpp"
+#include "common/text/text.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::each {
@@ -17,14 +18,6 @@ namespace {
 
 constexpr std::string_view kTitle = "torrentgen manifests 1 ";
 constexpr std::string_view kNone = "-";
-
-/// What stands before `separator`, which goes with it.
-std::string_view take(std::string_view& text, char separator) {
-    const std::size_t end = std::min(text.find(separator), text.size());
-    const std::string_view part = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    return part;
-}
 
 template <typename Number>
 bool read_number(std::string_view text, Number& out) {
@@ -38,12 +31,6 @@ std::string_view or_none(std::string_view text) {
 
 std::string none_to_empty(std::string_view text) {
     return std::string(text == kNone ? std::string_view() : text);
-}
-
-void write_list(BencodeWriter& out, const std::vector<std::string>& values) {
-    out.begin_list();
-    for (const std::string& value : values) out.string(value);
-    out.end();
 }
 
 }  // namespace
@@ -60,20 +47,20 @@ std::string write_record(const MadeRecord& record, std::string_view settings) {
 
 MadeRecord read_record(std::string_view text, std::string_view settings) {
     MadeRecord record;
-    std::string_view title = take(text, '\n');
+    std::string_view title = take_until(text, '\n');
     if (!title.starts_with(kTitle)) return record;
     const bool current = title.substr(kTitle.size()) == settings;
     record.reserve(text.size() / 128);
     while (!text.empty()) {
-        std::string_view line = take(text, '\n');
+        std::string_view line = take_until(text, '\n');
         Made made;
-        const std::string_view stamp = take(line, ' ');
+        const std::string_view stamp = take_until(line, ' ');
         if (current) made.stamp = stamp;
-        const bool good = read_number(take(line, ' '), made.manifest.size) &&
-                          read_number(take(line, ' '), made.manifest.modified) &&
-                          read_number(take(line, ' '), made.size);
-        made.info_hash_v1 = none_to_empty(take(line, ' '));
-        made.info_hash_v2 = none_to_empty(take(line, ' '));
+        const bool good = read_number(take_until(line, ' '), made.manifest.size) &&
+                          read_number(take_until(line, ' '), made.manifest.modified) &&
+                          read_number(take_until(line, ' '), made.size);
+        made.info_hash_v1 = none_to_empty(take_until(line, ' '));
+        made.info_hash_v2 = none_to_empty(take_until(line, ' '));
         if (!good || line.empty()) return {};
         record.emplace(line, std::move(made));
     }
@@ -86,10 +73,10 @@ std::string settings_of(const manifest::CreateOptions& options) {
     out.begin_list();
     out.integer(static_cast<int>(options.format));
     out.integer(static_cast<std::int64_t>(options.piece_size.value_or(0)));
-    for (const auto& tier : options.trackers) write_list(out, tier);
+    for (const auto& tier : options.trackers) out.list(tier);
     for (const auto* list : {&options.web_seeds, &options.dht_nodes, &options.include, &options.exclude,
                              &options.similar, &options.collections}) {
-        write_list(out, *list);
+        out.list(*list);
     }
     for (const std::string* text : {&options.comment, &options.source, &options.ssl_ca}) out.string(*text);
     for (const bool flag : {options.is_private, options.hidden, options.executable})

@@ -21,12 +21,6 @@ constexpr std::size_t kMaxRecordBytes = std::size_t{4} << 30;
 /// The system lets one thread at a time make or rename a file in a folder.
 constexpr unsigned kWaitingFolders = 64;
 
-void make_folder(const fs::path& path) {
-    std::error_code error;
-    fs::create_directories(path, error);
-    if (error) throw file_error(path.string(), error.value());
-}
-
 bool holds_only(const fs::path& folder, const fs::path& one) {
     std::error_code error;
     for (fs::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
@@ -36,16 +30,15 @@ bool holds_only(const fs::path& folder, const fs::path& one) {
 }
 
 FileLook look_of(const struct stat& status) {
-    return {static_cast<std::uint64_t>(status.st_size),
-            std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec};
+    return {static_cast<std::uint64_t>(status.st_size), nanoseconds_of(status.st_mtim)};
 }
 
 }  // namespace
 
 ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), own_(folder_ / ".torrentgen") {
-    make_folder(own_);
-    files_ = FileDescriptor(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    hidden_ = FileLock(FileDescriptor(::open(own_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
+    make_directories(own_);
+    files_ = open_directory(folder_);
+    hidden_ = FileLock(open_directory(own_));
     if (files_.get() < 0 || hidden_.descriptor() < 0) throw file_error(folder_.string(), errno);
     if (hidden_.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, folder_.string(), "another torrentgen is writing to it",
@@ -89,12 +82,7 @@ Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bo
     staged.temporary = fmt::format("new-{}/{}", number % kWaitingFolders, number);
     FileDescriptor file(make_file(staged.temporary));
     if (file.get() < 0) throw file_error(path_of(name), errno);
-    int error = 0;
-    for (std::string_view rest = bytes; error == 0 && !rest.empty();) {
-        const ssize_t n = ::write(file.get(), rest.data(), rest.size());
-        if (n >= 0) rest.remove_prefix(static_cast<std::size_t>(n));
-        if (n < 0 && errno != EINTR) error = errno;
-    }
+    int error = write_all(file.get(), bytes);
     struct stat status {};
     if (error == 0 && (::fstat(file.get(), &status) != 0 || file.close() != 0)) error = errno;
     if (error != 0) {

@@ -9,7 +9,6 @@
 #include "manifest/each/blob_list.hpp"
 #include "manifest/each/blob_maker.hpp"
 #include "manifest/each/side_by_side.hpp"
-#include "manifest/each/small_files.hpp"
 
 namespace shoal::each {
 

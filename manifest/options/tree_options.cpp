@@ -7,6 +7,7 @@
 #include "common/cli/choice.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/text_file.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::torrentgen {
 namespace {
@@ -25,12 +26,8 @@ std::vector<std::string> read_list(const std::string& file, const std::filesyste
         });
         return paths;
     }
-    std::size_t start = 0;
-    while (start < text.size()) {
-        const std::size_t end = std::min(text.find('\0', start), text.size());
-        if (end > start) paths.push_back(text.substr(start, end - start));
-        start = end + 1;
-    }
+    for (const std::string_view path : split_at(text, '\0'))
+        if (!path.empty()) paths.emplace_back(path);
     return paths;
 }
 

@@ -151,7 +151,7 @@ Reading find_reading_in_either_region(const Origin& origin, bool kept, const std
 }
 
 /// Sends all; false where nobody reads any more.
-bool write_all(int socket, std::string_view bytes) {
+bool send_all(int socket, std::string_view bytes) {
     while (!bytes.empty()) {
         const ssize_t sent = ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL);
         if (sent < 0 && errno == EINTR) continue;
@@ -194,7 +194,7 @@ manifest::CreatedManifest create_manifest(manifest::CreateOptions options, const
             try {
                 const auto take = [&](std::string_view bytes) {
                     if (tee) tee(bytes);
-                    return write_all(writer.get(), bytes);
+                    return send_all(writer.get(), bytes);
                 };
                 download(source, reading.access, version, take, [&] { return over.load(); });
             } catch (...) {

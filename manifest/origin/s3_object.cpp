@@ -1,5 +1,6 @@
 #include "manifest/origin/s3_object.hpp"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -47,15 +48,6 @@ std::string hmac(const std::string& key, std::string_view text) {
              &size) == nullptr)
         throw Error(ExitCode::kFailed, "HMAC", "OpenSSL does not do it");
     return {reinterpret_cast<const char*>(digest.data()), size};
-}
-
-/// "20130524T000000Z"
-std::string stamp(std::int64_t now) {
-    const auto time = static_cast<std::time_t>(now);
-    std::tm parts{};
-    ::gmtime_r(&time, &parts);
-    std::array<char, 32> text{};
-    return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", &parts)};
 }
 
 /// Host with its port, and path, of a URL.
@@ -172,7 +164,7 @@ std::string object_url(const S3Object& object, const S3Store& store) {
 
 std::string presigned_url(const std::string& url, const S3Store& store, std::int64_t now,
                           std::chrono::seconds valid) {
-    const std::string time = stamp(now);
+    const std::string time = fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(static_cast<std::time_t>(now)));
     const std::string day = time.substr(0, 8);
     const std::string scope = fmt::format("{}/{}/s3/aws4_request", day, store.region);
     std::string query =

@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "common/base/replaceable_error.hpp"
 #include "common/cli/choice.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"

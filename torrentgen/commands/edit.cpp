@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "common/base/replaceable_error.hpp"
 #include "common/cli/help.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/manifest.hpp"

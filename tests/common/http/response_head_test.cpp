@@ -6,8 +6,6 @@
 #include <cstdint>
 #include <string>
 
-#include "common/http/date.hpp"
-
 namespace shoal::http {
 namespace {
 
