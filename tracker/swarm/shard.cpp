@@ -149,32 +149,6 @@ UnixSeconds Shard::longest_interval(const PeerContact& contact) const {
     return std::max(options_.max_interval, std::min(swarms_of(contact) / kAnnouncesOfAHost, kLongest));
 }
 
-void Shard::register_torrent(const SwarmRecord& torrent, UnixSeconds now) {
-    const auto* const known = by_hash_.find(torrent.info_hash);
-    const std::uint32_t index = known == nullptr ? add_swarm(torrent.info_hash, now) : known->index;
-    Swarm& swarm = *swarms_[index];
-    swarm.registered = true;
-    swarm.registered_at = std::max(now, swarm.registered_at + 1);  // later also within the same second
-    swarm.name = torrent.name;
-    swarm.size = torrent.size;
-    swarm.hybrid = torrent.hybrid;
-    mark_swarm_changed(index);
-}
-
-std::vector<InfoHash> Shard::unregister_torrent(const InfoHash& info_hash, UnixSeconds now) {
-    const auto* const known = by_hash_.find(info_hash);
-    if (known == nullptr || !swarms_[known->index]->registered) return {};
-    Swarm& swarm = *swarms_[known->index];
-    swarm.registered = false;
-    swarm.registered_at = std::max(now, swarm.registered_at + 1);
-    swarm.name.clear();
-    swarm.size = 0;
-    mark_swarm_changed(known->index);
-    std::vector<InfoHash> info_hashes = std::exchange(swarm.hybrid, {});
-    if (info_hashes.empty()) info_hashes.push_back(info_hash);
-    return info_hashes;
-}
-
 void Shard::sweep(UnixSeconds now) {
     for (const auto& swarm : swarms_) {
         if (!swarm) continue;
@@ -463,6 +437,62 @@ void Shard::mark_swarm_changed(std::uint32_t index) {
     if (!options_.record_changes || swarm.changed) return;
     swarm.changed = true;
     changed_swarms_.push_back(index);
+}
+
+void Shard::share_peer(std::uint32_t place) {
+    share_refresh(place);
+    if (!merging_) pool_[place].news = 1;
+}
+
+void Shard::share_refresh(std::uint32_t place) {
+    Peer& peer = pool_[place];
+    if (options_.tracker == 0 || merging_ || peer.unshared) return;
+    peer.news = 0;
+    peer.unshared = 1;
+    unshared_peers_.push_back(place);
+}
+
+void Shard::share_swarm(std::uint32_t index) {
+    Swarm& swarm = *swarms_[index];
+    if (options_.tracker == 0 || merging_ || swarm.unshared) return;
+    swarm.unshared = true;
+    unshared_swarms_.push_back(index);
+}
+
+void Shard::share_removal(const Peer& peer) {
+    if (options_.tracker == 0 || merging_) return;
+    unshared_removals_.push_back({0, swarms_[peer.swarm]->info_hash, peer.contact, peer.last_seen,
+                                  peer.counted != 0 ? options_.tracker : 0});
+    if (unshared_removals_.size() > kMostUnsharedRemovals) unshared_removals_.pop_front();
+}
+
+Shard::Reads Shard::reads(Step step, const InfoHash& info_hash, const PeerContact& contact) const {
+    if (step == Step::kIndex) return {by_hash_.memory(info_hash)};
+    const auto* const entry = by_hash_.guess(info_hash);
+    if (entry == nullptr) return {};
+    return step == Step::kSwarm ? swarm_reads(*entry, contact) : peer_reads(*entry, contact);
+}
+
+const SwarmIndex::Entry* Shard::find_and_prefetch(const InfoHash& info_hash,
+                                                  const PeerContact& contact) const {
+    if (context_.fits_in_cache()) return by_hash_.find(info_hash);
+    const auto* const entry = by_hash_.guess(info_hash);
+    if (entry == nullptr) return nullptr;
+    for (const Memory memory : swarm_reads(*entry, contact)) prefetch(memory);
+    for (const Memory memory : peer_reads(*entry, contact)) prefetch(memory);
+    return entry->swarm->info_hash == info_hash ? entry : by_hash_.find(info_hash);
+}
+
+Shard::Reads Shard::swarm_reads(const SwarmIndex::Entry& entry, const PeerContact& contact) const {
+    return {directory_.memory({entry.index, 0, contact}), entry.swarm->memory_of_an_announce(),
+            memory_of(swarms_[entry.index])};
+}
+
+Shard::Reads Shard::peer_reads(const SwarmIndex::Entry& entry, const PeerContact& contact) const {
+    const std::uint32_t place = directory_.guess({entry.index, 0, contact});
+    const PeerLists& lists = entry.swarm->sites[0];
+    return {place == PeerPool::kNone ? Memory{} : memory_of(pool_[place]),
+            lists[index_of(PeerState::kSeed)].memory(), lists[index_of(PeerState::kLeecher)].memory()};
 }
 
 }  // namespace shoal::tracker

@@ -45,8 +45,9 @@ struct CountedPeer {
     bool operator==(const CountedPeer&) const = default;
 };
 
-/// A part of the swarm table, and the lock of that part. All that needs the lock at once is in this one
-/// class: announces, what the store and other trackers are told, and what the page shows.
+/// A part of the swarm table, and the lock of that part. It answers announces and expires peers. Three helper
+/// classes work on its state under the same lock: ShardViews reads it, ShardChanges exports and restores it,
+/// and ShardMerge applies what operators and other trackers say.
 class Shard {
   public:
     /// Removals that wait, at most, while the other trackers cannot be told. Of those that it drops the
@@ -74,39 +75,18 @@ class Shard {
     /// What that step of that peer's announce will most likely read.
     [[nodiscard]] Reads reads(Step step, const InfoHash& info_hash, const PeerContact& contact) const
         SHOAL_REQUIRES(mutex);
-    /// @param torrent  its info_hash, name, size and hybrid count
-    void register_torrent(const SwarmRecord& torrent, UnixSeconds now) SHOAL_REQUIRES(mutex);
-    std::vector<InfoHash> unregister_torrent(const InfoHash& info_hash, UnixSeconds now)
-        SHOAL_REQUIRES(mutex);
-    [[nodiscard]] SwarmCounts scrape(const InfoHash& info_hash) const SHOAL_REQUIRES(mutex);
-    void add_to(SwarmTotals& totals) const SHOAL_REQUIRES(mutex);
-    void look_at_all(const std::function<void(const SwarmGlance&)>& look) const SHOAL_REQUIRES(mutex);
-    [[nodiscard]] std::optional<SwarmView> view(const InfoHash& info_hash, UnixSeconds now,
-                                                std::size_t named) const SHOAL_REQUIRES(mutex);
-    [[nodiscard]] PeerPage peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const
-        SHOAL_REQUIRES(mutex);
     void sweep(UnixSeconds now) SHOAL_REQUIRES(mutex);
     [[nodiscard]] std::uint32_t places() const SHOAL_REQUIRES(mutex) { return pool_.end(); }
 
-    /// @param shard  this shard's number: the low bits of every number that leaves it
-    void take_changes(Changes& changes, std::uint64_t shard, std::uint64_t shard_count) SHOAL_REQUIRES(mutex);
-    /// Makes changes of the stale peers whose turn is in that second. Each place has one in kRefreshPeriod.
-    void refresh_store(UnixSeconds second) SHOAL_REQUIRES(mutex);
-    void take_unshared(Changes& changes) SHOAL_REQUIRES(mutex);
     /// Peers, at most, that the next call of either takes.
     [[nodiscard]] std::size_t changed_peers() const SHOAL_REQUIRES(mutex) { return changed_peers_.size(); }
     [[nodiscard]] std::size_t unshared_peers() const SHOAL_REQUIRES(mutex) { return unshared_peers_.size(); }
-    void share_all() SHOAL_REQUIRES(mutex);
-    std::optional<bool> merge(const SwarmRecord& record, std::optional<std::uint64_t> from, UnixSeconds now)
-        SHOAL_REQUIRES(mutex);
-    void merge(const PeerRecord& record, UnixSeconds now, bool kept) SHOAL_REQUIRES(mutex);
-    void merge(const RemovedPeer& removed) SHOAL_REQUIRES(mutex);
-    void restore(const SwarmRecord& record, std::uint64_t number) SHOAL_REQUIRES(mutex);
-    void restore(const PeerRecord& record, std::uint64_t swarm_number, std::uint32_t place, UnixSeconds now)
-        SHOAL_REQUIRES(mutex);
-    void finish_restore() SHOAL_REQUIRES(mutex);
 
   private:
+    friend class ShardChanges;
+    friend class ShardMerge;
+    friend class ShardViews;
+
     /// Finds the swarm, and asks for all that its announce reads, so that the waits for memory overlap.
     [[nodiscard]] const SwarmIndex::Entry* find_and_prefetch(const InfoHash& info_hash,
                                                              const PeerContact& contact) const;
@@ -145,12 +125,10 @@ class Shard {
     /// was replaced is remembered for as long as a lost one: if it announces again, both live behind one NAT.
     void replace_holders(const PeerName& name, UnixSeconds now);
     void count_address(const Peer& peer, int change);
-    [[nodiscard]] SwarmView view(const Swarm& swarm) const;
-    [[nodiscard]] ProgressView progress(const Swarm& swarm, UnixSeconds now, std::size_t named) const;
-    [[nodiscard]] bool stalled(const Peer& peer, UnixSeconds now) const;
-    /// Among peers of its state, in PeerQuery's order: smaller comes first.
-    [[nodiscard]] std::uint64_t order_of(const Peer& peer, UnixSeconds now) const;
-    [[nodiscard]] PeerView view(const Peer& peer, const Swarm& swarm, UnixSeconds now) const;
+    [[nodiscard]] bool stalled(const Peer& peer, UnixSeconds now) const {
+        return peer.state == PeerState::kLeecher &&
+               peer.last_seen - peer.stuck_for + 2 * options_.interval < now;
+    }
     /// Into the list of its state and site; out of the one it is in.
     void move(std::uint32_t place, PeerState state, std::uint16_t site);
     void remove(std::uint32_t place);
@@ -164,14 +142,6 @@ class Shard {
     void share_refresh(std::uint32_t place);
     void share_swarm(std::uint32_t index);
     void share_removal(const Peer& peer);
-    /// Two trackers counted the same peer before they heard of each other: the one with the smaller number
-    /// keeps it.
-    /// @param place  of that peer; kNone: it is gone
-    void settle_count(std::uint32_t swarm, std::uint32_t place, const PeerContact& contact,
-                      std::uint64_t counted_by);
-    /// Without the ports that a peer has which was heard of later.
-    [[nodiscard]] PeerContact free_ports(std::uint32_t swarm, const PeerContact& contact,
-                                         UnixSeconds last_seen, UnixSeconds now) const;
 
     ShardContext& context_;
     const SwarmOptions& options_;

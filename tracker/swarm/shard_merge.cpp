@@ -1,7 +1,7 @@
+#include "tracker/swarm/shard_merge.hpp"
+
 #include <algorithm>
 #include <tuple>
-
-#include "tracker/swarm/shard.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -70,17 +70,18 @@ bool outdoes(const SwarmRecord& news, const Swarm& known) {
 
 }  // namespace
 
-std::optional<bool> Shard::merge(const SwarmRecord& record, std::optional<std::uint64_t> from,
-                                 UnixSeconds now) {
-    const Merging merging(merging_);
-    const auto* const known = by_hash_.find(record.info_hash);
-    if (known == nullptr && options_.max_swarms != 0 && context_.swarm_count >= options_.max_swarms)
+std::optional<bool> ShardMerge::merge(const SwarmRecord& record, std::optional<std::uint64_t> from,
+                                      UnixSeconds now) {
+    const Merging merging(shard_.merging_);
+    const auto* const known = shard_.by_hash_.find(record.info_hash);
+    if (known == nullptr && shard_.options_.max_swarms != 0 &&
+        shard_.context_.swarm_count >= shard_.options_.max_swarms)
         return std::nullopt;
-    const std::uint32_t index = known != nullptr ? known->index : add_swarm(record.info_hash, now);
-    Swarm& swarm = *swarms_[index];
+    const std::uint32_t index = known != nullptr ? known->index : shard_.add_swarm(record.info_hash, now);
+    Swarm& swarm = *shard_.swarms_[index];
     swarm.created = std::min(swarm.created, record.created);
-    take_counts(swarm, record, from, options_.tracker);
-    mark_swarm_changed(index);
+    take_counts(swarm, record, from, shard_.options_.tracker);
+    shard_.mark_swarm_changed(index);
     if (!outdoes(record, swarm)) return std::nullopt;
     swarm.registered_at = record.registered_at;
     swarm.registered = record.registered;
@@ -90,47 +91,49 @@ std::optional<bool> Shard::merge(const SwarmRecord& record, std::optional<std::u
     return swarm.registered;
 }
 
-void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
-    const auto* const known = by_hash_.find(record.info_hash);
+void ShardMerge::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
+    const auto* const known = shard_.by_hash_.find(record.info_hash);
     if (known == nullptr) return;  // its swarm is over the cap
-    Swarm& swarm = *swarms_[known->index];
+    Swarm& swarm = *shard_.swarms_[known->index];
     const UnixSeconds last_seen = std::min(record.last_seen, now);
     const UnixSeconds expires = (kept ? now : last_seen) + record.lifetime;
-    std::uint32_t place = directory_.find({known->index, record.key, record.contact});
+    std::uint32_t place = shard_.directory_.find({known->index, record.key, record.contact});
     settle_count(known->index, place, record.contact, record.counted_by);
     // What is kept may be old: it tells nothing of a peer that was heard of since, or that is lost since.
-    const bool known_better = place != PeerPool::kNone && ((kept && pool_[place].last_seen >= last_seen) ||
-                                                           outdoes(pool_[place], record, last_seen));
+    const bool known_better =
+        place != PeerPool::kNone && ((kept && shard_.pool_[place].last_seen >= last_seen) ||
+                                     outdoes(shard_.pool_[place], record, last_seen));
     if (known_better) {
         // The older report may have come to Redis behind the newer one, and stay there.
-        Peer& peer = pool_[place];
+        Peer& peer = shard_.pool_[place];
         if (record.completed) peer.completed = 1;  // that stays true, however old the report is
-        if (peer.heard_here != 0 && is_live(peer.state) && peer.state != state_of(record)) share_peer(place);
+        if (peer.heard_here != 0 && is_live(peer.state) && peer.state != state_of(record))
+            shard_.share_peer(place);
         return;
     }
-    const Merging merging(merging_);
+    const Merging merging(shard_.merging_);
     if (place == PeerPool::kNone) {
         if (expires <= now) return;
         const PeerContact contact = free_ports(known->index, record.contact, last_seen, now);
-        replace_holders({known->index, record.key, contact}, now);
-        place = add_peer(known->index, contact, record.key, now);
-        Peer& peer = pool_[place];
+        shard_.replace_holders({known->index, record.key, contact}, now);
+        place = shard_.add_peer(known->index, contact, record.key, now);
+        Peer& peer = shard_.pool_[place];
         peer.first_seen = std::min(record.first_seen, last_seen);
         peer.last_seen = last_seen;
         peer.claims = record.left_known && !record.paused && swarm.estimate.bytes() == 0;
         if (peer.claims != 0) swarm.estimate.add(record.left);
         swarm.last_join = std::max(swarm.last_join, peer.first_seen);
     } else {
-        const Peer& peer = pool_[place];
-        if (peer.state == PeerState::kReplaced) count_address(peer, 1);
+        const Peer& peer = shard_.pool_[place];
+        if (peer.state == PeerState::kReplaced) shard_.count_address(peer, 1);
         PeerContact reachable = peer.contact;
         reachable.peer_id = record.contact.peer_id;
         reachable.take_addresses(record.contact);
         const PeerContact contact = free_ports(known->index, reachable, last_seen, now);
         const std::uint32_t key = record.key != 0 ? record.key : peer.key;
-        if (contact != peer.contact || key != peer.key) rename(place, contact, key, now);
+        if (contact != peer.contact || key != peer.key) shard_.rename(place, contact, key, now);
     }
-    Peer& peer = pool_[place];
+    Peer& peer = shard_.pool_[place];
     if (last_seen > peer.last_seen) {
         const bool seeding = record.left_known && record.left == 0 && peer.state == PeerState::kSeed;
         const std::uint64_t down = record.left_known && peer.left > record.left ? peer.left - record.left : 0;
@@ -154,52 +157,79 @@ void Shard::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
     peer.expires = expires;
     swarm.note_expiry(expires);
     swarm.last_active = std::max(swarm.last_active, last_seen);
-    const std::uint16_t site = context_.sites.size() == 0 ? 0 : context_.sites.of(peer.contact.address());
+    const std::uint16_t site =
+        shard_.context_.sites.size() == 0 ? 0 : shard_.context_.sites.of(peer.contact.address());
     const PeerState state = state_of(record);
-    if (peer.state != state || peer.site != site) move(place, state, site);
+    if (peer.state != state || peer.site != site) shard_.move(place, state, site);
 }
 
-void Shard::merge(const RemovedPeer& removed) {
-    const auto* const known = by_hash_.find(removed.info_hash);
+void ShardMerge::merge(const RemovedPeer& removed) {
+    const auto* const known = shard_.by_hash_.find(removed.info_hash);
     if (known == nullptr) return;
-    const std::uint32_t place = directory_.find({known->index, 0, removed.contact});
+    const std::uint32_t place = shard_.directory_.find({known->index, 0, removed.contact});
     settle_count(known->index, place, removed.contact, removed.counted_by);
     if (place == PeerPool::kNone) return;
-    if (pool_[place].last_seen > removed.last_seen) {
-        share_peer(place);  // it is here, whatever the other tracker has not heard of
+    if (shard_.pool_[place].last_seen > removed.last_seen) {
+        shard_.share_peer(place);  // it is here, whatever the other tracker has not heard of
         return;
     }
     // Passed on: a report of the peer that this tracker wrote before it heard of the removal may come to the
     // others behind it, and would bring the peer back. Who has no such peer passes nothing on.
-    remove(place);
+    shard_.remove(place);
 }
 
-void Shard::settle_count(std::uint32_t swarm_index, std::uint32_t place, const PeerContact& contact,
-                         std::uint64_t counted_by) {
-    if (counted_by == 0 || counted_by >= options_.tracker) return;
-    Swarm& swarm = *swarms_[swarm_index];
-    if (place != PeerPool::kNone && pool_[place].counted != 0) {
-        pool_[place].counted = 0;
+void ShardMerge::settle_count(std::uint32_t swarm_index, std::uint32_t place, const PeerContact& contact,
+                              std::uint64_t counted_by) {
+    if (counted_by == 0 || counted_by >= shard_.options_.tracker) return;
+    Swarm& swarm = *shard_.swarms_[swarm_index];
+    if (place != PeerPool::kNone && shard_.pool_[place].counted != 0) {
+        shard_.pool_[place].counted = 0;
     } else {
         const CountedPeer peer{swarm.number, contact.peer_id, contact.address()};
-        const auto gone = std::find(counted_and_gone_.begin(), counted_and_gone_.end(), peer);
-        if (gone == counted_and_gone_.end()) return;
-        counted_and_gone_.erase(gone);
+        const auto gone = std::find(shard_.counted_and_gone_.begin(), shard_.counted_and_gone_.end(), peer);
+        if (gone == shard_.counted_and_gone_.end()) return;
+        shard_.counted_and_gone_.erase(gone);
     }
     --swarm.completed_here;
     swarm.add_up_completed();
-    mark_swarm_changed(swarm_index);
+    shard_.mark_swarm_changed(swarm_index);
 }
 
-PeerContact Shard::free_ports(std::uint32_t swarm, const PeerContact& contact, UnixSeconds last_seen,
-                              UnixSeconds now) const {
+PeerContact ShardMerge::free_ports(std::uint32_t swarm, const PeerContact& contact, UnixSeconds last_seen,
+                                   UnixSeconds now) const {
     const PeerName name{swarm, 0, contact};
     for (const std::uint32_t holder :
-         {directory_.find_by_endpoint4(name), directory_.find_by_endpoint6(name)}) {
-        if (holder != PeerPool::kNone && pool_[holder].last_seen > last_seen)
-            return without_taken_ports(swarm, contact, now);
+         {shard_.directory_.find_by_endpoint4(name), shard_.directory_.find_by_endpoint6(name)}) {
+        if (holder != PeerPool::kNone && shard_.pool_[holder].last_seen > last_seen)
+            return shard_.without_taken_ports(swarm, contact, now);
     }
     return contact;
+}
+
+void ShardMerge::register_torrent(const SwarmRecord& torrent, UnixSeconds now) {
+    const auto* const known = shard_.by_hash_.find(torrent.info_hash);
+    const std::uint32_t index = known == nullptr ? shard_.add_swarm(torrent.info_hash, now) : known->index;
+    Swarm& swarm = *shard_.swarms_[index];
+    swarm.registered = true;
+    swarm.registered_at = std::max(now, swarm.registered_at + 1);  // later also within the same second
+    swarm.name = torrent.name;
+    swarm.size = torrent.size;
+    swarm.hybrid = torrent.hybrid;
+    shard_.mark_swarm_changed(index);
+}
+
+std::vector<InfoHash> ShardMerge::unregister_torrent(const InfoHash& info_hash, UnixSeconds now) {
+    const auto* const known = shard_.by_hash_.find(info_hash);
+    if (known == nullptr || !shard_.swarms_[known->index]->registered) return {};
+    Swarm& swarm = *shard_.swarms_[known->index];
+    swarm.registered = false;
+    swarm.registered_at = std::max(now, swarm.registered_at + 1);
+    swarm.name.clear();
+    swarm.size = 0;
+    shard_.mark_swarm_changed(known->index);
+    std::vector<InfoHash> info_hashes = std::exchange(swarm.hybrid, {});
+    if (info_hashes.empty()) info_hashes.push_back(info_hash);
+    return info_hashes;
 }
 
 }  // namespace shoal::tracker

@@ -1,3 +1,5 @@
+#include "tracker/swarm/shard_views.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -6,7 +8,6 @@
 #include <utility>
 
 #include "tracker/swarm/progress_count.hpp"
-#include "tracker/swarm/shard.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -51,13 +52,13 @@ std::vector<Rank> cut(std::vector<Rank> ranks, std::size_t offset, std::size_t m
 
 }  // namespace
 
-SwarmCounts Shard::scrape(const InfoHash& info_hash) const {
-    const auto* const known = by_hash_.find(info_hash);
-    return known == nullptr ? SwarmCounts{} : swarms_[known->index]->counts();
+SwarmCounts ShardViews::scrape(const InfoHash& info_hash) const {
+    const auto* const known = shard_.by_hash_.find(info_hash);
+    return known == nullptr ? SwarmCounts{} : shard_.swarms_[known->index]->counts();
 }
 
-void Shard::add_to(SwarmTotals& totals) const {
-    for (const auto& swarm : swarms_) {
+void ShardViews::add_to(SwarmTotals& totals) const {
+    for (const auto& swarm : shard_.swarms_) {
         if (!swarm) continue;
         const SwarmCounts counts = swarm->counts();
         ++totals.swarms;
@@ -69,47 +70,50 @@ void Shard::add_to(SwarmTotals& totals) const {
     }
 }
 
-void Shard::look_at_all(const std::function<void(const SwarmGlance&)>& look) const {
-    for (const auto& swarm : swarms_) {
+void ShardViews::look_at_all(const std::function<void(const SwarmGlance&)>& look) const {
+    for (const auto& swarm : shard_.swarms_) {
         if (!swarm) continue;
         look({swarm->info_hash, swarm->name, swarm->hybrid, swarm->counts(), swarm->count(PeerState::kLost),
               swarm->stalled, swarm->created, swarm->registered});
     }
 }
 
-std::optional<SwarmView> Shard::view(const InfoHash& info_hash, UnixSeconds now, std::size_t named) const {
-    const auto* const known = by_hash_.find(info_hash);
+std::optional<SwarmView> ShardViews::view(const InfoHash& info_hash, UnixSeconds now,
+                                          std::size_t named) const {
+    const auto* const known = shard_.by_hash_.find(info_hash);
     if (known == nullptr) return std::nullopt;
-    SwarmView out = view(*swarms_[known->index]);
-    out.progress = progress(*swarms_[known->index], now, named);
+    SwarmView out = view(*shard_.swarms_[known->index]);
+    out.progress = progress(*shard_.swarms_[known->index], now, named);
     return out;
 }
 
-PeerPage Shard::peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const {
+PeerPage ShardViews::peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const {
     PeerPage page;
-    const auto* const known = by_hash_.find(info_hash);
+    const auto* const known = shard_.by_hash_.find(info_hash);
     if (known == nullptr) return page;
-    const Swarm& swarm = *swarms_[known->index];
+    const Swarm& swarm = *shard_.swarms_[known->index];
     std::vector<Rank> ranks;
     for (std::uint8_t group = 0; group < kOrder.size(); ++group) {
         const PeerState state = kOrder.at(group);
         if (!fits(state, query.filter)) continue;
         for (std::size_t site = 0; site < swarm.sites.size(); ++site) {
-            if (query.site && *query.site != context_.sites.name(static_cast<std::uint16_t>(site))) continue;
+            if (query.site && *query.site != shard_.context_.sites.name(static_cast<std::uint16_t>(site)))
+                continue;
             for (const ListedPeer& listed : swarm.sites[site][index_of(state)].peers()) {
                 const std::uint32_t place = listed.place;
-                if (query.filter == PeerFilter::kStalled && !stalled(pool_[place], now)) continue;
-                ranks.push_back({group, order_of(pool_[place], now), place});
+                if (query.filter == PeerFilter::kStalled && !shard_.stalled(shard_.pool_[place], now))
+                    continue;
+                ranks.push_back({group, order_of(shard_.pool_[place], now), place});
             }
         }
     }
     page.total = ranks.size();
     for (const Rank& rank : cut(std::move(ranks), query.offset, query.most))
-        page.peers.push_back(view(pool_[rank.place], swarm, now));
+        page.peers.push_back(view(shard_.pool_[rank.place], swarm, now));
     return page;
 }
 
-SwarmView Shard::view(const Swarm& swarm) const {
+SwarmView ShardViews::view(const Swarm& swarm) const {
     SwarmView out;
     out.info_hash = swarm.info_hash;
     out.counts = swarm.counts();
@@ -124,7 +128,7 @@ SwarmView Shard::view(const Swarm& swarm) const {
     return out;
 }
 
-ProgressView Shard::progress(const Swarm& swarm, UnixSeconds now, std::size_t named) const {
+ProgressView ShardViews::progress(const Swarm& swarm, UnixSeconds now, std::size_t named) const {
     // A look at a peer is a cache miss, and announces of this shard wait meanwhile.
     constexpr std::uint64_t kMostLookedAt = 20'000;
     const std::uint64_t incomplete = swarm.counts().incomplete;
@@ -144,10 +148,10 @@ ProgressView Shard::progress(const Swarm& swarm, UnixSeconds now, std::size_t na
             const auto looked_at =
                 static_cast<std::size_t>(std::ceil(sample * static_cast<double>(list.size())));
             for (std::size_t i = 0; i < looked_at; ++i) {
-                const Peer& peer = pool_[list[i].place];
+                const Peer& peer = shard_.pool_[list[i].place];
                 const bool leecher = state == PeerState::kLeecher;
                 part.add_peer(peer.left_known != 0, peer.left, static_cast<double>(peer.rate.value()),
-                              leecher, leecher && stalled(peer, now));
+                              leecher, leecher && shard_.stalled(peer, now));
                 if (leecher) behind.push_back({0, order_of(peer, now), list[i].place});
             }
         }
@@ -155,11 +159,11 @@ ProgressView Shard::progress(const Swarm& swarm, UnixSeconds now, std::size_t na
                       lists[index_of(PeerState::kPartialSeed)].size());
         part.add_seeds(lists[index_of(PeerState::kSeed)].size());
         for (const ListedPeer& listed : lists[index_of(PeerState::kLost)].peers())
-            lost.push_back({0, order_of(pool_[listed.place], now), listed.place});
+            lost.push_back({0, order_of(shard_.pool_[listed.place], now), listed.place});
         all.add(part);
-        if (context_.sites.size() == 0) continue;
+        if (shard_.context_.sites.size() == 0) continue;
         SitePart& view = out.sites.emplace_back();
-        view.name = context_.sites.name(site);
+        view.name = shard_.context_.sites.name(site);
         view.seeds = lists[index_of(PeerState::kSeed)].size();
         view.leechers = lists[index_of(PeerState::kLeecher)].size();
         view.partial_seeds = lists[index_of(PeerState::kPartialSeed)].size();
@@ -173,28 +177,24 @@ ProgressView Shard::progress(const Swarm& swarm, UnixSeconds now, std::size_t na
     out.seconds_left = all.seconds_left();
     out.stalled = all.stalled();
     for (const Rank& rank : cut(std::move(behind), 0, named))
-        out.behind.push_back(view(pool_[rank.place], swarm, now));
+        out.behind.push_back(view(shard_.pool_[rank.place], swarm, now));
     for (const Rank& rank : cut(std::move(lost), 0, named))
-        out.lost.push_back(view(pool_[rank.place], swarm, now));
+        out.lost.push_back(view(shard_.pool_[rank.place], swarm, now));
     return out;
 }
 
-bool Shard::stalled(const Peer& peer, UnixSeconds now) const {
-    return peer.state == PeerState::kLeecher && peer.last_seen - peer.stuck_for + 2 * options_.interval < now;
-}
-
-std::uint64_t Shard::order_of(const Peer& peer, UnixSeconds now) const {
+std::uint64_t ShardViews::order_of(const Peer& peer, UnixSeconds now) const {
     constexpr std::uint64_t kLast = std::numeric_limits<std::uint64_t>::max();
     if (peer.state == PeerState::kLost) return kLast - peer.last_seen;
     // Half of the range for the stalled ones; who does not say what is left has nothing yet.
     const std::uint64_t left = peer.left_known ? std::min<std::uint64_t>(peer.left, kMostLeft) : kMostLeft;
-    return (stalled(peer, now) ? 0 : kLast / 2) + (kMostLeft - left);
+    return (shard_.stalled(peer, now) ? 0 : kLast / 2) + (kMostLeft - left);
 }
 
-PeerView Shard::view(const Peer& peer, const Swarm& swarm, UnixSeconds now) const {
+PeerView ShardViews::view(const Peer& peer, const Swarm& swarm, UnixSeconds now) const {
     PeerView out;
     out.contact = peer.contact;
-    out.site = context_.sites.name(peer.site);
+    out.site = shard_.context_.sites.name(peer.site);
     // More than there is says that the client does not know yet.
     const std::uint64_t size = swarm.torrent_size();
     const bool possible = peer.left_known && (size == 0 || peer.left <= size);
@@ -207,7 +207,7 @@ PeerView Shard::view(const Peer& peer, const Swarm& swarm, UnixSeconds now) cons
     out.seed = peer.state == PeerState::kSeed || (peer.left_known && peer.left == 0);
     out.partial_seed = peer.paused;
     out.lost = peer.state == PeerState::kLost;
-    out.stalled = stalled(peer, now);
+    out.stalled = shard_.stalled(peer, now);
     return out;
 }
 

@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "tracker/swarm/shard.hpp"
+#include "tracker/swarm/shard_changes.hpp"
+#include "tracker/swarm/shard_merge.hpp"
+#include "tracker/swarm/shard_views.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -47,7 +50,7 @@ struct SwarmTable::Impl {
         const UnixSeconds seconds = std::min(now - before, kRefreshPeriod);
         for (Shard& shard : shards) {
             const Lock lock(shard.mutex);
-            for (UnixSeconds ago = 0; ago < seconds; ++ago) shard.refresh_store(now - ago);
+            for (UnixSeconds ago = 0; ago < seconds; ++ago) ShardChanges(shard).refresh_store(now - ago);
         }
     }
 
@@ -59,7 +62,7 @@ struct SwarmTable::Impl {
             changes.peers.reserve(impl_.count(&Shard::unshared_peers));
             for (Shard& shard : impl_.shards) {
                 const Lock lock(shard.mutex);
-                shard.take_unshared(changes);
+                ShardChanges(shard).take_unshared(changes);
             }
         }
 
@@ -120,7 +123,7 @@ void SwarmTable::register_torrent(const std::vector<InfoHash>& info_hashes, cons
         torrent.info_hash = info_hash;
         Shard& shard = impl_->shard(info_hash);
         const Lock lock(shard.mutex);
-        shard.register_torrent(torrent, now);
+        ShardMerge(shard).register_torrent(torrent, now);
     }
 }
 
@@ -128,7 +131,7 @@ std::vector<InfoHash> SwarmTable::unregister_torrent(const InfoHash& info_hash, 
     const auto unregister = [&](const InfoHash& one) {
         Shard& shard = impl_->shard(one);
         const Lock lock(shard.mutex);
-        return shard.unregister_torrent(one, now);
+        return ShardMerge(shard).unregister_torrent(one, now);
     };
     std::vector<InfoHash> info_hashes = unregister(info_hash);
     for (const InfoHash& other : info_hashes) {
@@ -140,14 +143,14 @@ std::vector<InfoHash> SwarmTable::unregister_torrent(const InfoHash& info_hash, 
 SwarmCounts SwarmTable::scrape(const InfoHash& info_hash) const {
     const Shard& shard = impl_->shard(info_hash);
     const Lock lock(shard.mutex);
-    return shard.scrape(info_hash);
+    return ShardViews(shard).scrape(info_hash);
 }
 
 SwarmTotals SwarmTable::totals() const {
     SwarmTotals totals;
     for (const Shard& shard : impl_->shards) {
         const Lock lock(shard.mutex);
-        shard.add_to(totals);
+        ShardViews(shard).add_to(totals);
     }
     return totals;
 }
@@ -155,7 +158,7 @@ SwarmTotals SwarmTable::totals() const {
 void SwarmTable::look_at_all(const std::function<void(const SwarmGlance&)>& look) const {
     for (const Shard& shard : impl_->shards) {
         const Lock lock(shard.mutex);
-        shard.look_at_all(look);
+        ShardViews(shard).look_at_all(look);
     }
 }
 
@@ -163,13 +166,13 @@ std::optional<SwarmView> SwarmTable::swarm(const InfoHash& info_hash, UnixSecond
                                            std::size_t named) const {
     const Shard& shard = impl_->shard(info_hash);
     const Lock lock(shard.mutex);
-    return shard.view(info_hash, now, named);
+    return ShardViews(shard).view(info_hash, now, named);
 }
 
 PeerPage SwarmTable::peers(const InfoHash& info_hash, UnixSeconds now, const PeerQuery& query) const {
     const Shard& shard = impl_->shard(info_hash);
     const Lock lock(shard.mutex);
-    return shard.peers(info_hash, now, query);
+    return ShardViews(shard).peers(info_hash, now, query);
 }
 
 void SwarmTable::sweep(UnixSeconds now) {
@@ -190,7 +193,7 @@ void SwarmTable::take_changes(Changes& changes) {
     for (std::uint64_t i = 0; i < kShards; ++i) {
         Shard& shard = impl_->shards[i];
         const Lock lock(shard.mutex);
-        shard.take_changes(changes, i, kShards);
+        ShardChanges(shard).take_changes(changes, i, kShards);
     }
 }
 
@@ -201,7 +204,7 @@ ChangeSource& SwarmTable::unshared() {
 void SwarmTable::share_all() {
     for (Shard& shard : impl_->shards) {
         const Lock lock(shard.mutex);
-        shard.share_all();
+        ShardChanges(shard).share_all();
     }
 }
 
@@ -209,37 +212,38 @@ std::optional<bool> SwarmTable::merge(const SwarmRecord& record, std::optional<s
                                       UnixSeconds now) {
     Shard& shard = impl_->shard(record.info_hash);
     const Lock lock(shard.mutex);
-    return shard.merge(record, from, now);
+    return ShardMerge(shard).merge(record, from, now);
 }
 
 void SwarmTable::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
     Shard& shard = impl_->shard(record.info_hash);
     const Lock lock(shard.mutex);
-    shard.merge(record, now, kept);
+    ShardMerge(shard).merge(record, now, kept);
 }
 
 void SwarmTable::merge(const RemovedPeer& removed) {
     Shard& shard = impl_->shard(removed.info_hash);
     const Lock lock(shard.mutex);
-    shard.merge(removed);
+    ShardMerge(shard).merge(removed);
 }
 
 void SwarmTable::restore(const SwarmRecord& record) {
     Shard& shard = impl_->shards[record.number % kShards];
     const Lock lock(shard.mutex);
-    shard.restore(record, record.number / kShards);
+    ShardChanges(shard).restore(record, record.number / kShards);
 }
 
 void SwarmTable::restore(const PeerRecord& record, UnixSeconds now) {
     Shard& shard = impl_->shards[record.number % kShards];
     const Lock lock(shard.mutex);
-    shard.restore(record, record.swarm / kShards, static_cast<std::uint32_t>(record.number / kShards), now);
+    ShardChanges(shard).restore(record, record.swarm / kShards,
+                                static_cast<std::uint32_t>(record.number / kShards), now);
 }
 
 void SwarmTable::finish_restore() {
     for (Shard& shard : impl_->shards) {
         const Lock lock(shard.mutex);
-        shard.finish_restore();
+        ShardChanges(shard).finish_restore();
     }
 }
 
