@@ -3,7 +3,6 @@ add_executable(torrentgen
   app.cpp
   commands/create.cpp
   commands/create_each.cpp
-  commands/create_report.cpp
   commands/edit.cpp
   commands/magnet.cpp
   commands/options.cpp

@@ -26,7 +26,6 @@
 #include "manifest/origin/origin.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
-#include "torrentgen/commands/create_report.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
 
@@ -185,20 +184,12 @@ void setup_create(CLI::App& app) {
     command->add_option("-o,--output", options->output, "Where to write; - is standard output")
         ->type_name("FILE")
         ->default_str("NAME.torrent");
-    command
-        ->add_option("-a,--announce,--tracker", options->announce,
-                     "Tracker URL; each -a is a tier, commas separate the trackers of one tier")
-        ->type_name("URL")
-        ->allow_extra_args(false);
-    command
-        ->add_option("-w,--web-seed", create.web_seeds, "URL that serves the content over HTTP; repeatable")
-        ->type_name("URL")
-        ->allow_extra_args(false);
-    command
-        ->add_option("--dht-node,--node,--dht-bootstrap", create.dht_nodes,
-                     "Where to enter the DHT; repeatable")
-        ->type_name("HOST:PORT")
-        ->allow_extra_args(false);
+    add_list(*command, "-a,--announce,--tracker", options->announce, "URL",
+             "Tracker URL; each -a is a tier, commas separate the trackers of one tier");
+    add_list(*command, "-w,--web-seed", create.web_seeds, "URL",
+             "URL that serves the content over HTTP; repeatable");
+    add_list(*command, "--dht-node,--node,--dht-bootstrap", create.dht_nodes, "HOST:PORT",
+             "Where to enter the DHT; repeatable");
     add_size(*command, "-p,--piece-size", create.piece_size,
              "A multiple of 16KiB; v2 and hybrid: a power of two [5MiB, v2 and hybrid 4MiB]");
     add_choice<manifest::Format>(
@@ -221,24 +212,16 @@ void setup_create(CLI::App& app) {
             "Only peers with a certificate of this authority may have the content: its certificate (PEM)")
         ->type_name("FILE");
     add_tree_options(*command, options->tree);
-    command
-        ->add_option("--similar", options->similar,
-                     "A torrent that shares files with this one (BEP 38); repeatable")
-        ->type_name("TORRENT")
-        ->allow_extra_args(false);
-    command
-        ->add_option("--collection", create.collections,
-                     "A collection that it belongs to (BEP 38); repeatable")
-        ->type_name("NAME")
-        ->allow_extra_args(false);
+    add_list(*command, "--similar", options->similar, "TORRENT",
+             "A torrent that shares files with this one (BEP 38); repeatable");
+    add_list(*command, "--collection", create.collections, "NAME",
+             "A collection that it belongs to (BEP 38); repeatable");
     command->add_flag("--chunk-index", create.chunk_index,
                       "Say how the content is cut into chunks: who has an older version fetches little more "
                       "than what has changed");
     command->add_option("--date", options->date, "Record a date: now, or seconds since 1970")
         ->type_name("now|EPOCH");
-    command->add_option("--threads", create.threads, "Hashing threads [all processors]")
-        ->type_name("N")
-        ->check(CLI::Range(1u, 1024u));
+    add_threads(*command, create.threads);
     add_s3_options(*command, options->s3);
     command->add_flag("-f,--force", options->force, "Replace an existing output file");
     command->add_flag("--dry-run", options->dry_run, "List what would be taken; hash and write nothing");

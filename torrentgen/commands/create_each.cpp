@@ -3,16 +3,12 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <string>
 
 #include "common/base/error.hpp"
-#include "common/base/rate_meter.hpp"
-#include "common/posix/progress_line.hpp"
-#include "common/posix/stop_signal.hpp"
 #include "common/text/units.hpp"
 #include "torrentgen/commands/output.hpp"
 
@@ -63,26 +59,8 @@ class Report {
     }
 
     bool draw(const each::EachProgress& progress) {
-        if (stop_.requested()) return false;
-        constexpr int kBarWidth = 16;
-        constexpr auto kDrawEvery = std::chrono::milliseconds(100);
-        const auto now = std::chrono::steady_clock::now();
-        if (!line_.enabled() || now - drawn_ < kDrawEvery) return true;
-        drawn_ = now;
-        const manifest::CreateProgress& bytes = progress.bytes;
-        rate_.add(now, bytes.bytes_done);
-        const double fraction = bytes.bytes_total == 0 ? 1.0
-                                                       : static_cast<double>(bytes.bytes_done) /
-                                                             static_cast<double>(bytes.bytes_total);
-        std::string text = fmt::format(
-            "{} {:3.0f}%  {} of {}  {} of {}  {}", progress_bar(fraction, kBarWidth), fraction * 100,
-            progress.blobs_done, count_of(progress.blobs_total, "manifest"), format_size(bytes.bytes_done),
-            format_size(bytes.bytes_total), format_rate(rate_.rate()));
-        if (const auto left = rate_.time_left(bytes.bytes_total - bytes.bytes_done)) {
-            text += fmt::format("  {} left", format_duration(*left));
-        }
-        line_.draw(text);
-        return true;
+        return line_(progress.bytes, fmt::format("{} of {}", progress.blobs_done,
+                                                 count_of(progress.blobs_total, "manifest")));
     }
 
     void finish(const std::string& folder) {
@@ -115,10 +93,7 @@ class Report {
     }
 
     bool json_;
-    StopSignal stop_;
-    ProgressLine line_;
-    RateMeter rate_;
-    std::chrono::steady_clock::time_point drawn_{};
+    HashingProgress line_;
     std::array<std::uint64_t, kOutcomes.size()> counts_{};
     Failures failures_;
 };

@@ -136,11 +136,6 @@ void run_edit(const EditOptions& options) {
                options.dry_run ? "nothing was written (--dry-run)" : "written to " + printable(output));
 }
 
-void add_list(CLI::App& command, const std::string& name, std::vector<std::string>& target,
-              const std::string& type, const std::string& help) {
-    command.add_option(name, target, help)->type_name(type)->allow_extra_args(false);
-}
-
 }  // namespace
 
 void setup_edit(CLI::App& app) {
@@ -154,9 +149,7 @@ void setup_edit(CLI::App& app) {
         "Examples:\n"
         "  torrentgen edit model.bin.torrent --announce http://new:6969/announce\n"
         "  torrentgen edit a.torrent --add-announce udp://spare:6969 -o b.torrent\n");
-    command->add_option("torrent", options->torrent, "The manifest; - is standard input")
-        ->required()
-        ->type_name("TORRENT");
+    add_torrent(*command, options->torrent, "The manifest");
     command->add_option("-o,--output", options->output, "Where to write; - is standard output")
         ->type_name("FILE")
         ->default_str("TORRENT");

@@ -7,6 +7,7 @@
 
 #include "manifest/manifest.hpp"
 #include "torrentgen/commands/commands.hpp"
+#include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
 
 namespace shoal::torrentgen {
@@ -25,12 +26,8 @@ void setup_magnet(CLI::App& app) {
     command->footer(
         "Examples:\n  torrentgen magnet model.bin.torrent\n"
         "  torrentgen magnet model.bin.torrent --peer 10.0.0.1:6881\n");
-    command->add_option("torrent", options->torrent, "The manifest; - is standard input")
-        ->required()
-        ->type_name("TORRENT");
-    command->add_option("--peer", options->peers, "A peer to ask first; repeatable")
-        ->type_name("HOST:PORT")
-        ->allow_extra_args(false);
+    add_torrent(*command, options->torrent, "The manifest");
+    add_list(*command, "--peer", options->peers, "HOST:PORT", "A peer to ask first; repeatable");
     command->callback([options] {
         const manifest::Manifest manifest = manifest::load_manifest(options->torrent);
         print_remark(manifest);

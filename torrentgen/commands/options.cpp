@@ -1,5 +1,6 @@
 #include "torrentgen/commands/options.hpp"
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <ctime>
 
@@ -12,12 +13,8 @@ std::vector<std::vector<std::string>> to_tiers(const std::vector<std::string>& a
     std::vector<std::vector<std::string>> tiers;
     for (const std::string& text : announce) {
         std::vector<std::string> tier;
-        std::size_t start = 0;
-        while (start <= text.size()) {
-            const std::size_t comma = std::min(text.find(',', start), text.size());
-            if (comma > start) tier.push_back(text.substr(start, comma - start));
-            start = comma + 1;
-        }
+        for (const std::string_view url : split_at(text, ','))
+            if (!url.empty()) tier.emplace_back(url);
         if (!tier.empty()) tiers.push_back(std::move(tier));
     }
     return tiers;
@@ -32,6 +29,21 @@ std::optional<std::int64_t> parse_date(const std::string& text) {
                     "write 'now' or the seconds since 1970");
     }
     return value;
+}
+
+void add_list(CLI::App& command, const std::string& name, std::vector<std::string>& target,
+              const std::string& type, const std::string& help) {
+    command.add_option(name, target, help)->type_name(type)->allow_extra_args(false);
+}
+
+void add_threads(CLI::App& command, unsigned& threads) {
+    command.add_option("--threads", threads, "Hashing threads [all processors]")
+        ->type_name("N")
+        ->check(CLI::Range(1u, 1024u));
+}
+
+void add_torrent(CLI::App& command, std::string& torrent, const std::string& help) {
+    command.add_option("torrent", torrent, help + "; - is standard input")->required()->type_name("TORRENT");
 }
 
 }  // namespace shoal::torrentgen

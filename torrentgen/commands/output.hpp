@@ -59,8 +59,9 @@ class Failures {
 class HashingProgress {
   public:
     explicit HashingProgress(bool wanted) : line_(wanted) {}
+    /// @param items  how many of several manifests are done, for the line
     /// @return false once a stop was asked for
-    bool operator()(const manifest::CreateProgress& progress);
+    bool operator()(const manifest::CreateProgress& progress, const std::string& items = {});
     void clear() { line_.clear(); }
 
   private:
@@ -69,5 +70,8 @@ class HashingProgress {
     RateMeter rate_;
     std::chrono::steady_clock::time_point drawn_{};
 };
+
+void print_plan(const manifest::CreatePlan& plan, bool as_json);
+void print_created(const manifest::CreatedManifest& created, const std::string& output, bool as_json);
 
 }  // namespace shoal::torrentgen

@@ -20,6 +20,7 @@
 #include "manifest/manifest.hpp"
 #include "manifest/path_rules.hpp"
 #include "torrentgen/commands/commands.hpp"
+#include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
 
 namespace shoal::torrentgen {
@@ -238,11 +239,7 @@ void setup_show(CLI::App& app) {
         "Examples:\n  torrentgen show model.bin.torrent\n"
         "  torrentgen show --json model.bin.torrent | jq .info_hash_v1\n"
         "  torrentgen show manifests/\n");
-    command
-        ->add_option("torrent", options->torrent,
-                     "The manifest, or a folder of manifests; - is standard input")
-        ->required()
-        ->type_name("TORRENT");
+    add_torrent(*command, options->torrent, "The manifest, or a folder of manifests");
     command->add_flag("--json", options->json, "Print one JSON document");
     command->add_flag("--chunk-index", options->chunk_index,
                       "Write its chunk index to standard output, as a .caibx file of casync");

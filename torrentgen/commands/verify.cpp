@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -18,6 +19,7 @@
 #include "manifest/each/verify_each.hpp"
 #include "manifest/find_manifests.hpp"
 #include "torrentgen/commands/commands.hpp"
+#include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
 
 namespace shoal::torrentgen {
@@ -38,23 +40,10 @@ struct VerifyOptions {
 };
 
 std::string_view state_name(manifest::FileState state) {
-    switch (state) {
-        case manifest::FileState::kMissing:
-            return "missing";
-        case manifest::FileState::kUnreadable:
-            return "unreadable";
-        case manifest::FileState::kWrongSize:
-            return "wrong-size";
-        case manifest::FileState::kDiffers:
-            return "differs";
-        case manifest::FileState::kWrongMode:
-            return "wrong-mode";
-        case manifest::FileState::kExtra:
-            return "extra";
-        case manifest::FileState::kUncertain:
-            break;
-    }
-    return "uncertain";
+    // In the order of FileState.
+    constexpr std::array kNames{"missing",   "unreadable", "wrong-size", "differs",
+                                "uncertain", "wrong-mode", "extra"};
+    return kNames.at(static_cast<std::size_t>(state));
 }
 
 json ranges_json(const std::vector<manifest::PieceRange>& ranges) {
@@ -182,15 +171,9 @@ void setup_verify(CLI::App& app) {
         "Examples:\n  torrentgen verify model.bin.torrent /srv/model.bin\n"
         "  torrentgen verify --json models.torrent /srv\n"
         "  torrentgen verify manifests/ /srv/clips\n");
-    command
-        ->add_option("torrent", options->torrent,
-                     "The manifest, or a folder of manifests; - is standard input")
-        ->required()
-        ->type_name("TORRENT");
+    add_torrent(*command, options->torrent, "The manifest, or a folder of manifests");
     command->add_option("path", options->path, "The content")->required()->type_name("PATH");
-    command->add_option("--threads", options->threads, "Hashing threads [all processors]")
-        ->type_name("N")
-        ->check(CLI::Range(1u, 1024u));
+    add_threads(*command, options->threads);
     command->add_flag("--exact", options->exact,
                       "Also fail if PATH contains files that the manifest does not list");
     command->add_flag("--json", options->json, "Print one JSON document");
