@@ -13,7 +13,7 @@ foreach(room IN ITEMS access desk protocol swarm udp)
   target_compile_options(shoal_tracker_${room} PRIVATE $<$<CONFIG:Release>:-O3>)
 endforeach()
 
-add_executable(shoal-tracker main.cpp app.cpp bind_servers.cpp certificate_watch.cpp options.cpp service.cpp sharing.cpp)
+add_executable(shoal-tracker main.cpp app.cpp options.cpp service.cpp sharing.cpp)
 target_link_libraries(shoal-tracker PRIVATE
   shoal_cli shoal_http shoal_metrics shoal_tracker_access shoal_tracker_channels shoal_tracker_desk shoal_tracker_shared shoal_tracker_store shoal_tracker_swarm shoal_tracker_udp shoal_tracker_web shoal_warnings)
 install(TARGETS shoal-tracker RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")

@@ -14,6 +14,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/secret_file.hpp"
+#include "common/text/text.hpp"
 #include "tracker/model/address_scope.hpp"
 #include "tracker/shared/redis_address.hpp"
 
@@ -63,13 +64,9 @@ Site parse_site(const std::string& text) {
         refuse("--site", fmt::format("'{}' has no name", text),
                "write it like hall1=10.1.0.0/16,10.2.0.0/16");
     Site site{text.substr(0, equals), {}};
-    std::string_view rest = std::string_view(text).substr(equals + 1);
-    while (true) {
-        const auto comma = rest.find(',');
-        site.networks.push_back(parse_network("--site", rest.substr(0, comma)));
-        if (comma == std::string_view::npos) return site;
-        rest.remove_prefix(comma + 1);
-    }
+    for (const std::string_view network : split_at(std::string_view(text).substr(equals + 1), ','))
+        site.networks.push_back(parse_network("--site", network));
+    return site;
 }
 
 /// Sites of the same name are merged.
@@ -194,7 +191,7 @@ AccessOptions access_options_of(const Config& config) {
     return options;
 }
 
-RouteOptions route_options_of(const Config& config) {
+std::string tracker_id_of(const Config& config) {
     // It comes back in query strings, which a load balancer is to match as they are.
     constexpr std::string_view kUnreserved =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
@@ -204,9 +201,7 @@ RouteOptions route_options_of(const Config& config) {
         refuse("--tracker-id",
                fmt::format("'{}' is not a short word of letters, digits and -._~", config.tracker_id),
                "write it like t1");
-    RouteOptions options;
-    options.tracker_id = config.tracker_id;
-    return options;
+    return config.tracker_id;
 }
 
 http::ServerOptions server_options_of(const Config& config) {

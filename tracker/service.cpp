@@ -2,16 +2,24 @@
 
 #include <malloc.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <cstdint>
 #include <ctime>
+#include <filesystem>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/http/certificate.hpp"
 #include "common/http/server.hpp"
 #include "common/metrics/page.hpp"
 #include "common/posix/open_files.hpp"
@@ -19,10 +27,9 @@
 #include "common/posix/service_notifier.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "tracker/access/access_control.hpp"
-#include "tracker/bind_servers.hpp"
-#include "tracker/certificate_watch.hpp"
 #include "tracker/channels/channel_feed.hpp"
 #include "tracker/channels/channels.hpp"
+#include "tracker/config.hpp"
 #include "tracker/desk/announce_desk.hpp"
 #include "tracker/options.hpp"
 #include "tracker/shared/redis_address.hpp"
@@ -34,7 +41,6 @@
 #include "tracker/udp/udp_server.hpp"
 #include "tracker/web/api.hpp"
 #include "tracker/web/routes.hpp"
-#include "tracker/web/status_routes.hpp"
 #include "tracker/web/vitals.hpp"
 
 namespace shoal::tracker {
@@ -207,12 +213,73 @@ void reload(const Config& config, AccessControl& access, http::Server& server) {
     }
 }
 
+/// Both are bound and not yet started.
+struct Servers {
+    std::unique_ptr<http::Server> http;
+    std::unique_ptr<UdpServer> udp;  ///< without a socket under --no-udp
+};
+
+/// Binds HTTP and UDP to the same ports. For port 0 that is one which is free for both.
+/// Throws Error (kFailed) that names the address which is taken.
+Servers bind_servers(const Config& config, const http::ServerOptions& options,
+                     const http::Handler& on_request, const DatagramHandler& on_datagram) {
+    // The kernel chooses a port for TCP at random, and does not look whether UDP has it.
+    constexpr int kMostTries = 100;
+    const bool kernel_chooses =
+        std::ranges::any_of(options.listen, [](const Endpoint& endpoint) { return endpoint.port == 0; });
+    for (int tries = 1;; ++tries) {
+        Servers servers;
+        servers.http = std::make_unique<http::Server>(options, on_request);
+        try {
+            servers.udp = std::make_unique<UdpServer>(
+                config.no_udp ? std::vector<Endpoint>{} : servers.http->addresses(), threads_of(config),
+                on_datagram);
+            return servers;
+        } catch (const Error& failure) {
+            if (!kernel_chooses || failure.error_number() != EADDRINUSE || tries == kMostTries) throw;
+        }
+    }
+}
+
+/// Warns in the log of a certificate that clients refuse, or soon will: once for each certificate and state.
+class CertificateWatch {
+  public:
+    explicit CertificateWatch(std::filesystem::path file) : file_(std::move(file)) {}
+
+    /// @param validity  of the certificate in use
+    /// @param now       Unix seconds of the wall clock
+    void look(const http::CertificateValidity& validity, std::int64_t now);
+
+  private:
+    std::filesystem::path file_;
+    std::optional<http::CertificateValidity> seen_;
+    http::CertificateState state_ = http::CertificateState::kGood;
+};
+
+std::string_view text_of(http::CertificateState state) {
+    if (state == http::CertificateState::kExpired)
+        return "the TLS certificate has expired, clients refuse it";
+    if (state == http::CertificateState::kExpiresSoon) return "the TLS certificate expires soon";
+    return "the TLS certificate is not valid yet, clients refuse it";
+}
+
+void CertificateWatch::look(const http::CertificateValidity& validity, std::int64_t now) {
+    const http::CertificateState state = state_of(validity, now);
+    if (seen_ == validity && state == state_) return;
+    seen_ = validity;
+    state_ = state;
+    if (state == http::CertificateState::kGood) return;
+    log::warning(text_of(state), {{"file", file_.native()},
+                                  {"valid_from", http::utc_text(validity.begin)},
+                                  {"valid_until", http::utc_text(validity.end)}});
+}
+
 }  // namespace
 
 void check_service(const Config& config) {
     check_values(config);
     swarm_options_of(config);
-    route_options_of(config);
+    tracker_id_of(config);
     const AccessControl access(access_options_of(config));
     warn_of_empty_lists(config, access.counts());
     if (const auto certificate = http::check(server_options_of(config)))
@@ -243,11 +310,9 @@ void run_service(const Config& config) {
     Parts parts;
     parts.channels = &channels;
     const auto vitals = [&parts, &swarms, started = clock.now()] { return parts.vitals(swarms, started); };
-    Api api(swarms, access, channels, {config.admin_token}, now, vitals,
-            [&parts] { return parts.persist(); });
-    StatusRoutes status(api, vitals);
+    Api api(swarms, access, channels, config.admin_token, now, vitals, [&parts] { return parts.persist(); });
     AnnounceDesk desk(swarms, access, now);
-    Routes routes(desk, status, route_options_of(config));
+    Routes routes(desk, api, tracker_id_of(config));
     parts.routes = &routes;
     http::ServerOptions server_options = server_options_of(config);
     server_options.body_limit_of = [&api](const http::Request& request) { return api.body_limit(request); };

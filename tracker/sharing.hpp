@@ -2,22 +2,23 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <string>
 
+#include "tracker/access/access_control.hpp"
+#include "tracker/channels/channel_feed.hpp"
 #include "tracker/model/record.hpp"
+#include "tracker/shared/follower.hpp"
+#include "tracker/shared/redis_store.hpp"
+#include "tracker/store/journal.hpp"
+#include "tracker/swarm/swarm_table.hpp"
 
 namespace shoal::tracker {
 
-class AccessControl;
-class ChannelFeed;
-class SwarmTable;
-struct RedisAddress;
 struct Vitals;
 
 /// Shares what a tracker knows with others through Redis: a journal writes what happens here, a follower
 /// takes in what happens there. Both go on by themselves when Redis is away, and begin anew when it is back.
-class Sharing {
+class Sharing final : ChangeSource, ChangeSink, shared::ChannelSink {
   public:
     /// What is shared.
     struct Tables {
@@ -34,7 +35,11 @@ class Sharing {
             const std::function<UnixSeconds()>& now);
     Sharing(const Sharing&) = delete;
     Sharing& operator=(const Sharing&) = delete;
-    ~Sharing();
+    /// The threads end first, because they call this object.
+    ~Sharing() override {
+        follower_.stop();
+        journal_.stop();
+    }
 
     /// Loads what the others have, and begins. Throws Error where Redis cannot be used: kUsage where it never
     /// will (password, other data, version), else kFailed.
@@ -44,8 +49,24 @@ class Sharing {
     void add_to(Vitals& vitals) const;
 
   private:
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    /// What the other trackers are told.
+    void take_changes(Changes& changes) override;
+    // Their news, for the table; and for the access lists what an operator registered there.
+    void take(const SwarmRecord& record, std::optional<std::uint64_t> from) override;
+    void take(const PeerRecord& record, bool kept) override { tables_.swarms.merge(record, now_(), kept); }
+    void take(const RemovedPeer& removed) override { tables_.swarms.merge(removed); }
+    // Their news of channels. Nothing of it is believed that is not signed by the root's keys.
+    void take(const ChannelRecord& record, const std::vector<ReleaseRecord>& releases) override;
+    void take(const HostRecord& record) override { tables_.channels.merge(record); }
+    void take(const EventRecord& record) override { tables_.channels.merge(record); }
+    void remove_channel(const std::string& name) override { tables_.channels.remove(name); }
+
+    RedisAddress address_;
+    Tables tables_;
+    std::function<UnixSeconds()> now_;
+    RedisStore store_;
+    Journal journal_;
+    Follower follower_;
 };
 
 }  // namespace shoal::tracker

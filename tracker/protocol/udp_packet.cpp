@@ -26,20 +26,10 @@ std::uint64_t read_total(std::string_view bytes, std::size_t at) {
 }
 
 Event event_of(std::uint32_t number) {
-    switch (number) {
-        case 0:
-            return Event::kNone;
-        case 1:
-            return Event::kCompleted;
-        case 2:
-            return Event::kStarted;
-        case 3:
-            return Event::kStopped;
-        case 4:
-            return Event::kPaused;  // as libtorrent says it; BEP 21 has no number for it
-        default:
-            return Event::kNone;
-    }
+    // 4 is as libtorrent says it; BEP 21 has no number for it.
+    static constexpr std::array kEvents{Event::kNone, Event::kCompleted, Event::kStarted, Event::kStopped,
+                                        Event::kPaused};
+    return number < kEvents.size() ? kEvents[number] : Event::kNone;
 }
 
 /// BEP 41: (0) ends, (1) is padding, (2, length, text) is a part of the request string; others are skipped by

@@ -4,7 +4,7 @@
 
 #include "common/base/log.hpp"
 #include "common/text/text.hpp"
-#include "tracker/shared/redis_facts.hpp"
+#include "tracker/shared/redis_master.hpp"
 
 namespace shoal::tracker {
 

@@ -5,13 +5,10 @@
 #include <chrono>
 #include <optional>
 #include <string_view>
-#include <thread>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "common/base/log.hpp"
-#include "common/base/mutex.hpp"
 #include "common/text/text.hpp"
 #include "tracker/shared/record_bytes.hpp"
 #include "tracker/shared/redis_connection.hpp"
@@ -20,6 +17,15 @@
 #include "tracker/shared/redis_store.hpp"
 
 namespace shoal::tracker {
+/// One batch of the stream.
+struct StreamEntry {
+    std::string_view id;
+    std::optional<std::uint64_t> tracker;
+    std::optional<std::uint64_t> number;
+    std::string_view batch;     ///< of swarms and peers
+    std::string_view channels;  ///< or of channels
+};
+
 namespace {
 
 // How long Redis holds back its reply while nothing happens: also how long stop() may wait.
@@ -28,24 +34,12 @@ constexpr std::string_view kEntries = "64";
 constexpr auto kRetry = std::chrono::milliseconds(500);
 constexpr std::string_view kBeginning = "0-0";
 
-/// One batch of the stream.
-struct Entry {
-    std::string_view id;
-    std::optional<std::uint64_t> tracker;
-    std::optional<std::uint64_t> number;
-    std::string_view batch;     ///< of swarms and peers
-    std::string_view channels;  ///< or of channels
-};
-
-Entry entry_of(const redisReply& reply) {
-    Entry entry;
+StreamEntry entry_of(const redisReply& reply) {
+    StreamEntry entry;
     const auto parts = list_of(reply);
     if (parts.size() != 2) throw RedisFailure(RedisFailure::Kind::kAway, "its stream's entry has no fields");
     entry.id = text_of(*parts[0]);
-    const auto fields = list_of(*parts[1]);
-    for (std::size_t i = 0; i + 1 < fields.size(); i += 2) {
-        const std::string_view name = text_of(*fields[i]);
-        const std::string_view value = text_of(*fields[i + 1]);
+    for (const auto& [name, value] : pairs_of(*parts[1])) {
         if (name == "t") entry.tracker = parse_number<std::uint64_t>(value, 16);
         if (name == "n") entry.number = parse_number<std::uint64_t>(value);
         if (name == "b") entry.batch = value;
@@ -56,122 +50,94 @@ Entry entry_of(const redisReply& reply) {
 
 }  // namespace
 
-struct Follower::Impl {
-    Impl(RedisAddress address_, std::uint64_t tracker_, ChangeSink& sink_, shared::ChannelSink& channels_,
-         std::function<UnixSeconds()> now_)
-        : address(std::move(address_)),
-          tracker(tracker_),
-          sink(sink_),
-          channels(channels_),
-          now(std::move(now_)) {}
+Follower::Follower(RedisAddress address, std::uint64_t tracker, ChangeSink& sink,
+                   shared::ChannelSink& channels, std::function<UnixSeconds()> now)
+    : address_(std::move(address)),
+      tracker_(tracker),
+      sink_(sink),
+      channels_(channels),
+      now_(std::move(now)) {}
 
-    RedisAddress address;
-    std::uint64_t tracker;
-    ChangeSink& sink;
-    shared::ChannelSink& channels;
-    std::function<UnixSeconds()> now;
-
-    // Of the thread, once it runs.
-    std::unique_ptr<RedisConnection> connection;
-    std::string last;  ///< the id up to which all is known; empty: none yet
-    std::unordered_map<std::uint64_t, std::uint64_t> numbers;  ///< the last batch of each other tracker
-
-    mutable Mutex mutex;
-    Condition wake;
-    bool stopping SHOAL_GUARDED_BY(mutex) = false;
-    FollowerState state SHOAL_GUARDED_BY(mutex);
-    std::thread thread;
-
-    void run();
-    void connect();
-    void load();
-    void follow();
-    void take(const Entry& entry);
-    void take_channels(const Changes& changes);
-    [[nodiscard]] bool still_there();
-    void refused(std::uint64_t values);
-};
-
-void Follower::Impl::run() {
-    Lock lock(mutex);
-    while (!stopping) {
+void Follower::run() {
+    Lock lock(mutex_);
+    while (!stopping_) {
         lock.unlock();
         std::string error;
         try {
-            if (!connection) connect();
+            if (!connection_) load();
             follow();
         } catch (const RedisFailure& failure) {
-            connection.reset();
+            connection_.reset();
             error = failure.what();
         }
         lock.lock();
         if (error.empty()) {
-            state.healthy = true;
-            state.error.clear();
+            state_.healthy = true;
+            state_.error.clear();
             continue;
         }
-        state.healthy = false;
-        state.error = std::move(error);
-        ++state.failures;
+        state_.healthy = false;
+        state_.error = std::move(error);
+        ++state_.failures;
         const auto again = std::chrono::steady_clock::now() + kRetry;
-        while (!stopping && wake.wait_until(lock, again)) continue;
+        while (!stopping_ && wake_.wait_until(lock, again)) continue;
     }
 }
 
-void Follower::Impl::connect() {
-    auto fresh = connect_to_master(address, kRedisTimeout);
+void Follower::load() {
+    auto fresh = connect_to_master(address_, kRedisTimeout);
     claim_database(*fresh);
-    connection = std::move(fresh);
-    if (!still_there()) load();
+    connection_ = std::move(fresh);
+    if (!still_there()) load_everything();
 }
 
 /// Whether the stream still has the last entry that was read: then what came behind it is there too.
-bool Follower::Impl::still_there() {
-    if (last.empty()) return false;
-    if (last == kBeginning) return true;
-    return !list_of(*connection->command({"XRANGE", shared::kChanges, last, last})).empty();
+bool Follower::still_there() {
+    if (last_.empty()) return false;
+    if (last_ == kBeginning) return true;
+    return !list_of(*connection_->command({"XRANGE", shared::kChanges, last_, last_})).empty();
 }
 
-void Follower::Impl::load() {
+void Follower::load_everything() {
     // First where the stream ends, then the table: what is written meanwhile is read twice, not missed.
-    const RedisReply end = connection->command({"XREVRANGE", shared::kChanges, "+", "-", "COUNT", "1"});
+    const RedisReply end = connection_->command({"XREVRANGE", shared::kChanges, "+", "-", "COUNT", "1"});
     const auto entries = list_of(*end);
     const std::string begin(entries.empty() ? kBeginning : entry_of(*entries.front()).id);
     std::uint64_t records = 0;
     std::uint64_t bad = load_all(
-        *connection, now(),
+        *connection_, now_(),
         [&](const SwarmRecord& record) {
-            sink.take(record, std::nullopt);
+            sink_.take(record, std::nullopt);
             ++records;
         },
         [&](const PeerRecord& record) {
-            sink.take(record, true);
+            sink_.take(record, true);
             ++records;
         });
-    bad += shared::load_channels(*connection, channels);
-    last = begin;
-    numbers.clear();
+    bad += shared::load_channels(*connection_, channels_);
+    last_ = begin;
+    numbers_.clear();
     refused(bad);
-    const Lock lock(mutex);
-    ++state.loads;
-    state.records += records;
+    const Lock lock(mutex_);
+    ++state_.loads;
+    state_.records += records;
 }
 
-void Follower::Impl::follow() {
-    const RedisReply reply =
-        connection->command({"XREAD", "COUNT", kEntries, "BLOCK", kWait, "STREAMS", shared::kChanges, last});
+void Follower::follow() {
+    const RedisReply reply = connection_->command(
+        {"XREAD", "COUNT", kEntries, "BLOCK", kWait, "STREAMS", shared::kChanges, last_});
     for (const redisReply* stream : list_of(*reply)) {
         const auto parts = list_of(*stream);
         if (parts.size() != 2) throw RedisFailure(RedisFailure::Kind::kAway, "its stream has no entries");
         for (const redisReply* element : list_of(*parts[1])) {
-            const Entry entry = entry_of(*element);
-            last = entry.id;
-            if (entry.tracker != tracker) take(entry);
+            const StreamEntry entry = entry_of(*element);
+            last_ = entry.id;
+            if (entry.tracker != tracker_) take(entry);
         }
     }
 }
 
-void Follower::Impl::take(const Entry& entry) {
+void Follower::take(const StreamEntry& entry) {
     const bool of_channels = !entry.channels.empty();
     auto changes = of_channels ? shared::read_channel_batch(entry.channels) : shared::read_batch(entry.batch);
     if (!entry.tracker || !entry.number) changes.reset();
@@ -179,68 +145,60 @@ void Follower::Impl::take(const Entry& entry) {
         refused(1);
         return;
     }
-    const auto known = numbers.find(*entry.tracker);
-    const bool gap = known != numbers.end() && *entry.number > known->second + 1;
-    numbers[*entry.tracker] = *entry.number;
-    for (const RemovedPeer& removed : changes->removed_peers) sink.take(removed);
-    for (const SwarmRecord& record : changes->swarms) sink.take(record, entry.tracker);
-    for (const PeerRecord& record : changes->peers) sink.take(record, false);
+    const auto known = numbers_.find(*entry.tracker);
+    const bool gap = known != numbers_.end() && *entry.number > known->second + 1;
+    numbers_[*entry.tracker] = *entry.number;
+    for (const RemovedPeer& removed : changes->removed_peers) sink_.take(removed);
+    for (const SwarmRecord& record : changes->swarms) sink_.take(record, entry.tracker);
+    for (const PeerRecord& record : changes->peers) sink_.take(record, false);
     take_channels(*changes);
     {
-        const Lock lock(mutex);
-        ++state.batches;
-        state.records += changes->size();
+        const Lock lock(mutex_);
+        ++state_.batches;
+        state_.records += changes->size();
     }
     // The stream was trimmed before this tracker came to it.
-    if (gap) load();
+    if (gap) load_everything();
 }
 
-void Follower::Impl::take_channels(const Changes& changes) {
-    for (const std::string& name : changes.removed_channels) channels.remove_channel(name);
+void Follower::take_channels(const Changes& changes) {
+    for (const std::string& name : changes.removed_channels) channels_.remove_channel(name);
     for (const ChannelRecord& changed : changes.channels)
-        refused(shared::load_channel(*connection, changed.name, channels));
-    for (const HostRecord& host : changes.hosts) channels.take(host);
-    for (const EventRecord& event : changes.events) channels.take(event);
+        refused(shared::load_channel(*connection_, changed.name, channels_));
+    for (const HostRecord& host : changes.hosts) channels_.take(host);
+    for (const EventRecord& event : changes.events) channels_.take(event);
 }
 
-void Follower::Impl::refused(std::uint64_t values) {
+void Follower::refused(std::uint64_t values) {
     if (values == 0) return;
-    const Lock lock(mutex);
-    if (state.refused == 0)
+    const Lock lock(mutex_);
+    if (state_.refused == 0)
         log::warning("Redis holds values that are no tracker's records: they are passed over",
                      {{"values", std::to_string(values)}});
-    state.refused += values;
+    state_.refused += values;
 }
-
-Follower::Follower(RedisAddress address, std::uint64_t tracker, ChangeSink& sink,
-                   shared::ChannelSink& channels, std::function<UnixSeconds()> now)
-    : impl_(std::make_unique<Impl>(std::move(address), tracker, sink, channels, std::move(now))) {}
 
 Follower::~Follower() {
     stop();
 }
 
-void Follower::load() {
-    impl_->connect();
-}
-
 void Follower::start() {
-    impl_->thread = std::thread([this] { impl_->run(); });
+    thread_ = std::thread([this] { run(); });
 }
 
 void Follower::stop() {
-    if (!impl_->thread.joinable()) return;
+    if (!thread_.joinable()) return;
     {
-        const Lock lock(impl_->mutex);
-        impl_->stopping = true;
+        const Lock lock(mutex_);
+        stopping_ = true;
     }
-    impl_->wake.notify_one();
-    impl_->thread.join();
+    wake_.notify_one();
+    thread_.join();
 }
 
 FollowerState Follower::state() const {
-    const Lock lock(impl_->mutex);
-    return impl_->state;
+    const Lock lock(mutex_);
+    return state_;
 }
 
 }  // namespace shoal::tracker

@@ -5,10 +5,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
+#include <unordered_map>
 
+#include "common/base/mutex.hpp"
 #include "tracker/model/change_source.hpp"
 #include "tracker/shared/redis_address.hpp"
 #include "tracker/shared/redis_channels.hpp"
+#include "tracker/shared/redis_connection.hpp"
 
 namespace shoal::tracker {
 
@@ -23,6 +27,8 @@ class ChangeSink {
     virtual void take(const PeerRecord& record, bool kept) = 0;
     virtual void take(const RemovedPeer& removed) = 0;
 };
+
+struct StreamEntry;
 
 struct FollowerState {
     bool healthy = true;
@@ -45,15 +51,38 @@ class Follower {
     Follower& operator=(const Follower&) = delete;
     ~Follower();  ///< stops
 
-    /// Loads everything; before start(). Throws RedisFailure.
+    /// Connects, and loads everything unless the stream can be continued. Call it before start(). Throws
+    /// RedisFailure.
     void load();
     void start();
     void stop();
     [[nodiscard]] FollowerState state() const;
 
   private:
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    void run();
+    void load_everything();
+    void follow();
+    void take(const StreamEntry& entry);
+    void take_channels(const Changes& changes);
+    [[nodiscard]] bool still_there();
+    void refused(std::uint64_t values);
+
+    RedisAddress address_;
+    std::uint64_t tracker_;
+    ChangeSink& sink_;
+    shared::ChannelSink& channels_;
+    std::function<UnixSeconds()> now_;
+
+    // Of the thread, once it runs.
+    std::unique_ptr<RedisConnection> connection_;
+    std::string last_;  ///< the id up to which all is known; empty: none yet
+    std::unordered_map<std::uint64_t, std::uint64_t> numbers_;  ///< the last batch of each other tracker
+
+    mutable Mutex mutex_;
+    Condition wake_;
+    bool stopping_ SHOAL_GUARDED_BY(mutex_) = false;
+    FollowerState state_ SHOAL_GUARDED_BY(mutex_);
+    std::thread thread_;
 };
 
 }  // namespace shoal::tracker

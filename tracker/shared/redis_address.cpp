@@ -41,14 +41,6 @@ RedisNode parse_node(std::string_view text, std::uint16_t default_port) {
     return node;
 }
 
-/// What stands before the first separator, which is taken off with it; all of it where there is none.
-std::string_view take_until(std::string_view& text, char separator) {
-    const auto at = text.find(separator);
-    const std::string_view first = text.substr(0, at);
-    text = at == std::string_view::npos ? std::string_view{} : text.substr(at + 1);
-    return first;
-}
-
 }  // namespace
 
 std::string RedisNode::to_string() const {

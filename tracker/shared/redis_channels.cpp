@@ -76,14 +76,11 @@ void write_channels(const Changes& changes,
 
 std::uint64_t load_channel(RedisConnection& connection, const std::string& name, ChannelSink& sink) {
     const RedisReply reply = connection.command({"HGETALL", key(kChannelKey, name)});
-    const auto elements = list_of(*reply);
     ChannelRecord record;
     record.name = name;
     std::vector<ReleaseRecord> releases;
     std::uint64_t bad = 0;
-    for (std::size_t i = 0; i + 1 < elements.size(); i += 2) {
-        const std::string_view field = text_of(*elements[i]);
-        const std::string_view value = text_of(*elements[i + 1]);
+    for (const auto& [field, value] : pairs_of(*reply)) {
         if (field == "root") record.root = value;
         if (field == "earlier") record.earlier = value;
         if (field == "publication") record.publication = value;

@@ -60,6 +60,14 @@ std::vector<const redisReply*> list_of(const redisReply& reply) {
     return {reply.element, reply.element + reply.elements};
 }
 
+std::vector<std::pair<std::string_view, std::string_view>> pairs_of(const redisReply& reply) {
+    const auto elements = list_of(reply);
+    std::vector<std::pair<std::string_view, std::string_view>> pairs;
+    for (std::size_t i = 0; i + 1 < elements.size(); i += 2)
+        pairs.emplace_back(text_of(*elements[i]), text_of(*elements[i + 1]));
+    return pairs;
+}
+
 RedisConnection::RedisConnection(const RedisNode& node, std::chrono::milliseconds timeout,
                                  const std::optional<RedisTls>& tls)
     : stream_(node, tls, timeout), reader_(::redisReaderCreate()) {

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "tracker/shared/redis_address.hpp"
@@ -40,6 +41,8 @@ std::string_view text_of(const redisReply& reply);
 std::int64_t integer_of(const redisReply& reply);
 /// The elements of a list; none for nil.
 std::vector<const redisReply*> list_of(const redisReply& reply);
+/// The fields of a hash, with their values.
+std::vector<std::pair<std::string_view, std::string_view>> pairs_of(const redisReply& reply);
 
 /// One connection, with calls that block; hiredis reads the replies.
 ///

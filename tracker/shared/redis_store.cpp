@@ -16,7 +16,6 @@
 #include "common/text/text.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/redis_channels.hpp"
-#include "tracker/shared/redis_facts.hpp"
 #include "tracker/shared/redis_keys.hpp"
 #include "tracker/shared/redis_master.hpp"
 
@@ -56,15 +55,6 @@ void check_version(RedisConnection& connection) {
     const auto major = parse_number<unsigned>(std::string_view(version).substr(0, version.find('.')));
     if (!major || *major < kLeast)
         throw refusal(fmt::format("it is version '{}', and 7.0 is the oldest that will do", version));
-}
-
-/// The fields of a hash, in pairs.
-std::vector<std::pair<std::string_view, std::string_view>> pairs_of(const redisReply& reply) {
-    const auto elements = list_of(reply);
-    std::vector<std::pair<std::string_view, std::string_view>> pairs;
-    for (std::size_t i = 0; i + 1 < elements.size(); i += 2)
-        pairs.emplace_back(text_of(*elements[i]), text_of(*elements[i + 1]));
-    return pairs;
 }
 
 /// Nothing where its fields are no swarm.
@@ -179,8 +169,6 @@ std::uint64_t load_all(RedisConnection& connection, UnixSeconds now,
 }
 
 RedisStore::RedisStore(Options options) : options_(std::move(options)) {}
-
-RedisStore::~RedisStore() = default;
 
 void RedisStore::connect() {
     connection_.reset();
@@ -307,7 +295,7 @@ void RedisStore::write_channel_parts(const Changes& changes) {
     Changes part;
     const auto flush = [&] {
         if (part.empty()) return;
-        begin();
+        send({"MULTI"});
         shared::write_channels(part,
                                [this](const RedisConnection::Arguments& arguments) { send(arguments); });
         tell("c", shared::channel_batch_bytes(part));
@@ -333,10 +321,6 @@ void RedisStore::send(const RedisConnection::Arguments& arguments) {
     ++unread_;
 }
 
-void RedisStore::begin() {
-    send({"MULTI"});
-}
-
 void RedisStore::commit() {
     send({"EXEC"});
     drain();
@@ -356,7 +340,7 @@ void RedisStore::write_part(const shared::Batch& part) {
         return drain();
     }
     // A peer that is said to be counted and its swarm's count belong together.
-    begin();
+    send({"MULTI"});
     keep(part);
     tell("b", shared::batch_bytes(part));
     commit();

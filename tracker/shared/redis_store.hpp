@@ -47,7 +47,6 @@ class RedisStore final : public Store {
     };
 
     explicit RedisStore(Options options);
-    ~RedisStore() override;
 
     /// Connects and checks what is there. Throws RedisFailure.
     void connect();
@@ -76,8 +75,7 @@ class RedisStore final : public Store {
     /// What of the part Redis keeps.
     void keep(const shared::Batch& part);
     void write_channel_parts(const Changes& changes);
-    /// One transaction: all or nothing.
-    void begin();
+    /// Ends the transaction that MULTI began.
     void commit();
     /// @param batch  for the other trackers, in this field of the stream's entry
     void tell(std::string_view field, const std::string& batch);

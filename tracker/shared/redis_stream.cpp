@@ -23,10 +23,7 @@ namespace {
 using Kind = RedisFailure::Kind;
 
 timeval to_timeval(std::chrono::milliseconds time) {
-    timeval out{};
-    out.tv_sec = time.count() / 1000;
-    out.tv_usec = (time.count() % 1000) * 1000;
-    return out;
+    return {time.count() / 1000, time.count() % 1000 * 1000};
 }
 
 std::string tls_error() {

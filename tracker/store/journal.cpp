@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <string>
-#include <thread>
 #include <utility>
 
 #include "common/base/log.hpp"
-#include "common/base/mutex.hpp"
 #include "tracker/store/store.hpp"
 
 namespace shoal::tracker {
@@ -19,60 +17,34 @@ constexpr std::size_t kLargeBatch = 1024;
 
 }  // namespace
 
-struct Journal::Impl {
-    Impl(ChangeSource& source_, Store& store_, std::function<UnixSeconds()> now_,
-         std::chrono::milliseconds period_, std::string name_)
-        : source(source_), store(store_), now(std::move(now_)), period(period_), name(std::move(name_)) {}
+Journal::Journal(ChangeSource& source, Store& store, std::function<UnixSeconds()> now,
+                 std::chrono::milliseconds period, std::string name)
+    : source_(source), store_(store), now_(std::move(now)), period_(period), name_(std::move(name)) {}
 
-    ChangeSource& source;
-    Store& store;
-    std::function<UnixSeconds()> now;
-    std::chrono::milliseconds period;
-    std::string name;
-
-    Changes batch;  ///< taken, but not written yet
-    mutable Mutex mutex;
-    Condition wake;
-    bool stopping SHOAL_GUARDED_BY(mutex) = false;
-    // flush() takes a number; the thread answers all numbers that were taken before it began to write.
-    std::uint64_t asked SHOAL_GUARDED_BY(mutex) = 0;
-    std::uint64_t answered SHOAL_GUARDED_BY(mutex) = 0;
-    bool flushed SHOAL_GUARDED_BY(mutex) = false;  ///< how the last of them ended
-    Condition answer;
-    JournalState state SHOAL_GUARDED_BY(mutex);
-    std::thread thread;
-
-    void run();
-    bool write_once();
-    bool write_all();
-    void succeeded(std::size_t records, UnixSeconds at);
-    void failed(const std::string& why);
-};
-
-void Journal::Impl::run() {
-    Lock lock(mutex);
-    while (!stopping) {
-        const auto next = std::chrono::steady_clock::now() + period;
-        while (!stopping && asked == answered && wake.wait_until(lock, next)) continue;
-        if (stopping) break;
-        const std::uint64_t ticket = asked;
-        const bool flush = ticket > answered;
+void Journal::run() {
+    Lock lock(mutex_);
+    while (!stopping_) {
+        const auto next = std::chrono::steady_clock::now() + period_;
+        while (!stopping_ && asked_ == answered_ && wake_.wait_until(lock, next)) continue;
+        if (stopping_) break;
+        const std::uint64_t ticket = asked_;
+        const bool flush = ticket > answered_;
         lock.unlock();
         const bool written = flush ? write_all() : write_once();
         lock.lock();
         if (!flush) continue;
-        answered = ticket;
-        flushed = written;
-        answer.notify_all();
+        answered_ = ticket;
+        flushed_ = written;
+        answer_.notify_all();
     }
-    answer.notify_all();
+    answer_.notify_all();
 }
 
-bool Journal::Impl::write_all() {
+bool Journal::write_all() {
     // Twice: a batch that failed before may still be there, with newer changes behind it.
     if (!write_once() || !write_once()) return false;
     try {
-        store.sync();
+        store_.sync();
     } catch (const StoreFailure& failure) {
         failed(failure.what());
         return false;
@@ -80,87 +52,83 @@ bool Journal::Impl::write_all() {
     return true;
 }
 
-bool Journal::Impl::write_once() {
-    if (batch.empty()) source.take_changes(batch);
-    const UnixSeconds at = now();
-    const bool in_place = store.in_place();
+bool Journal::write_once() {
+    if (batch_.empty()) source_.take_changes(batch_);
+    const UnixSeconds at = now_();
+    const bool in_place = store_.in_place();
     {
-        const Lock lock(mutex);
-        state.file_lost |= !in_place;
-        if (batch.empty() && in_place && at < state.written_at + kHeartbeat && state.healthy) return true;
+        const Lock lock(mutex_);
+        state_.file_lost |= !in_place;
+        if (batch_.empty() && in_place && at < state_.written_at + kHeartbeat && state_.healthy) return true;
     }
     try {
-        store.apply(batch, at);
+        store_.apply(batch_, at);
     } catch (const StoreFailure& failure) {
         failed(failure.what());
         return false;
     }
-    succeeded(batch.size(), at);
-    if (batch.size() > kLargeBatch) {
-        batch = {};  // a herd's batch would hold its memory for ever
+    succeeded(batch_.size(), at);
+    if (batch_.size() > kLargeBatch) {
+        batch_ = {};  // a herd's batch would hold its memory for ever
     } else {
-        batch.clear();
+        batch_.clear();
     }
     return true;
 }
 
-void Journal::Impl::succeeded(std::size_t records, UnixSeconds at) {
-    const Lock lock(mutex);
-    if (!state.healthy) log::info(name + " is written again");
-    state.healthy = true;
-    state.error.clear();
-    ++state.transactions;
-    state.records += records;
-    state.written_at = at;
+void Journal::succeeded(std::size_t records, UnixSeconds at) {
+    const Lock lock(mutex_);
+    if (!state_.healthy) log::info(name_ + " is written again");
+    state_.healthy = true;
+    state_.error.clear();
+    ++state_.transactions;
+    state_.records += records;
+    state_.written_at = at;
 }
 
-void Journal::Impl::failed(const std::string& why) {
-    const Lock lock(mutex);
-    if (state.healthy) {
-        log::error(name + " cannot be written, going on in memory and trying again",
-                   {{"error", why}, {"waiting", std::to_string(batch.size())}});
+void Journal::failed(const std::string& why) {
+    const Lock lock(mutex_);
+    if (state_.healthy) {
+        log::error(name_ + " cannot be written, going on in memory and trying again",
+                   {{"error", why}, {"waiting", std::to_string(batch_.size())}});
     }
-    state.healthy = false;
-    state.error = why;
-    ++state.failures;
+    state_.healthy = false;
+    state_.error = why;
+    ++state_.failures;
 }
-
-Journal::Journal(ChangeSource& source, Store& store, std::function<UnixSeconds()> now,
-                 std::chrono::milliseconds period, std::string name)
-    : impl_(std::make_unique<Impl>(source, store, std::move(now), period, std::move(name))) {}
 
 Journal::~Journal() {
     stop();
 }
 
 void Journal::start() {
-    impl_->thread = std::thread([this] { impl_->run(); });
+    thread_ = std::thread([this] { run(); });
 }
 
 bool Journal::flush() {
-    Lock lock(impl_->mutex);
-    if (impl_->stopping || !impl_->thread.joinable()) return false;
-    const std::uint64_t ticket = ++impl_->asked;
-    impl_->wake.notify_one();
-    while (impl_->answered < ticket && !impl_->stopping) impl_->answer.wait(lock);
-    return impl_->answered >= ticket && impl_->flushed;
+    Lock lock(mutex_);
+    if (stopping_ || !thread_.joinable()) return false;
+    const std::uint64_t ticket = ++asked_;
+    wake_.notify_one();
+    while (answered_ < ticket && !stopping_) answer_.wait(lock);
+    return answered_ >= ticket && flushed_;
 }
 
 bool Journal::stop() {
-    if (!impl_->thread.joinable()) return true;
+    if (!thread_.joinable()) return true;
     {
-        const Lock lock(impl_->mutex);
-        impl_->stopping = true;
+        const Lock lock(mutex_);
+        stopping_ = true;
     }
-    impl_->wake.notify_one();
-    impl_->thread.join();
+    wake_.notify_one();
+    thread_.join();
     // Twice: a batch that failed before may still be there, with newer changes behind it.
-    return impl_->write_once() && impl_->write_once();
+    return write_once() && write_once();
 }
 
 JournalState Journal::state() const {
-    const Lock lock(impl_->mutex);
-    return impl_->state;
+    const Lock lock(mutex_);
+    return state_;
 }
 
 }  // namespace shoal::tracker

@@ -3,9 +3,10 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <string>
+#include <thread>
 
+#include "common/base/mutex.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {
@@ -43,8 +44,29 @@ class Journal {
     [[nodiscard]] JournalState state() const;
 
   private:
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    void run();
+    bool write_once();
+    bool write_all();
+    void succeeded(std::size_t records, UnixSeconds at);
+    void failed(const std::string& why);
+
+    ChangeSource& source_;
+    Store& store_;
+    std::function<UnixSeconds()> now_;
+    std::chrono::milliseconds period_;
+    std::string name_;
+
+    Changes batch_;  ///< taken, but not written yet
+    mutable Mutex mutex_;
+    Condition wake_;
+    bool stopping_ SHOAL_GUARDED_BY(mutex_) = false;
+    // flush() takes a number; the thread answers all numbers that were taken before it began to write.
+    std::uint64_t asked_ SHOAL_GUARDED_BY(mutex_) = 0;
+    std::uint64_t answered_ SHOAL_GUARDED_BY(mutex_) = 0;
+    bool flushed_ SHOAL_GUARDED_BY(mutex_) = false;  ///< how the last of them ended
+    Condition answer_;
+    JournalState state_ SHOAL_GUARDED_BY(mutex_);
+    std::thread thread_;
 };
 
 }  // namespace shoal::tracker

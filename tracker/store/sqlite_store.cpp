@@ -8,8 +8,11 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <concepts>
 #include <cstring>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/error.hpp"
@@ -23,20 +26,39 @@ namespace fs = std::filesystem;
 namespace {
 
 // SQLite's integers are signed; the bits survive the way there and back.
-std::int64_t to_sql(std::uint64_t number) {
-    return static_cast<std::int64_t>(number);
-}
 std::uint64_t from_sql(const SQLite::Column& column) {
     return static_cast<std::uint64_t>(column.getInt64());
 }
 
-template <class Bytes>
-void bind_bytes(SQLite::Statement& statement, int index, const Bytes& bytes, bool present = true) {
-    if (present) {
-        statement.bindNoCopy(index, bytes.data(), static_cast<int>(bytes.size()));
-    } else {
-        statement.bind(index);
-    }
+/// A parameter of the type BLOB; NULL without bytes.
+struct Blob {
+    std::optional<std::string_view> bytes;
+};
+
+template <std::size_t kSize>
+Blob blob_of(const std::array<std::uint8_t, kSize>& bytes) {
+    return {std::string_view(reinterpret_cast<const char*>(bytes.data()), kSize)};
+}
+
+void bind_value(SQLite::Statement& statement, int index, const Blob& blob) {
+    if (!blob.bytes) return statement.bind(index);
+    statement.bindNoCopy(index, blob.bytes->data(), static_cast<int>(blob.bytes->size()));
+}
+
+void bind_value(SQLite::Statement& statement, int index, const std::string& text) {
+    statement.bindNoCopy(index, text);
+}
+
+void bind_value(SQLite::Statement& statement, int index, std::integral auto number) {
+    statement.bind(index, static_cast<std::int64_t>(number));
+}
+
+void bind_value(SQLite::Statement& statement, int index, const std::optional<std::uint64_t>& number) {
+    number ? bind_value(statement, index, *number) : statement.bind(index);
+}
+
+std::string text_at(SQLite::Statement& row, int column) {
+    return row.getColumn(column).getString();
 }
 
 /// An address that is not known is NULL.
@@ -68,16 +90,9 @@ Error start_failure(const SQLite::Exception& failure, const fs::path& file) {
 
 }  // namespace
 
-struct SqliteStore::Impl {
-    explicit Impl(const fs::path& path) : file(path) {}
-
-    StoreFile file;
-    SQLite::Database& database = file.database();
-};
-
 SqliteStore::SqliteStore(const std::filesystem::path& file) {
     try {
-        impl_ = std::make_unique<Impl>(file);
+        file_ = std::make_unique<StoreFile>(file);
     } catch (const SQLite::Exception& failure) {
         throw start_failure(failure, file);
     } catch (const fs::filesystem_error& failure) {
@@ -88,280 +103,171 @@ SqliteStore::SqliteStore(const std::filesystem::path& file) {
 SqliteStore::~SqliteStore() = default;
 
 bool SqliteStore::in_place() const {
-    return impl_->file.in_place();
+    return file_->in_place();
+}
+
+void SqliteStore::at_start(const std::function<void()>& work) {
+    try {
+        work();
+    } catch (const SQLite::Exception& failure) {
+        throw start_failure(failure, file_->path());
+    }
+}
+
+void SqliteStore::for_each_row(const char* sql, const std::function<void(SQLite::Statement&)>& visit) {
+    at_start([&] {
+        SQLite::Statement rows(file_->database(), sql);
+        while (rows.executeStep()) visit(rows);
+    });
+}
+
+template <class Record, class Values>
+void SqliteStore::execute_each(const char* sql, const std::vector<Record>& records, const Values& values) {
+    SQLite::Statement statement(file_->database(), sql);
+    const auto execute = [&](const auto&... value) {
+        int index = 0;
+        (bind_value(statement, ++index, value), ...);
+        statement.exec();
+        statement.reset();
+    };
+    for (const Record& record : records) values(execute, record);
 }
 
 void SqliteStore::load(UnixSeconds now, UnixSeconds max_age,
                        const std::function<void(const SwarmRecord&)>& swarm,
                        const std::function<void(const PeerRecord&)>& peer) {
-    try {
-        read(now, max_age, swarm, peer);
-    } catch (const SQLite::Exception& failure) {
-        throw start_failure(failure, impl_->file.path());
-    }
-}
-
-void SqliteStore::read(UnixSeconds now, UnixSeconds max_age,
-                       const std::function<void(const SwarmRecord&)>& swarm,
-                       const std::function<void(const PeerRecord&)>& peer) {
-    SQLite::Database& database = impl_->database;
-    SQLite::Statement swarms(
-        database,
-        "SELECT number, info_hash, completed, created, last_active, registered, name, size, hybrid "
-        "FROM swarm");
-    while (swarms.executeStep()) {
+    const auto read_swarm = [&](SQLite::Statement& row) {
         SwarmRecord record;
-        record.number = from_sql(swarms.getColumn(0));
-        read_bytes(swarms.getColumn(1), record.info_hash.bytes);
-        record.completed = swarms.getColumn(2).getUInt();
-        record.created = swarms.getColumn(3).getUInt();
-        record.last_active = swarms.getColumn(4).getUInt();
-        record.registered = swarms.getColumn(5).getInt() != 0;
-        record.name = swarms.getColumn(6).getString();
-        record.size = from_sql(swarms.getColumn(7));
-        record.hybrid = split(swarms.getColumn(8).getString());
+        record.number = from_sql(row.getColumn(0));
+        read_bytes(row.getColumn(1), record.info_hash.bytes);
+        record.completed = row.getColumn(2).getUInt();
+        record.created = row.getColumn(3).getUInt();
+        record.last_active = row.getColumn(4).getUInt();
+        record.registered = row.getColumn(5).getInt() != 0;
+        record.name = row.getColumn(6).getString();
+        record.size = from_sql(row.getColumn(7));
+        record.hybrid = split(row.getColumn(8).getString());
         swarm(record);
-    }
-    const UnixSeconds alive_at = database.execAndGet("SELECT alive_at FROM tracker").getUInt();
-    if (std::uint64_t{alive_at} + max_age < now) {
-        database.exec("DELETE FROM peer");
-        return;
-    }
-    SQLite::Statement peers(database,
-                            "SELECT number, swarm, peer_id, key, ipv4, port4, ipv6, port6, bytes_left, "
-                            "uploaded, paused, completed, first_seen, last_seen FROM peer");
-    while (peers.executeStep()) {
+    };
+    const auto read_peer = [&](SQLite::Statement& row) {
         PeerRecord record;
-        record.number = from_sql(peers.getColumn(0));
-        record.swarm = from_sql(peers.getColumn(1));
-        read_bytes(peers.getColumn(2), record.contact.peer_id.bytes);
-        record.key = peers.getColumn(3).getUInt();
-        read_bytes(peers.getColumn(4), record.contact.ipv4);
-        record.contact.port4 = static_cast<std::uint16_t>(peers.getColumn(5).getInt());
-        read_bytes(peers.getColumn(6), record.contact.ipv6);
-        record.contact.port6 = static_cast<std::uint16_t>(peers.getColumn(7).getInt());
-        record.left_known = !peers.getColumn(8).isNull();
-        record.left = from_sql(peers.getColumn(8));
-        record.uploaded = from_sql(peers.getColumn(9));
-        record.paused = peers.getColumn(10).getInt() != 0;
-        record.completed = peers.getColumn(11).getInt() != 0;
-        record.first_seen = peers.getColumn(12).getUInt();
-        record.last_seen = peers.getColumn(13).getUInt();
+        record.number = from_sql(row.getColumn(0));
+        record.swarm = from_sql(row.getColumn(1));
+        read_bytes(row.getColumn(2), record.contact.peer_id.bytes);
+        record.key = row.getColumn(3).getUInt();
+        read_bytes(row.getColumn(4), record.contact.ipv4);
+        record.contact.port4 = static_cast<std::uint16_t>(row.getColumn(5).getInt());
+        read_bytes(row.getColumn(6), record.contact.ipv6);
+        record.contact.port6 = static_cast<std::uint16_t>(row.getColumn(7).getInt());
+        record.left_known = !row.getColumn(8).isNull();
+        record.left = from_sql(row.getColumn(8));
+        record.uploaded = from_sql(row.getColumn(9));
+        record.paused = row.getColumn(10).getInt() != 0;
+        record.completed = row.getColumn(11).getInt() != 0;
+        record.first_seen = row.getColumn(12).getUInt();
+        record.last_seen = row.getColumn(13).getUInt();
         peer(record);
-    }
+    };
+    for_each_row(
+        "SELECT number, info_hash, completed, created, last_active, registered, name, size, hybrid FROM "
+        "swarm",
+        read_swarm);
+    at_start([&] {
+        const UnixSeconds alive_at = file_->database().execAndGet("SELECT alive_at FROM tracker").getUInt();
+        if (std::uint64_t{alive_at} + max_age < now) file_->database().exec("DELETE FROM peer");
+    });
+    for_each_row(
+        "SELECT number, swarm, peer_id, key, ipv4, port4, ipv6, port6, bytes_left, uploaded, paused, "
+        "completed, first_seen, last_seen FROM peer",
+        read_peer);
 }
 
 void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>& channel,
                                 const std::function<void(const ReleaseRecord&)>& release) {
-    try {
-        SQLite::Statement channels(impl_->database,
-                                   "SELECT name, root, publication, ratchet, earlier FROM channel");
-        while (channels.executeStep()) {
-            channel({channels.getColumn(0).getString(), channels.getColumn(1).getString(),
-                     channels.getColumn(2).getString(), channels.getColumn(3).getString(),
-                     channels.getColumn(4).getString()});
-        }
-        SQLite::Statement releases(impl_->database,
-                                   "SELECT channel, digest, published_at, package FROM channel_release "
-                                   "ORDER BY published_at = 0, published_at, rowid");
-        while (releases.executeStep()) {
-            release({releases.getColumn(0).getString(), releases.getColumn(1).getString(),
-                     releases.getColumn(2).getInt64(), releases.getColumn(3).getString()});
-        }
-    } catch (const SQLite::Exception& failure) {
-        throw start_failure(failure, impl_->file.path());
-    }
+    for_each_row(
+        "SELECT name, root, publication, ratchet, earlier FROM channel", [&](SQLite::Statement& row) {
+            channel({text_at(row, 0), text_at(row, 1), text_at(row, 2), text_at(row, 3), text_at(row, 4)});
+        });
+    for_each_row(
+        "SELECT channel, digest, published_at, package FROM channel_release ORDER BY published_at = 0, "
+        "published_at, rowid",
+        [&](SQLite::Statement& row) {
+            release({text_at(row, 0), text_at(row, 1), row.getColumn(2).getInt64(), text_at(row, 3)});
+        });
 }
 
 void SqliteStore::load_hosts(const std::function<void(const HostRecord&)>& host) {
-    try {
-        SQLite::Statement hosts(impl_->database,
-                                "SELECT channel, host, name, labels, state, why, current, newest, sequence, "
-                                "since, seen_at, place FROM channel_host");
-        while (hosts.executeStep()) {
-            const auto text = [&](int column) { return hosts.getColumn(column).getString(); };
-            const auto number = [&](int column) { return hosts.getColumn(column).getInt64(); };
+    for_each_row(
+        "SELECT channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place "
+        "FROM channel_host",
+        [&](SQLite::Statement& row) {
+            const auto text = [&](int column) { return text_at(row, column); };
+            const auto number = [&](int column) { return row.getColumn(column).getInt64(); };
             host({text(0), text(1), text(2), text(3), text(4), text(5), number(6), number(7), number(8),
                   number(9), number(10), text(11)});
-        }
-    } catch (const SQLite::Exception& failure) {
-        throw start_failure(failure, impl_->file.path());
-    }
+        });
 }
 
 void SqliteStore::load_events(std::size_t most, const std::function<void(const EventRecord&)>& event) {
-    try {
+    at_start([&] {
         SQLite::Statement old(
-            impl_->database,
-            "DELETE FROM channel_event WHERE number <= (SELECT number FROM channel_event AS "
-            "later WHERE later.channel = channel_event.channel ORDER BY number DESC LIMIT 1 "
-            "OFFSET ?)");
+            file_->database(),
+            "DELETE FROM channel_event WHERE number <= (SELECT number FROM channel_event AS later WHERE "
+            "later.channel = channel_event.channel ORDER BY number DESC LIMIT 1 OFFSET ?)");
         old.bind(1, static_cast<std::int64_t>(most));
         old.exec();
-        SQLite::Statement events(impl_->database,
-                                 "SELECT channel, at, source, what FROM channel_event ORDER BY number");
-        while (events.executeStep()) {
-            event({events.getColumn(0).getString(), events.getColumn(1).getInt64(),
-                   events.getColumn(2).getString(), events.getColumn(3).getString()});
-        }
-    } catch (const SQLite::Exception& failure) {
-        throw start_failure(failure, impl_->file.path());
-    }
+    });
+    for_each_row("SELECT channel, at, source, what FROM channel_event ORDER BY number",
+                 [&](SQLite::Statement& row) {
+                     event({text_at(row, 0), row.getColumn(1).getInt64(), text_at(row, 2), text_at(row, 3)});
+                 });
 }
 
 void SqliteStore::apply(const Changes& changes, UnixSeconds now) {
     try {
-        if (!impl_->file.in_place()) impl_->file.return_to_place(now);
-        SQLite::Database& database = impl_->database;
+        if (!file_->in_place()) file_->return_to_place(now);
+        SQLite::Database& database = file_->database();
         SQLite::Transaction transaction(database, SQLite::TransactionBehavior::IMMEDIATE);
-        remove(changes);
         write_swarms(changes);
         write_peers(changes);
         write_channels(changes);
-        write_releases(changes);
-        write_hosts(changes);
-        write_events(changes);
         SQLite::Statement alive(database, "UPDATE tracker SET alive_at = ?");
         alive.bind(1, now);
         alive.exec();
         transaction.commit();
     } catch (const SQLite::Exception& failure) {
-        const SqliteFailure explained = explain(failure, impl_->file.path());
+        const SqliteFailure explained = explain(failure, file_->path());
         throw StoreFailure(explained.why + ": " + explained.advice);
     } catch (const Error& failure) {
         throw StoreFailure(failure.what());
     } catch (const fs::filesystem_error& failure) {
-        throw StoreFailure(file_error(impl_->file.path().native(), failure.code().value()).what());
+        throw StoreFailure(file_error(file_->path().native(), failure.code().value()).what());
     }
 }
 
 void SqliteStore::sync() {
     try {
         // With synchronous = NORMAL only a checkpoint forces the log to the disk.
-        impl_->database.exec("PRAGMA wal_checkpoint(PASSIVE)");
+        file_->database().exec("PRAGMA wal_checkpoint(PASSIVE)");
     } catch (const SQLite::Exception& failure) {
         throw StoreFailure(failure.what());
     }
 }
 
-void SqliteStore::remove(const Changes& changes) {
-    SQLite::Statement swarm(impl_->database, "DELETE FROM swarm WHERE number = ?");
-    for (const std::uint64_t number : changes.removed_swarms) {
-        swarm.bind(1, to_sql(number));
-        swarm.exec();
-        swarm.reset();
-    }
-    SQLite::Statement peer(impl_->database, "DELETE FROM peer WHERE number = ?");
-    for (const RemovedPeer& removed : changes.removed_peers) {
-        peer.bind(1, to_sql(removed.number));
-        peer.exec();
-        peer.reset();
-    }
-}
-
 void SqliteStore::write_swarms(const Changes& changes) {
-    SQLite::Statement statement(impl_->database,
-                                "INSERT OR REPLACE INTO swarm VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    for (const SwarmRecord& record : changes.swarms) {
-        statement.bind(1, to_sql(record.number));
-        bind_bytes(statement, 2, record.info_hash.bytes);
-        statement.bind(3, record.completed);
-        statement.bind(4, record.created);
-        statement.bind(5, record.last_active);
-        statement.bind(6, static_cast<int>(record.registered));
-        statement.bindNoCopy(7, record.name);
-        statement.bind(8, to_sql(record.size));
-        const std::string hybrid = joined(record.hybrid);
-        bind_bytes(statement, 9, hybrid);
-        statement.exec();
-        statement.reset();
-    }
-}
-
-void SqliteStore::write_channels(const Changes& changes) {
-    for (const char* const statement :
-         {"DELETE FROM channel WHERE name = ?", "DELETE FROM channel_release WHERE channel = ?",
-          "DELETE FROM channel_host WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"}) {
-        SQLite::Statement removal(impl_->database, statement);
-        for (const std::string& name : changes.removed_channels) {
-            removal.bindNoCopy(1, name);
-            removal.exec();
-            removal.reset();
-        }
-    }
-    SQLite::Statement statement(impl_->database, "INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?)");
-    for (const ChannelRecord& record : changes.channels) {
-        statement.bindNoCopy(1, record.name);
-        bind_bytes(statement, 2, record.root);
-        bind_bytes(statement, 3, record.publication);
-        bind_bytes(statement, 4, record.ratchet);
-        bind_bytes(statement, 5, record.earlier);
-        statement.exec();
-        statement.reset();
-    }
-}
-
-void SqliteStore::write_releases(const Changes& changes) {
-    SQLite::Statement removal(impl_->database,
-                              "DELETE FROM channel_release WHERE channel = ? AND digest = ?");
-    for (const ReleaseRecord& record : changes.removed_releases) {
-        removal.bindNoCopy(1, record.channel);
-        bind_bytes(removal, 2, record.digest);
-        removal.exec();
-        removal.reset();
-    }
-    SQLite::Statement statement(impl_->database,
-                                "INSERT OR REPLACE INTO channel_release VALUES (?, ?, ?, ?)");
-    for (const ReleaseRecord& record : changes.releases) {
-        statement.bindNoCopy(1, record.channel);
-        bind_bytes(statement, 2, record.digest);
-        statement.bind(3, record.published_at);
-        bind_bytes(statement, 4, record.package);
-        statement.exec();
-        statement.reset();
-    }
-}
-
-void SqliteStore::write_hosts(const Changes& changes) {
-    SQLite::Statement removal(impl_->database, "DELETE FROM channel_host WHERE channel = ? AND host = ?");
-    for (const HostRecord& record : changes.removed_hosts) {
-        removal.bindNoCopy(1, record.channel);
-        removal.bindNoCopy(2, record.host);
-        removal.exec();
-        removal.reset();
-    }
-    SQLite::Statement statement(
-        impl_->database, "INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    for (const HostRecord& record : changes.hosts) {
-        int column = 0;
-        for (const std::string* const text :
-             {&record.channel, &record.host, &record.name, &record.labels, &record.state, &record.why})
-            statement.bindNoCopy(++column, *text);
-        for (const std::int64_t number :
-             {record.current, record.newest, record.sequence, record.since, record.seen_at})
-            statement.bind(++column, number);
-        statement.bindNoCopy(++column, record.place);
-        statement.exec();
-        statement.reset();
-    }
-}
-
-void SqliteStore::write_events(const Changes& changes) {
-    SQLite::Statement statement(impl_->database,
-                                "INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)");
-    for (const EventRecord& event : changes.events) {
-        statement.bindNoCopy(1, event.channel);
-        statement.bind(2, event.at);
-        statement.bindNoCopy(3, event.from);
-        statement.bindNoCopy(4, event.what);
-        statement.exec();
-        statement.reset();
-    }
+    execute_each("DELETE FROM swarm WHERE number = ?", changes.removed_swarms,
+                 [](auto run, std::uint64_t number) { run(number); });
+    execute_each("INSERT OR REPLACE INTO swarm VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", changes.swarms,
+                 [](auto run, const SwarmRecord& swarm) {
+                     run(swarm.number, blob_of(swarm.info_hash.bytes), swarm.completed, swarm.created,
+                         swarm.last_active, swarm.registered, swarm.name, swarm.size,
+                         Blob{joined(swarm.hybrid)});
+                 });
 }
 
 void SqliteStore::write_peers(const Changes& changes) {
-    SQLite::Statement statement(
-        impl_->database, "INSERT OR REPLACE INTO peer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+    execute_each("DELETE FROM peer WHERE number = ?", changes.removed_peers,
+                 [](auto run, const RemovedPeer& peer) { run(peer.number); });
     // A page of the file holds the peers of neighbouring numbers, which come from all shards: in the shards'
     // order each page of a herd would be written once a shard.
     std::vector<const PeerRecord*> in_order;
@@ -369,30 +275,42 @@ void SqliteStore::write_peers(const Changes& changes) {
     for (const PeerRecord& record : changes.peers) in_order.push_back(&record);
     std::sort(in_order.begin(), in_order.end(),
               [](const PeerRecord* a, const PeerRecord* b) { return a->number < b->number; });
-    for (const PeerRecord* const peer : in_order) {
-        const PeerRecord& record = *peer;
-        const PeerContact& contact = record.contact;
-        statement.bind(1, to_sql(record.number));
-        statement.bind(2, to_sql(record.swarm));
-        bind_bytes(statement, 3, contact.peer_id.bytes);
-        statement.bind(4, record.key);
-        bind_bytes(statement, 5, contact.ipv4, contact.has_ipv4());
-        statement.bind(6, static_cast<int>(contact.port4));
-        bind_bytes(statement, 7, contact.ipv6, contact.has_ipv6());
-        statement.bind(8, static_cast<int>(contact.port6));
-        if (record.left_known) {
-            statement.bind(9, to_sql(record.left));
-        } else {
-            statement.bind(9);
-        }
-        statement.bind(10, to_sql(record.uploaded));
-        statement.bind(11, static_cast<int>(record.paused));
-        statement.bind(12, static_cast<int>(record.completed));
-        statement.bind(13, record.first_seen);
-        statement.bind(14, record.last_seen);
-        statement.exec();
-        statement.reset();
-    }
+    execute_each("INSERT OR REPLACE INTO peer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", in_order,
+                 [](auto run, const PeerRecord* peer) {
+                     const PeerContact& contact = peer->contact;
+                     run(peer->number, peer->swarm, blob_of(contact.peer_id.bytes), peer->key,
+                         contact.has_ipv4() ? blob_of(contact.ipv4) : Blob{}, contact.port4,
+                         contact.has_ipv6() ? blob_of(contact.ipv6) : Blob{}, contact.port6,
+                         peer->left_known ? std::optional(peer->left) : std::nullopt, peer->uploaded,
+                         peer->paused, peer->completed, peer->first_seen, peer->last_seen);
+                 });
+}
+
+void SqliteStore::write_channels(const Changes& changes) {
+    for (const char* const sql :
+         {"DELETE FROM channel WHERE name = ?", "DELETE FROM channel_release WHERE channel = ?",
+          "DELETE FROM channel_host WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"})
+        execute_each(sql, changes.removed_channels, [](auto run, const std::string& name) { run(name); });
+    execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?)", changes.channels,
+                 [](auto run, const ChannelRecord& one) {
+                     run(one.name, Blob{one.root}, Blob{one.publication}, Blob{one.ratchet},
+                         Blob{one.earlier});
+                 });
+    execute_each("DELETE FROM channel_release WHERE channel = ? AND digest = ?", changes.removed_releases,
+                 [](auto run, const ReleaseRecord& one) { run(one.channel, Blob{one.digest}); });
+    execute_each("INSERT OR REPLACE INTO channel_release VALUES (?, ?, ?, ?)", changes.releases,
+                 [](auto run, const ReleaseRecord& one) {
+                     run(one.channel, Blob{one.digest}, one.published_at, Blob{one.package});
+                 });
+    execute_each("DELETE FROM channel_host WHERE channel = ? AND host = ?", changes.removed_hosts,
+                 [](auto run, const HostRecord& one) { run(one.channel, one.host); });
+    execute_each("INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                 changes.hosts, [](auto run, const HostRecord& one) {
+                     run(one.channel, one.host, one.name, one.labels, one.state, one.why, one.current,
+                         one.newest, one.sequence, one.since, one.seen_at, one.place);
+                 });
+    execute_each("INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)", changes.events,
+                 [](auto run, const EventRecord& one) { run(one.channel, one.at, one.from, one.what); });
 }
 
 }  // namespace shoal::tracker

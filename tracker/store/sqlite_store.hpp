@@ -2,10 +2,17 @@
 
 #include <filesystem>
 #include <memory>
+#include <vector>
 
 #include "tracker/store/store.hpp"
 
+namespace SQLite {
+class Statement;
+}
+
 namespace shoal::tracker {
+
+class StoreFile;
 
 /// The swarms and the channels in one SQLite file. Used from one thread at a time.
 class SqliteStore final : public Store {
@@ -40,18 +47,17 @@ class SqliteStore final : public Store {
     void sync() override;
 
   private:
-    void write_channels(const Changes& changes);
-    void write_releases(const Changes& changes);
-    void write_hosts(const Changes& changes);
-    void write_events(const Changes& changes);
-    void read(UnixSeconds now, UnixSeconds max_age, const std::function<void(const SwarmRecord&)>& swarm,
-              const std::function<void(const PeerRecord&)>& peer);
-    void remove(const Changes& changes);
+    /// Executes `sql` once for each record, with the parameters that `values(run, record)` passes to `run`.
+    template <class Record, class Values>
+    void execute_each(const char* sql, const std::vector<Record>& records, const Values& values);
+    /// Runs `work`, and reports SQLite's failures as an Error with advice.
+    void at_start(const std::function<void()>& work);
+    void for_each_row(const char* sql, const std::function<void(SQLite::Statement&)>& visit);
     void write_swarms(const Changes& changes);
     void write_peers(const Changes& changes);
+    void write_channels(const Changes& changes);
 
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    std::unique_ptr<StoreFile> file_;
 };
 
 }  // namespace shoal::tracker

@@ -13,7 +13,6 @@ add_library(shoal_tracker_web STATIC
   registration.cpp
   routes.cpp
   status_json.cpp
-  status_routes.cpp
   torrent_list.cpp
   vitals.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")

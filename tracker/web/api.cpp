@@ -35,11 +35,12 @@ constexpr std::size_t kPeersNamed = 5;  // of each kind, of a torrent in a list
 
 }  // namespace
 
-Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, ApiOptions options,
-         std::function<UnixSeconds()> now, std::function<Vitals()> vitals, std::function<bool()> persist)
+Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels,
+         std::optional<std::string> admin_token, std::function<UnixSeconds()> now,
+         std::function<Vitals()> vitals, std::function<bool()> persist)
     : swarms_(swarms),
       access_(access),
-      options_(std::move(options)),
+      admin_token_(std::move(admin_token)),
       now_(std::move(now)),
       vitals_(std::move(vitals)),
       persist_(std::move(persist)),
@@ -251,7 +252,7 @@ Role Api::role_of(const http::Request& request) const {
         return Role::kNone;
     }
     // In constant time, so that nobody can feel their way along the token.
-    const auto& admin = options_.admin_token;
+    const auto& admin = admin_token_;
     const bool is_admin = admin && token.size() == admin->size() &&
                           CRYPTO_memcmp(token.data(), admin->data(), token.size()) == 0;
     return std::min(most, is_admin ? Role::kOperate : access_.role_of(token));
@@ -271,7 +272,7 @@ bool Api::allows(const http::Request& request, Role needed, http::Response& resp
 
 bool Api::authorized(const http::Request& request, http::Response& response) const {
     if (may_operate(request)) return true;
-    if (!options_.admin_token && !access_.asks_for_tokens()) {
+    if (!admin_token_ && !access_.asks_for_tokens()) {
         answer_error(response, 403, "this tracker was started without --admin-token");
         return false;
     }

@@ -21,15 +21,12 @@ namespace shoal::tracker {
 class AccessControl;
 class SwarmTable;
 
-struct ApiOptions {
-    std::optional<std::string> admin_token;  ///< lets its bearer register torrents; none: nobody can
-};
-
 /// Everything under /api/: each answer is JSON (but the events), also each error. Thread-safe.
 class Api {
   public:
+    /// @param admin_token  lets its bearer register torrents; none: nobody can
     /// @param persist  writes what has changed; true when it is on the disk, or where there is no store
-    Api(SwarmTable& swarms, AccessControl& access, Channels& channels, ApiOptions options,
+    Api(SwarmTable& swarms, AccessControl& access, Channels& channels, std::optional<std::string> admin_token,
         std::function<UnixSeconds()> now, std::function<Vitals()> vitals, std::function<bool()> persist);
 
     [[nodiscard]] static bool owns(std::string_view path);
@@ -46,6 +43,7 @@ class Api {
     /// Another tracker has changed that channel: who follows it here is told.
     void tell_channel(std::string_view name) { channels_.tell(name); }
 
+    [[nodiscard]] Vitals vitals() const { return vitals_(); }
     /// The registered torrents with their progress, for the metrics: the first `most` of the list.
     [[nodiscard]] std::vector<SwarmView> registered(std::size_t most) const;
 
@@ -73,7 +71,7 @@ class Api {
 
     SwarmTable& swarms_;
     AccessControl& access_;
-    ApiOptions options_;
+    std::optional<std::string> admin_token_;
     std::function<UnixSeconds()> now_;
     std::function<Vitals()> vitals_;
     std::function<bool()> persist_;

@@ -132,6 +132,20 @@ std::string event_data(const ChannelView& view) {
     return dump_json(data);
 }
 
+void confirm(const ChannelAnswer& answer, bool persisted, http::Response& response) {
+    if (!persisted) return answer_error(response, 503, kNotWritten);
+    response.status = status_of(answer.outcome);
+    answer_json(response, "{}");
+}
+
+nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<HostRecord>& hosts) {
+    nlohmann::ordered_json out = summary(view);
+    out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
+    out["releases"] = releases_json(view, hosts);
+    out["hosts"] = states_json(hosts);
+    return out;
+}
+
 }  // namespace
 
 ChannelRoutes::ChannelRoutes(Channels& channels, Calls calls)
@@ -161,10 +175,7 @@ void ChannelRoutes::list(const http::Request& request, http::Response& response)
     nlohmann::ordered_json out{{"channels", nlohmann::json::array()}};
     for (const ChannelView& view : channels_.table.all()) {
         const std::vector<HostRecord> hosts = channels_.hosts.of(view.name);
-        nlohmann::ordered_json one = summary(view);
-        one["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
-        one["releases"] = releases_json(view, hosts);
-        one["hosts"] = states_json(hosts);
+        nlohmann::ordered_json one = channel_status(view, hosts);
         one["failed"] = nlohmann::json::array();
         constexpr std::size_t kNamed = 10;
         for (const HostRecord& host : hosts)
@@ -184,9 +195,7 @@ void ChannelRoutes::put_root(const http::Request& request, http::Response& respo
         note(request, root.name, fmt::format("root {}", root.version));
         tell(root.name);  // a key may have been stolen
     }
-    if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
-    response.status = status_of(answer.outcome);
-    answer_json(response, "{}");
+    confirm(answer, calls_.persist(), response);
 }
 
 void ChannelRoutes::read(const http::Request& request, std::string_view name, http::Response& response) {
@@ -211,7 +220,8 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (query == "part=root") return signed_bytes(response, *view->root);
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
     if (query.starts_with("events")) return listen(*view, query == "events", response);
-    if (query == "status") return answer_json(response, dump_json(status_of_channel(*view)));
+    if (query == "status")
+        return answer_json(response, dump_json(channel_status(*view, channels_.hosts.of(name))));
     if (query == "hosts") {
         nlohmann::ordered_json out{{"now", calls_.now()}, {"hosts", nlohmann::json::array()}};
         for (const HostRecord& host : channels_.hosts.of(name)) out["hosts"].push_back(host_json(host));
@@ -227,15 +237,6 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (!view->publication) return answer_error(response, 404, "this channel has no release yet");
     signed_bytes(response, *part_of(*view, query));
     if (query == "part=signature") response.content_type = "text/plain";
-}
-
-nlohmann::ordered_json ChannelRoutes::status_of_channel(const ChannelView& view) const {
-    nlohmann::ordered_json out = summary(view);
-    out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
-    const std::vector<HostRecord> hosts = channels_.hosts.of(view.name);
-    out["releases"] = releases_json(view, hosts);
-    out["hosts"] = states_json(hosts);
-    return out;
 }
 
 void ChannelRoutes::read_root(const ChannelView& view, std::string_view version, http::Response& response) {
@@ -264,9 +265,7 @@ void ChannelRoutes::publish(const http::Request& request, std::string_view name,
         calls_.published(view->release);
         tell(*view);
     }
-    if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
-    response.status = status_of(answer.outcome);
-    answer_json(response, "{}");
+    confirm(answer, calls_.persist(), response);
 }
 
 void ChannelRoutes::take_release(const http::Request& request, std::string_view name,
@@ -284,9 +283,7 @@ void ChannelRoutes::take_release(const http::Request& request, std::string_view 
              fmt::format("release {} waits for a head, by key {}", release.release.number,
                          channel::key_name(release.signature.id)));
     calls_.published(release.release);
-    if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
-    response.status = status_of(answer.outcome);
-    answer_json(response, "{}");
+    confirm(answer, calls_.persist(), response);
 }
 
 void ChannelRoutes::note(const http::Request& request, std::string_view channel, std::string what) {

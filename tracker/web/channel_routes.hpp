@@ -48,7 +48,6 @@ class ChannelRoutes {
     void list(const http::Request& request, http::Response& response) const;
     void put_root(const http::Request& request, http::Response& response);
     void read(const http::Request& request, std::string_view name, http::Response& response);
-    [[nodiscard]] nlohmann::ordered_json status_of_channel(const ChannelView& view) const;
     static void read_root(const ChannelView& view, std::string_view version, http::Response& response);
     static void read_release(const ChannelView& view, std::string_view digest, http::Response& response);
     void publish(const http::Request& request, std::string_view name, http::Response& response);

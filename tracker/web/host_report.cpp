@@ -12,6 +12,7 @@
 #include "channel/wave.hpp"
 #include "common/base/error.hpp"
 #include "common/text/parse_json.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -77,11 +78,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
 
 nlohmann::ordered_json host_json(const HostRecord& host) {
     nlohmann::ordered_json labels = json::array();
-    for (std::size_t begin = 0; begin < host.labels.size();) {
-        const std::size_t end = std::min(host.labels.find(',', begin), host.labels.size());
-        labels.push_back(host.labels.substr(begin, end - begin));
-        begin = end + 1;
-    }
+    for (std::string_view rest = host.labels; !rest.empty();) labels.push_back(take_until(rest, ','));
     return {{"host", host.host},      {"name", host.name},         {"labels", std::move(labels)},
             {"state", host.state},    {"why", host.why},           {"current", host.current},
             {"newest", host.newest},  {"sequence", host.sequence}, {"since", host.since},

@@ -1,6 +1,9 @@
 #include "tracker/web/routes.hpp"
 
+#include <fmt/format.h>
+
 #include <chrono>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -9,11 +12,14 @@
 #include "tracker/protocol/announce_query.hpp"
 #include "tracker/protocol/answer.hpp"
 #include "tracker/protocol/tracker_path.hpp"
-#include "tracker/web/status_routes.hpp"
+#include "tracker/web/api.hpp"
+#include "tracker/web/json_answer.hpp"
+#include "tracker/web/page.hpp"
 
 namespace shoal::tracker {
 namespace {
 
+constexpr std::size_t kMaxScrapeHashes = 100;  // in one answer
 constexpr std::uint32_t kScrapeInterval = 10;  // seconds; a hint to clients
 
 void count(std::atomic<std::uint64_t>& counter) {
@@ -31,17 +37,57 @@ void not_found(http::Response& response) {
     response.body = "there is nothing here; a tracker's paths are /announce and /scrape\n";
 }
 
+void write_page(http::Response& response) {
+    response.content_type = "text/html; charset=utf-8";
+    response.headers.emplace_back(
+        "Content-Security-Policy",
+        "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
+        "connect-src 'self'; img-src data:; base-uri 'none'; frame-ancestors 'none'");
+    response.body = page_html();
+}
+
+void write_metrics(const Api& api, http::Response& response) {
+    // Each has some 14 samples: more torrents would be more than a scrape should carry.
+    constexpr std::size_t kMostTorrents = 1000;
+    response.content_type = "text/plain; version=0.0.4; charset=utf-8";
+    response.body = metrics_text(api.vitals(), api.registered(kMostTorrents));
+}
+
+void write_health(const Vitals& vitals, http::Response& response) {
+    // It answers announces in both cases: a load balancer must not take it away for a full disk.
+    response.body.clear();
+    for (const std::string_view problem : {store_problem(vitals), shared_problem(vitals)}) {
+        if (!problem.empty()) response.body += fmt::format("degraded: {}\n", problem);
+    }
+    if (response.body.empty()) response.body = "ok\n";
+}
+
+/// What people and their tools look at: /, /metrics, /healthz and /api/.
+void answer_status(Api& api, const http::Request& request, http::Response& response) {
+    const std::string_view path = request.path;
+    if (Api::owns(path)) return api.handle(request, response);
+    if (path != "/" && path != "/healthz" && path != "/metrics") return not_found(response);
+    if (!reads(request)) {
+        response.status = 405;
+        response.headers.emplace_back("Allow", "GET, HEAD");
+        response.body = "only GET and HEAD are answered here\n";
+    } else if (path == "/") {
+        write_page(response);
+    } else if (path == "/healthz") {
+        write_health(api.vitals(), response);
+    } else {
+        write_metrics(api, response);
+    }
+}
+
 }  // namespace
 
-Routes::Routes(AnnounceDesk& desk, StatusRoutes& status, const RouteOptions& options)
-    : desk_(desk), status_(status), options_(options) {}
+Routes::Routes(AnnounceDesk& desk, Api& api, std::string tracker_id)
+    : desk_(desk), api_(api), tracker_id_(std::move(tracker_id)) {}
 
 void Routes::handle(const http::Request& request, http::Response& response) {
     const TrackerPath path = parse_tracker_path(request.path);
-    if (path.what == TrackerPath::What::kOther) {
-        if (!status_.handle(request, response)) not_found(response);
-        return;
-    }
+    if (path.what == TrackerPath::What::kOther) return answer_status(api_, request, response);
     if (request.method != "GET") return method_not_allowed(response);
     response.content_type = "text/plain";
     thread_local std::vector<std::string_view> forwarded_for;
@@ -63,7 +109,7 @@ std::optional<Failure> Routes::announce(const Caller& caller, std::string_view q
     const auto parsed = parse_announce(query);
     thread_local AnnounceAnswer answer;
     if (const auto failure = desk_.announce(caller, parsed, answer)) return failure;
-    answer.tracker_id = options_.tracker_id;
+    answer.tracker_id = tracker_id_;
     write_announce(answer, std::get<AnnounceRequest>(parsed), body);
     count(counters_.announces);
     counters_.announce_times.count(std::chrono::steady_clock::now() - start);
@@ -71,7 +117,7 @@ std::optional<Failure> Routes::announce(const Caller& caller, std::string_view q
 }
 
 std::optional<Failure> Routes::scrape(const Caller& caller, std::string_view query, std::string& body) {
-    const auto parsed = parse_scrape(query, options_.max_scrape);
+    const auto parsed = parse_scrape(query, kMaxScrapeHashes);
     std::vector<SwarmCounts> counts;
     if (const auto failure = desk_.scrape(caller, parsed, counts)) return failure;
     const auto& info_hashes = std::get<ScrapeRequest>(parsed).info_hashes;

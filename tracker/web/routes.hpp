@@ -13,13 +13,8 @@
 namespace shoal::tracker {
 
 class AnnounceDesk;
-class StatusRoutes;
+class Api;
 struct Caller;
-
-struct RouteOptions {
-    std::size_t max_scrape = 100;  ///< info-hashes in one answer
-    std::string tracker_id;        ///< for the clients to say again in later announces; empty: none
-};
 
 struct HttpCounters {
     std::atomic<std::uint64_t> announces{0};
@@ -29,10 +24,11 @@ struct HttpCounters {
     metrics::Histogram announce_times{metrics::fast_bounds()};  ///< of `announces`
 };
 
-/// Announce and scrape; what it does not know goes to StatusRoutes. Thread-safe.
+/// Announce and scrape, the status page, /metrics and /healthz; /api/ goes to the Api. Thread-safe.
 class Routes {
   public:
-    Routes(AnnounceDesk& desk, StatusRoutes& status, const RouteOptions& options);
+    /// @param tracker_id  for the clients to say again in later announces; empty: none
+    Routes(AnnounceDesk& desk, Api& api, std::string tracker_id);
 
     void handle(const http::Request& request, http::Response& response);
     [[nodiscard]] const HttpCounters& counters() const { return counters_; }
@@ -42,9 +38,9 @@ class Routes {
     std::optional<Failure> scrape(const Caller& caller, std::string_view query, std::string& body);
 
     AnnounceDesk& desk_;
-    StatusRoutes& status_;
+    Api& api_;
     HttpCounters counters_;
-    RouteOptions options_;
+    std::string tracker_id_;
 };
 
 }  // namespace shoal::tracker
