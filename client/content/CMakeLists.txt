@@ -4,7 +4,6 @@ add_library(shoal_content STATIC
   chunk_reuse.cpp
   content_snapshot.cpp
   content_watch.cpp
-  copy_range.cpp
   existing_content.cpp
   file_jobs.cpp
   file_selection.cpp

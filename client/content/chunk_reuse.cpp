@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "client/content/chunk_layout.hpp"
-#include "client/content/copy_range.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/content/reuse.hpp"
 #include "common/base/error.hpp"

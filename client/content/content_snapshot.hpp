@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "client/content/copy_range.hpp"
+#include "client/content/reuse.hpp"
 #include "common/posix/file_lock.hpp"
 #include "manifest/content_walk.hpp"
 

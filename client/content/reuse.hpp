@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -16,5 +17,14 @@ namespace shoal::client {
 /// returns false.
 void reuse_content(const manifest::Manifest& manifest, const std::filesystem::path& from,
                    const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
+
+/// Gives the empty file `to` the content of `from` in one step, without a copy of its blocks (FICLONE).
+/// False, with errno, where their file system cannot.
+bool clone_file(int from, int to);
+
+/// Bytes of one file to a place in another, which is made where it is not there. The file system shares them
+/// between both where it can. Throws Error (kFileSystem).
+void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, const std::filesystem::path& to,
+                std::uint64_t to_offset, std::uint64_t bytes);
 
 }  // namespace shoal::client

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <exception>
@@ -21,8 +22,8 @@
 #include "common/cli/config_file.hpp"
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
-#include "common/cli/hide_secrets.hpp"
 #include "common/posix/standard_error.hpp"
+#include "common/text/url_secrets.hpp"
 
 namespace shoal {
 namespace {
@@ -151,6 +152,9 @@ std::vector<std::string>& kept_arguments() {
     return arguments;
 }
 
+// Of all programs: each says in its help that a file is the better place.
+constexpr std::array<std::string_view, 3> kSecretOptions{"--rpc-auth", "--admin-token", "--shared"};
+
 }  // namespace
 
 const std::vector<std::string>& own_arguments() {
@@ -200,6 +204,22 @@ void parse_cli_again(std::vector<std::string> arguments, std::string_view progra
         app.parse(std::move(arguments));
     } catch (const CLI::ParseError& error) {
         throw Error(ExitCode::kUsage, "configuration", located(file.get(), one_line(error)));
+    }
+}
+
+void hide_secrets(int argc, char** argv) {
+    bool is_secret = false;  // the value of the option before it
+    for (int i = 1; i < argc; ++i) {
+        const std::string_view word = argv[i];
+        const std::string_view option = word.substr(0, word.find('='));
+        const bool names_one =
+            std::find(kSecretOptions.begin(), kSecretOptions.end(), option) != kSecretOptions.end();
+        const std::size_t value = is_secret   ? 0
+                                  : names_one ? std::min(option.size() + 1, word.size())
+                                              : word.size();
+        std::fill(argv[i] + value, argv[i] + word.size(), '*');
+        is_secret = !is_secret && names_one && option.size() == word.size();
+        cover_url_secrets(argv[i]);
     }
 }
 

@@ -15,8 +15,8 @@ namespace shoal {
 ///
 /// Adds `--version`, `--help`, `--help-all` and `help [COMMAND]`, `--config FILE` (TOML) and, for every
 /// option, its environment variable. Command line wins over environment, environment over config file. An
-/// error about a value from the file begins with `file:line`. Secrets are taken off the process list
-/// (hide_secrets.hpp). No command runs with another libtorrent than the compiled one.
+/// error about a value from the file begins with `file:line`. Secrets are taken off the process list. No
+/// command runs with another libtorrent than the compiled one.
 /// @param setup  adds options and subcommands to the app; each command stores what to run in its callback
 /// @return the exit code; an error is printed on standard error as `program: what: why: what to do`
 int run_cli(int argc, char** argv, std::string_view program, std::string_view description,
@@ -32,5 +32,12 @@ const std::vector<std::string>& own_arguments();
 /// @param arguments  of the program, without its name
 void parse_cli_again(std::vector<std::string> arguments, std::string_view program,
                      const std::function<void(CLI::App&)>& setup);
+
+/// Overwrites the secrets on this process' command line with `*`, as curl does, so that the process list does
+/// not show them to every user of the machine: values of options that hold one, passwords in URLs, and keys
+/// of trackers' URLs (/announce/KEY). Who looks in the moment before sees them: a file, or the environment,
+/// is better.
+/// @param argv  what `main` was given; the texts keep their lengths
+void hide_secrets(int argc, char** argv);
 
 }  // namespace shoal

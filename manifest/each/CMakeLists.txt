@@ -4,7 +4,6 @@ add_library(shoal_each STATIC
   create_each.cpp
   made_record.cpp
   manifest_folder.cpp
-  manifest_workers.cpp
   verify_each.cpp)
 target_link_libraries(shoal_each
   PUBLIC shoal_manifest shoal_hashing shoal_common

@@ -16,7 +16,6 @@
 #include "manifest/each/blob_maker.hpp"
 #include "manifest/each/made_record.hpp"
 #include "manifest/each/manifest_folder.hpp"
-#include "manifest/each/manifest_workers.hpp"
 
 namespace shoal::each {
 namespace {

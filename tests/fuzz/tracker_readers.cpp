@@ -6,7 +6,7 @@
 #include "common/http/server.hpp"
 #include "tests/fuzz/reader.hpp"
 #include "tracker/protocol/announce_query.hpp"
-#include "tracker/protocol/tracker_path.hpp"
+#include "tracker/protocol/query.hpp"
 #include "tracker/protocol/udp_packet.hpp"
 #include "tracker/web/api_query.hpp"
 #include "tracker/web/host_report.hpp"

@@ -1,8 +1,9 @@
-#include "tracker/web/client_name.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
+
+#include "tracker/web/status_json.hpp"
 
 namespace shoal::tracker {
 namespace {

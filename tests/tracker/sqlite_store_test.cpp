@@ -17,7 +17,7 @@
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/tracker/samples.hpp"
-#include "tracker/store/sqlite_failure.hpp"
+#include "tracker/store/store_file.hpp"
 
 namespace shoal::tracker {
 namespace {

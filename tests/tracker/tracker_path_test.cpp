@@ -1,6 +1,7 @@
-#include "tracker/protocol/tracker_path.hpp"
 
 #include <gtest/gtest.h>
+
+#include "tracker/protocol/query.hpp"
 
 namespace shoal::tracker {
 namespace {

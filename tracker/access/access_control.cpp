@@ -3,14 +3,9 @@
 #include <openssl/crypto.h>
 
 #include <algorithm>
-#include <unordered_map>
-#include <unordered_set>
 #include <utility>
 
-#include "common/base/mutex.hpp"
 #include "common/text/text.hpp"
-#include "tracker/access/access_lists.hpp"
-#include "tracker/access/rate_limiter.hpp"
 #include "tracker/model/address_scope.hpp"
 
 namespace shoal::tracker {
@@ -51,59 +46,46 @@ std::uint16_t dialable_port(const IpAddress& address, std::uint16_t port) {
 
 }  // namespace
 
-struct AccessControl::Impl {
-    explicit Impl(AccessOptions o) : options(std::move(o)), limiter(options.requests_per_second) {}
-
-    AccessOptions options;
-    RateLimiter limiter;
-    mutable Mutex mutex;
-    std::unordered_set<InfoHash> allowed SHOAL_GUARDED_BY(mutex);     ///< from the file
-    std::unordered_set<InfoHash> registered SHOAL_GUARDED_BY(mutex);  ///< through allow()
-    std::unordered_map<std::string, std::string> keys SHOAL_GUARDED_BY(mutex);
-    std::vector<Token> tokens SHOAL_GUARDED_BY(mutex);
-};
-
-AccessControl::AccessControl(AccessOptions options) : impl_(std::make_unique<Impl>(std::move(options))) {
+AccessControl::AccessControl(AccessOptions options)
+    : options_(std::move(options)), limiter_(options_.requests_per_second) {
     reload();
 }
 
-AccessControl::~AccessControl() = default;
-
 void AccessControl::reload() {
-    const AccessOptions& options = impl_->options;
-    auto allowed = options.allow_list ? read_allow_list(*options.allow_list) : std::unordered_set<InfoHash>{};
+    auto allowed =
+        options_.allow_list ? read_allow_list(*options_.allow_list) : std::unordered_set<InfoHash>{};
     auto keys =
-        options.key_file ? read_keys(*options.key_file) : std::unordered_map<std::string, std::string>{};
-    auto tokens = options.token_file ? read_tokens(*options.token_file) : std::vector<Token>{};
-    const Lock lock(impl_->mutex);
-    impl_->tokens = std::move(tokens);
-    impl_->allowed = std::move(allowed);
-    impl_->keys = std::move(keys);
+        options_.key_file ? read_keys(*options_.key_file) : std::unordered_map<std::string, std::string>{};
+    auto tokens = options_.token_file ? read_tokens(*options_.token_file) : std::vector<Token>{};
+    const Lock lock(mutex_);
+    tokens_ = std::move(tokens);
+    allowed_ = std::move(allowed);
+    keys_ = std::move(keys);
 }
 
 ListCounts AccessControl::counts() const {
-    const Lock lock(impl_->mutex);
+    const Lock lock(mutex_);
     ListCounts counts;
-    if (impl_->options.allow_list) counts.allowed = impl_->allowed.size();
-    if (impl_->options.key_file) counts.keys = impl_->keys.size();
-    if (impl_->options.token_file) counts.tokens = impl_->tokens.size();
+    if (options_.allow_list) counts.allowed = allowed_.size();
+    if (options_.key_file) counts.keys = keys_.size();
+    if (options_.token_file) counts.tokens = tokens_.size();
     return counts;
 }
 
 void AccessControl::allow(const InfoHash& info_hash) {
-    const Lock lock(impl_->mutex);
-    impl_->registered.insert(info_hash);
+    const Lock lock(mutex_);
+    registered_.insert(info_hash);
 }
 
 void AccessControl::disallow(const InfoHash& info_hash) {
-    const Lock lock(impl_->mutex);
-    impl_->registered.erase(info_hash);
+    const Lock lock(mutex_);
+    registered_.erase(info_hash);
 }
 
 Role AccessControl::role_of(std::string_view token) const {
-    const Lock lock(impl_->mutex);
+    const Lock lock(mutex_);
     Role role = Role::kNone;
-    for (const Token& one : impl_->tokens)
+    for (const Token& one : tokens_)
         if (one.secret.size() == token.size() &&
             CRYPTO_memcmp(one.secret.data(), token.data(), token.size()) == 0)
             role = one.role;
@@ -111,32 +93,32 @@ Role AccessControl::role_of(std::string_view token) const {
 }
 
 bool AccessControl::asks_for_tokens() const {
-    return impl_->options.token_file.has_value();
+    return options_.token_file.has_value();
 }
 
 std::variant<Source, Failure> AccessControl::admit(const Caller& caller, const InfoHash* swarm,
                                                    std::uint64_t now) {
     const Source source = source_of(caller);
-    if (impl_->options.requests_per_second != 0 && !impl_->limiter.admit(source.address, now))
+    if (options_.requests_per_second != 0 && !limiter_.admit(source.address, now))
         return Failure{"too many requests from this address", 1};
     if (const auto failure = check_lists(caller.key, swarm)) return *failure;
     return source;
 }
 
 std::optional<Failure> AccessControl::check_lists(std::string_view key, const InfoHash* swarm) const {
-    const bool check_key = impl_->options.key_file.has_value();
-    const bool check_swarm = swarm != nullptr && impl_->options.allow_list.has_value();
+    const bool check_key = options_.key_file.has_value();
+    const bool check_swarm = swarm != nullptr && options_.allow_list.has_value();
     if (!check_key && !check_swarm) return std::nullopt;
     if (check_key && key.empty()) return Failure{"this tracker asks for a key: announce to /KEY/announce"};
-    const Lock lock(impl_->mutex);
-    if (check_key && !impl_->keys.contains(std::string(key))) return Failure{"this key is not valid here"};
-    if (check_swarm && !impl_->allowed.contains(*swarm) && !impl_->registered.contains(*swarm))
+    const Lock lock(mutex_);
+    if (check_key && !keys_.contains(std::string(key))) return Failure{"this key is not valid here"};
+    if (check_swarm && !allowed_.contains(*swarm) && !registered_.contains(*swarm))
         return Failure{"this torrent is not registered with this tracker", kRetryMinutes};
     return std::nullopt;
 }
 
 bool AccessControl::trusts(const IpAddress& proxy) const {
-    const auto& proxies = impl_->options.trusted_proxies;
+    const auto& proxies = options_.trusted_proxies;
     return std::any_of(proxies.begin(), proxies.end(),
                        [&](const IpNetwork& network) { return network.contains(proxy); });
 }
@@ -172,7 +154,7 @@ PeerContact AccessControl::contact_of(const AnnounceRequest& request, const Sour
         }
         if (contact.has_ipv4() || contact.has_ipv6()) return contact;
     }
-    const auto& external = impl_->options.external_address;
+    const auto& external = options_.external_address;
     const IpAddress address = source.address.is_loopback() && external ? *external : source.address;
     // The address of a proxy that hides its clients still tells them from those elsewhere.
     contact.set(address, can_be_dialled ? dialable_port(address, request.port) : std::uint16_t{0});

@@ -2,16 +2,19 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <unordered_set>
 #include <variant>
 #include <vector>
 
+#include "common/base/mutex.hpp"
 #include "common/net/ip_network.hpp"
-#include "tracker/access/token.hpp"
+#include "tracker/access/access_lists.hpp"
+#include "tracker/access/rate_limiter.hpp"
 #include "tracker/model/announce.hpp"
 #include "tracker/model/failure.hpp"
 
@@ -60,9 +63,6 @@ class AccessControl {
   public:
     /// Reads the files. Throws Error: kFileSystem, or kUsage with the line that is wrong.
     explicit AccessControl(AccessOptions options);
-    AccessControl(const AccessControl&) = delete;
-    AccessControl& operator=(const AccessControl&) = delete;
-    ~AccessControl();
 
     /// Reads the files again; on an error throws and goes on with what it had.
     void reload();
@@ -91,8 +91,13 @@ class AccessControl {
     [[nodiscard]] Source source_of(const Caller& caller) const;
     [[nodiscard]] std::optional<Failure> check_lists(std::string_view key, const InfoHash* swarm) const;
 
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    const AccessOptions options_;
+    RateLimiter limiter_;
+    mutable Mutex mutex_;
+    std::unordered_set<InfoHash> allowed_ SHOAL_GUARDED_BY(mutex_);     ///< from the file
+    std::unordered_set<InfoHash> registered_ SHOAL_GUARDED_BY(mutex_);  ///< through allow()
+    std::unordered_map<std::string, std::string> keys_ SHOAL_GUARDED_BY(mutex_);
+    std::vector<Token> tokens_ SHOAL_GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::tracker

@@ -6,8 +6,21 @@
 #include <unordered_set>
 #include <vector>
 
-#include "tracker/access/token.hpp"
 #include "tracker/model/id.hpp"
+
+/// What the bearer of a token may do with channels; each role includes those before it.
+enum class Role {
+    kNone,
+    kRead,     ///< see which hosts have what, and what was done
+    kPublish,  ///< say which release is the current one; its signatures are asked for all the same
+    kOperate   ///< register and remove channels and torrents: the admin token's
+};
+
+struct Token {
+    Role role = Role::kNone;
+    std::string secret;
+    std::string name;  ///< of who has it
+};
 
 /// The files that say who may do what. '#' begins a comment, empty lines are skipped. The functions throw
 /// Error: kFileSystem, or kUsage with the number of the line that is wrong.

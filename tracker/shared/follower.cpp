@@ -62,23 +62,17 @@ void Follower::run() {
     Lock lock(mutex_);
     while (!stopping_) {
         lock.unlock();
-        std::string error;
+        bool failed = false;
         try {
             if (!connection_) load();
             follow();
-        } catch (const RedisFailure& failure) {
+        } catch (const RedisFailure&) {
             connection_.reset();
-            error = failure.what();
+            failed = true;
         }
         lock.lock();
-        if (error.empty()) {
-            state_.healthy = true;
-            state_.error.clear();
-            continue;
-        }
-        state_.healthy = false;
-        state_.error = std::move(error);
-        ++state_.failures;
+        state_.healthy = !failed;
+        if (!failed) continue;
         const auto again = std::chrono::steady_clock::now() + kRetry;
         while (!stopping_ && wake_.wait_until(lock, again)) continue;
     }
@@ -154,7 +148,6 @@ void Follower::take(const StreamEntry& entry) {
     take_channels(*changes);
     {
         const Lock lock(mutex_);
-        ++state_.batches;
         state_.records += changes->size();
     }
     // The stream was trimmed before this tracker came to it.

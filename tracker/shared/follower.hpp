@@ -32,12 +32,9 @@ struct StreamEntry;
 
 struct FollowerState {
     bool healthy = true;
-    std::string error;          ///< why it is not
-    std::uint64_t batches = 0;  ///< of other trackers
-    std::uint64_t records = 0;
+    std::uint64_t records = 0;  ///< of other trackers
     std::uint64_t refused = 0;  ///< values that were no records
     std::uint64_t loads = 0;    ///< of everything: at the start, and when a part of the stream was missed
-    std::uint64_t failures = 0;
 };
 
 /// Follows the changes that other trackers write into Redis: a thread with a connection of its own, which

@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "tracker/store/sqlite_failure.hpp"
 #include "tracker/store/store_file.hpp"
 
 namespace shoal::tracker {

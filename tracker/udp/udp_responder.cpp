@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "tracker/desk/announce_desk.hpp"
-#include "tracker/protocol/tracker_path.hpp"
+#include "tracker/protocol/query.hpp"
 #include "tracker/protocol/udp_packet.hpp"
 
 namespace shoal::tracker {

@@ -10,7 +10,7 @@
 
 #include "common/metrics/histogram.hpp"
 #include "common/net/ip_address.hpp"
-#include "tracker/model/failure_counts.hpp"
+#include "tracker/model/failure.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/protocol/connection_id.hpp"
 #include "tracker/udp/datagram.hpp"

@@ -7,7 +7,6 @@ add_library(shoal_tracker_web STATIC
   api.cpp
   api_query.cpp
   channel_routes.cpp
-  client_name.cpp
   host_report.cpp
   json_answer.cpp
   registration.cpp

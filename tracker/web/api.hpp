@@ -10,7 +10,7 @@
 
 #include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
-#include "tracker/access/token.hpp"
+#include "tracker/access/access_lists.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/web/channel_routes.hpp"
 #include "tracker/web/torrent_list.hpp"

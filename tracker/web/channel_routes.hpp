@@ -10,7 +10,7 @@
 #include "common/base/mutex.hpp"
 #include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
-#include "tracker/access/token.hpp"
+#include "tracker/access/access_lists.hpp"
 #include "tracker/channels/channels.hpp"
 #include "tracker/model/record.hpp"
 

@@ -11,7 +11,7 @@
 #include "tracker/desk/announce_desk.hpp"
 #include "tracker/protocol/announce_query.hpp"
 #include "tracker/protocol/answer.hpp"
-#include "tracker/protocol/tracker_path.hpp"
+#include "tracker/protocol/query.hpp"
 #include "tracker/web/api.hpp"
 #include "tracker/web/json_answer.hpp"
 #include "tracker/web/page.hpp"

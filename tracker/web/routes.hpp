@@ -8,7 +8,7 @@
 
 #include "common/http/message.hpp"
 #include "common/metrics/histogram.hpp"
-#include "tracker/model/failure_counts.hpp"
+#include "tracker/model/failure.hpp"
 
 namespace shoal::tracker {
 

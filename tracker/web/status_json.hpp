@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "tracker/model/id.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/swarm/swarm_view.hpp"
 #include "tracker/web/vitals.hpp"
@@ -37,5 +38,9 @@ std::string fleet_json(const std::vector<SwarmView>& torrents, const Unlisted& m
 
 /// Counters, and how the store does.
 std::string status_json(const Vitals& vitals, UnixSeconds now);
+
+/// The program behind a peer id of the usual form "-TR3000-..." (BEP 20): "Transmission 3.0.0.0"; empty for
+/// other forms.
+std::string client_name(const PeerId& id);
 
 }  // namespace shoal::tracker

@@ -8,7 +8,7 @@
 
 #include "common/metrics/histogram.hpp"
 #include "tracker/channels/host_table.hpp"
-#include "tracker/model/failure_counts.hpp"
+#include "tracker/model/failure.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 

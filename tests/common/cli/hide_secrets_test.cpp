@@ -1,10 +1,11 @@
-#include "common/cli/hide_secrets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
+
+#include "common/cli/run_cli.hpp"
 
 namespace shoal {
 namespace {
