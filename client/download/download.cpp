@@ -23,12 +23,15 @@ constexpr auto kSaveEvery = 5s;
 constexpr auto kStopPatience = 5s;  // for libtorrent to flush and answer
 constexpr auto kStalledAfter = 5s;  // before the progress says why nothing arrives
 
-template <class... Handlers>
-struct Overloaded : Handlers... {
-    using Handlers::operator()...;
-};
-template <class... Handlers>
-Overloaded(Handlers...) -> Overloaded<Handlers...>;
+/// Returns whether the event is about this torrent, and not about another one or the session.
+bool concerns(const Event& event, TorrentId torrent) {
+    return std::visit(
+        [torrent](const auto& one) {
+            if constexpr (requires { one.torrent; }) return one.torrent == torrent;
+            return false;
+        },
+        event);
+}
 
 bool names(const Magnet& magnet, const manifest::Manifest& manifest) {
     const auto same = [](const std::string& of_link, const std::string& of_manifest) {
@@ -62,8 +65,6 @@ Download::Download(Swarm& swarm, TorrentSource source, DownloadOptions options, 
                       listener_.on_web_seed_failed(url, finding);
                   }}) {}
 
-Download::~Download() = default;
-
 void Download::guarded(TimePoint now, const std::function<void()>& step) {
     try {
         step();
@@ -75,7 +76,7 @@ void Download::guarded(TimePoint now, const std::function<void()>& step) {
 }
 
 void Download::stop_with(const Error& error, TimePoint now) {
-    if (phase_ == Phase::kDownloading || phase_ == Phase::kFlushing) {
+    if (growing()) {
         try {
             swarm_.pause(*torrent_);
             swarm_.flush(*torrent_);
@@ -108,19 +109,15 @@ void Download::leave_swarm() {
 }
 
 void Download::interrupt(TimePoint now) {
-    if (phase_ == Phase::kDone || phase_ == Phase::kOver) {
-        if (phase_ == Phase::kDone) finish();
-        return;
-    }
-    if (phase_ == Phase::kStopping) return;
+    if (phase_ == Phase::kDone) return finish();
+    if (phase_ == Phase::kStopping || over()) return;
     stop_with(
         Error(ExitCode::kInterrupted, source_.label, "interrupted", "the same command goes on from here"),
         now);
 }
 
 std::uint64_t Download::missing_space() const {
-    const bool grows = phase_ == Phase::kDownloading || phase_ == Phase::kFlushing;
-    return grows ? content_.missing_space() : 0;
+    return growing() ? content_.missing_space() : 0;
 }
 
 std::optional<TorrentStatus> Download::status(TimePoint now) {
@@ -229,64 +226,39 @@ void Download::serve(TimePoint now) {
 }
 
 void Download::handle(const Event& event, TimePoint now) {
-    if (!torrent_ || over()) return;
-    const auto ours = [this](const auto& e) { return e.torrent == *torrent_; };
-    guarded(now, [&] {
-        std::visit(Overloaded{[&](const MetadataReceived& e) {
-                                  if (!ours(e) || phase_ != Phase::kMetadata) return;
-                                  manifest::parse_info(e.info, source_.label);  // throws on anything unsafe
-                                  start_content(e.manifest, now);
-                              },
-                              [&](const MetadataRejected& e) {
-                                  if (!ours(e) || std::exchange(metadata_rejected_, true)) return;
-                                  listener_.on_warning("a peer sent metadata that does not match the link");
-                              },
-                              [&](const PieceLayersReceived& e) {
-                                  if (!ours(e)) return;
-                                  if (phase_ == Phase::kDownloading || phase_ == Phase::kFlushing)
-                                      content_.add_piece_layers(e.layers);
-                              },
-                              [&](const Finished& e) {
-                                  if (ours(e)) on_finished();
-                              },
-                              [&](const Flushed& e) {
-                                  if (ours(e)) on_flushed(now);
-                              },
-                              [&](const ResumeDataReady& e) {
-                                  if (ours(e)) on_resume_data(e);
-                              },
-                              [&](const TorrentFailed& e) {
-                                  if (ours(e)) on_failed(e, now);
-                              },
-                              [&](const TrackerAnswered& e) {
-                                  if (!ours(e)) return;
-                                  health_.trackers().answered();
-                                  if (phase_ == Phase::kFlushing || phase_ == Phase::kDone)
-                                      lingering_.tracker_answered();
-                              },
-                              [&](const TrackerFailed& e) {
-                                  if (!ours(e)) return;
-                                  health_.trackers().failed(fmt::format("{}: {}", e.url, e.why), now);
-                              },
-                              [&](const PieceRejected& e) {
-                                  if (!ours(e)) return;
-                                  on_piece_rejected(e);
-                                  web_seeds_.piece_rejected(e.piece);
-                              },
-                              [&](const WebSeedFailed& e) {
-                                  if (ours(e) && phase_ == Phase::kDownloading)
-                                      web_seeds_.failed(e.url, e.why, now);
-                              },
-                              // What the session tells its owner, and what only a daemon asks for.
-                              [](const auto&) {}},
-                   event);
-    });
+    if (torrent_ && !over() && concerns(event, *torrent_)) guarded(now, [&] { dispatch(event, now); });
 }
 
-void Download::on_finished() {
-    if (phase_ != Phase::kDownloading) return;
-    phase_ = Phase::kFlushing;
-    swarm_.flush(*torrent_);
+void Download::dispatch(const Event& event, TimePoint now) {
+    if (const auto* const metadata = std::get_if<MetadataReceived>(&event)) {
+        if (phase_ != Phase::kMetadata) return;
+        manifest::parse_info(metadata->info, source_.label);  // throws on anything unsafe
+        start_content(metadata->manifest, now);
+    } else if (std::holds_alternative<MetadataRejected>(event)) {
+        if (!std::exchange(metadata_rejected_, true))
+            listener_.on_warning("a peer sent metadata that does not match the link");
+    } else if (const auto* const received = std::get_if<PieceLayersReceived>(&event)) {
+        if (growing()) content_.add_piece_layers(received->layers);
+    } else if (std::holds_alternative<Finished>(event) && phase_ == Phase::kDownloading) {
+        phase_ = Phase::kFlushing;
+        swarm_.flush(*torrent_);
+    } else if (std::holds_alternative<Flushed>(event)) {
+        on_flushed(now);
+    } else if (const auto* const data = std::get_if<ResumeDataReady>(&event)) {
+        on_resume_data(*data);
+    } else if (const auto* const failure = std::get_if<TorrentFailed>(&event)) {
+        on_failed(*failure, now);
+    } else if (std::holds_alternative<TrackerAnswered>(event)) {
+        health_.trackers().answered();
+        if (phase_ == Phase::kFlushing || phase_ == Phase::kDone) lingering_.tracker_answered();
+    } else if (const auto* const tracker = std::get_if<TrackerFailed>(&event)) {
+        health_.trackers().failed(fmt::format("{}: {}", tracker->url, tracker->why), now);
+    } else if (const auto* const rejected = std::get_if<PieceRejected>(&event)) {
+        on_piece_rejected(*rejected);
+        web_seeds_.piece_rejected(rejected->piece);
+    } else if (const auto* const web_seed = std::get_if<WebSeedFailed>(&event)) {
+        if (phase_ == Phase::kDownloading) web_seeds_.failed(web_seed->url, web_seed->why, now);
+    }
 }
 
 void Download::on_flushed(TimePoint now) {

@@ -45,7 +45,6 @@ class Download {
     Download(Swarm& swarm, TorrentSource source, DownloadOptions options, DownloadListener& listener);
     Download(const Download&) = delete;
     Download& operator=(const Download&) = delete;
-    ~Download();
 
     /// These four throw nothing: what goes wrong ends in over() and error().
     void start(TimePoint now);
@@ -65,6 +64,7 @@ class Download {
   private:
     enum class Phase { kIdle, kMetadata, kDownloading, kFlushing, kDone, kStopping, kOver };
 
+    [[nodiscard]] bool growing() const { return phase_ == Phase::kDownloading || phase_ == Phase::kFlushing; }
     void guarded(TimePoint now, const std::function<void()>& step);
     /// Saves what can be resumed, then is over with this error.
     void stop_with(const Error& error, TimePoint now);
@@ -78,7 +78,8 @@ class Download {
     void add_to_swarm(TorrentSpec spec);
     void serve(TimePoint now);
 
-    void on_finished();
+    /// Ignores the events that only a daemon needs.
+    void dispatch(const Event& event, TimePoint now);
     void on_flushed(TimePoint now);
     void on_piece_rejected(const PieceRejected& rejected);
     void on_resume_data(const ResumeDataReady& data);

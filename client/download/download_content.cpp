@@ -98,8 +98,9 @@ std::string DownloadContent::difference_in_place(const manifest::Manifest& wante
 bool DownloadContent::has_all_in_place() {
     const manifest::Match match = options_.force ? manifest::Match::kExact : manifest::Match::kTree;
     const bool noted = options_.believe_verified && is_noted_verified(manifest_, place());
+    const std::string tree = tree_difference(manifest_, place(), match);
     const std::string differs =
-        noted ? tree_difference(manifest_, place(), match) : difference_in_place(manifest_, match);
+        noted || !tree.empty() ? tree : difference_in_place(manifest_, manifest::Match::kBytes);
     if (differs.empty()) {
         const auto extra =
             options_.force ? std::vector<std::string>() : manifest::extra_paths(manifest_, place());
@@ -111,7 +112,7 @@ bool DownloadContent::has_all_in_place() {
     }
     refuse_other_content(differs);
     // If only the tree differs, for example by a file that was dropped, the bytes need not be downloaded.
-    if (older_.empty() && !tree_difference(manifest_, place(), match).empty() &&
+    if (older_.empty() && !tree.empty() &&
         tree_difference(manifest_, place(), manifest::Match::kBytes).empty())
         older_ = place();
     return false;
