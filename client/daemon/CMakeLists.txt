@@ -7,14 +7,10 @@ add_library(shoal_daemon STATIC
   rpc/channel_methods.cpp
   rpc/gate.cpp
   rpc/rpc_call.cpp
-  rpc/selection.cpp
   rpc/session_methods.cpp
-  rpc/torrent_changes.cpp
-  rpc/torrent_fields.cpp
+  rpc/torrent_get.cpp
   rpc/torrent_lists.cpp
   rpc/torrent_methods.cpp
-  state/manifest_copies.cpp
-  state/manifest_reader.cpp
   state/state_database.cpp
   state/state_files.cpp
   state/state_record.cpp
@@ -43,28 +39,29 @@ add_library(shoal_swarm_engine STATIC
   channels/release_request.cpp
   channels/trusted_head.cpp
   daemon.cpp
+  torrents/content_delivery.cpp
+  torrents/content_mover.cpp
   torrents/content_places.cpp
   torrents/content_rounds.cpp
+  torrents/content_verifier.cpp
   torrents/join_queue.cpp
-  torrents/manifest_files.cpp
+  torrents/legacy_upgrade.cpp
   torrents/peer_lookup.cpp
   torrents/place_index.cpp
   torrents/promised_space.cpp
   torrents/removals.cpp
-  torrents/session_limits.cpp
+  torrents/session_settings.cpp
   torrents/session_state.cpp
-  torrents/sources.cpp
+  torrents/staging_pool.cpp
   torrents/state_health.cpp
   torrents/state_saver.cpp
   torrents/swarm_engine.cpp
-  torrents/swarm_engine_change.cpp
-  torrents/swarm_engine_events.cpp
-  torrents/swarm_engine_files.cpp
-  torrents/swarm_engine_place.cpp
-  torrents/swarm_engine_session.cpp
   torrents/torrent.cpp
-  torrents/torrent_facts.cpp
+  torrents/torrent_outcomes.cpp
+  torrents/torrent_registry.cpp
+  torrents/torrent_starter.cpp
   torrents/torrent_table.cpp
+  torrents/torrent_upkeep.cpp
   torrents/torrent_views.cpp
   torrents/traffic.cpp
   torrents/web_seed_rounds.cpp)

@@ -16,20 +16,10 @@ namespace {
 using metrics::Page;
 
 std::string_view state_name(TorrentState state) {
-    switch (state) {
-        case TorrentState::kStopped:
-            return "stopped";
-        case TorrentState::kCheckWaiting:
-        case TorrentState::kChecking:
-            return "checking";
-        case TorrentState::kDownloadWaiting:
-        case TorrentState::kDownloading:
-            return "downloading";
-        case TorrentState::kSeedWaiting:
-        case TorrentState::kSeeding:
-            return "seeding";
-    }
-    return "stopped";
+    // In the order of TorrentState. A torrent that waits counts as what it waits for.
+    constexpr std::array<std::string_view, 7> kNames{"stopped",     "checking", "checking", "downloading",
+                                                     "downloading", "seeding",  "seeding"};
+    return kNames.at(static_cast<std::size_t>(state));
 }
 
 struct Census {
@@ -44,11 +34,8 @@ struct Census {
 
 Census count(const std::vector<TorrentView>& torrents) {
     Census census;
-    for (const TroubleReason reason :
-         {TroubleReason::kTracker, TroubleReason::kDiskFull, TroubleReason::kNotPermitted,
-          TroubleReason::kMissing, TroubleReason::kFileSystem, TroubleReason::kContentChanged,
-          TroubleReason::kPlaceTaken, TroubleReason::kBadTorrent, TroubleReason::kOther})
-        census.reasons[name_of(reason)] = 0;
+    for (const std::string_view name : kTroubleNames)
+        if (name != name_of(TroubleReason::kNone)) census.reasons[name] = 0;
     for (const TorrentView& view : torrents) {
         ++census.states[state_name(view.state)];
         if (view.trouble_reason != TroubleReason::kNone) ++census.reasons[name_of(view.trouble_reason)];

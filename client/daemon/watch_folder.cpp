@@ -9,6 +9,7 @@
 #include <cstring>
 #include <exception>
 
+#include "client/daemon/api/directories.hpp"
 #include "client/source/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -60,9 +61,7 @@ void write_reason(const fs::path& folder, const std::string& name, const std::st
 }  // namespace
 
 WatchFolder::WatchFolder(fs::path folder) : folder_(std::move(folder)) {
-    std::error_code error;
-    fs::create_directories(folder_, error);
-    if (error) throw file_error(folder_.string(), error.value());
+    make_directories(folder_);
     FileDescriptor notices(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
     if (notices.get() < 0) return;
     constexpr std::uint32_t kEvents = IN_CLOSE_WRITE | IN_MOVED_TO | IN_ONLYDIR;

@@ -78,7 +78,9 @@ shoal_unit_test(torrents_tests
     daemon/torrents/join_queue_test.cpp
     daemon/torrents/place_index_test.cpp
     daemon/torrents/removals_test.cpp
+    daemon/torrents/session_settings_test.cpp
     daemon/torrents/session_state_test.cpp
+    daemon/torrents/staging_pool_test.cpp
     daemon/torrents/state_health_test.cpp
     daemon/torrents/torrent_table_test.cpp
     daemon/torrents/torrent_test.cpp

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "client/swarm/torrent_activity.hpp"
+
 /// What the daemon shows of a torrent. Sizes are bytes, rates bytes a second, times seconds since 1970 (0:
 /// never), unless said otherwise.
 namespace shoal::daemon {
@@ -76,28 +78,38 @@ struct TorrentSettings {
     std::vector<std::string> labels;
 };
 
-struct TorrentView {
+/// What the daemon both stores and shows of a torrent.
+struct TorrentProperties {
     TorrentNumber number = 0;
     std::string hash;  ///< 40 hex digits: of v1, or the truncated one of v2 (BEP 52)
     std::string name;
     std::string folder;  ///< that holds the content
     TorrentRole role = TorrentRole::kDownload;
+    bool goal_met = false;   ///< stopped because its seeding goal was reached
+    bool displaced = false;  ///< another torrent took its place over, as somebody wanted it
+    std::uint64_t downloaded = 0;
+    std::uint64_t uploaded = 0;
+    std::uint64_t corrupt = 0;
+    std::int64_t added_at = 0;
+    std::int64_t done_at = 0;
+    std::int64_t active_at = 0;  ///< content was last sent or received
+    std::int64_t seconds_downloading = 0;
+    std::int64_t seconds_seeding = 0;
+    TorrentSettings settings;
+};
+
+struct TorrentView : TorrentProperties {
     TorrentState state = TorrentState::kStopped;
     double check_progress = 0;  ///< 0 to 1
     bool has_metadata = true;   ///< false: a magnet link that waits for its info dictionary
     bool is_private = false;
-    bool goal_met = false;  ///< stopped because its seeding goal was reached
     bool stalled = false;
-    bool displaced = false;         ///< another torrent took its place over, as somebody wanted it
     std::uint64_t size = 0;         ///< of all the content
     std::uint64_t size_wanted = 0;  ///< of the files that are to be downloaded
     std::uint64_t have_verified = 0;
     std::uint64_t have_unverified = 0;  ///< in the blocks of unfinished pieces
     std::uint64_t left = 0;
     std::uint64_t available = 0;  ///< of `left`, what connected peers can give
-    std::uint64_t downloaded = 0;
-    std::uint64_t uploaded = 0;
-    std::uint64_t corrupt = 0;
     std::uint64_t rate_down = 0;
     std::uint64_t rate_up = 0;
     std::uint32_t pieces = 0;
@@ -110,14 +122,8 @@ struct TorrentView {
     TroubleKind trouble = TroubleKind::kNone;
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::string trouble_text;
-    std::int64_t added_at = 0;
     std::int64_t started_at = 0;
-    std::int64_t done_at = 0;
-    std::int64_t active_at = 0;  ///< content was last sent or received
     std::int64_t edited_at = 0;
-    std::int64_t seconds_downloading = 0;
-    std::int64_t seconds_seeding = 0;
-    TorrentSettings settings;
 };
 
 /// What sets a torrent's pace, as client::SlowReason says it.
@@ -146,22 +152,7 @@ struct FileView {
     FilePriority priority = FilePriority::kNormal;
 };
 
-struct PeerView {
-    std::string address;
-    std::uint16_t port = 0;
-    std::string client;
-    double progress = 0;  ///< 0 to 1
-    std::uint64_t rate_to_us = 0;
-    std::uint64_t rate_to_peer = 0;
-    bool we_choke = false;
-    bool we_are_interested = false;
-    bool peer_chokes = false;
-    bool peer_is_interested = false;
-    bool incoming = false;
-    bool encrypted = false;
-    bool utp = false;
-    enum class Source { kTracker, kDht, kPex, kLsd, kIncoming, kResume, kOther } source = Source::kOther;
-};
+using PeerView = client::PeerDetail;
 
 struct TrackerView {
     int tier = 0;

@@ -59,30 +59,4 @@ bool content_was_changed(const TorrentView& torrent) {
             reason == TroubleReason::kMissing);
 }
 
-std::string_view name_of(TroubleReason reason) {
-    switch (reason) {
-        case TroubleReason::kNone:
-            return "none";
-        case TroubleReason::kTracker:
-            return "tracker";
-        case TroubleReason::kDiskFull:
-            return "disk_full";
-        case TroubleReason::kNotPermitted:
-            return "not_permitted";
-        case TroubleReason::kMissing:
-            return "missing";
-        case TroubleReason::kFileSystem:
-            return "file_system";
-        case TroubleReason::kContentChanged:
-            return "content_changed";
-        case TroubleReason::kPlaceTaken:
-            return "place_taken";
-        case TroubleReason::kBadTorrent:
-            return "bad_torrent";
-        case TroubleReason::kOther:
-            return "other";
-    }
-    return "other";
-}
-
 }  // namespace shoal::daemon

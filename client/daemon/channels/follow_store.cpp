@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "channel/ed25519.hpp"
+#include "client/daemon/api/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
@@ -40,9 +41,7 @@ void remove_file(const fs::path& path) {
 }  // namespace
 
 FollowStore::FollowStore(const fs::path& state_folder) : folder_(state_folder / kFolder) {
-    std::error_code error;
-    fs::create_directories(folder_, error);
-    if (error) throw file_error(folder_.string(), error.value());
+    make_directories(folder_);
     // Whoever writes here has programs run: nobody but the owner, whatever the umask.
     ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
 }

@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <system_error>
 
+#include "client/daemon/api/directories.hpp"
 #include "client/daemon/channels/linked_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -45,9 +46,8 @@ void set_mode(const fs::path& path, mode_t mode) {
 }  // namespace
 
 void ReleaseFolders::open() const {
+    make_directories(folder_);
     std::error_code error;
-    fs::create_directories(folder_, error);
-    if (error) throw file_error(folder_.string(), error.value());
     if (::access(folder_.c_str(), W_OK | X_OK) != 0) throw file_error(folder_.string(), errno);
     const fs::file_status status = fs::symlink_status(link(), error);
     if (fs::exists(status) && !fs::is_symlink(status) && release_of(link()).empty())

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <unordered_set>
 
 #include "common/base/error.hpp"
 
@@ -40,6 +41,16 @@ std::optional<std::int64_t> whole_argument(const json& arguments, std::string_vi
     const auto number = whole_number(*value);
     if (!number || *number < min || *number > max)
         refuse_argument(name, fmt::format("a whole number from {} to {}", min, max));
+    return number;
+}
+
+std::optional<TorrentNumber> find_one(const Engine& engine, const std::vector<TorrentNumber>& all,
+                                      const json& id) {
+    if (id.is_string()) return engine.find(id.get<std::string>());
+    if (!id.is_number_integer())
+        throw Error(ExitCode::kUsage, "ids", "must be numbers, hashes, a list of them, or 'recently-active'");
+    const auto number = id.get<TorrentNumber>();
+    if (!std::binary_search(all.begin(), all.end(), number)) return std::nullopt;
     return number;
 }
 
@@ -104,6 +115,26 @@ std::optional<std::vector<std::int64_t>> numbers_argument(const json& arguments,
         numbers.push_back(*number);
     }
     return numbers;
+}
+
+Selection select_torrents(const Engine& engine, const json& arguments) {
+    constexpr std::int64_t kRecentSeconds = 60;
+    Selection selection;
+    const auto ids = arguments.find("ids");
+    if (ids == arguments.end() || ids->is_null()) {
+        selection.torrents = engine.torrents();
+    } else if (*ids == "recently-active") {
+        selection.recently_active = true;
+        selection.torrents = engine.active_since(engine.now() - kRecentSeconds);
+    } else {
+        const std::vector<TorrentNumber> all = engine.torrents();
+        std::unordered_set<TorrentNumber> seen;
+        for (const json& id : ids->is_array() ? *ids : json::array({*ids})) {
+            const auto found = find_one(engine, all, id);
+            if (found && seen.insert(*found).second) selection.torrents.push_back(*found);
+        }
+    }
+    return selection;
 }
 
 }  // namespace shoal::daemon

@@ -1,7 +1,6 @@
 #include "client/daemon/rpc/rpc_call.hpp"
 
 #include <nlohmann/json.hpp>
-#include <unordered_map>
 
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
@@ -25,43 +24,24 @@ json refuse(Engine&, const json&) {
     throw Error(ExitCode::kFailed, "not supported", kWhy[kReason]);
 }
 
-const std::unordered_map<std::string, Method>& methods() {
-    static const std::unordered_map<std::string, Method> table{
-        {"torrent-get", torrent_get},
-        {"torrent-set", torrent_set},
-        {"torrent-add", torrent_add},
-        {"torrents-add", torrents_add},
-        {"torrent-start", torrent_start},
-        {"torrent-start-now", torrent_start},
-        {"torrent-stop", torrent_stop},
-        {"torrent-verify", torrent_verify},
-        {"torrent-reannounce", torrent_reannounce},
-        {"torrent-remove", torrent_remove},
-        {"torrent-set-location", torrent_set_location},
-        {"torrent-rename-path", torrent_rename_path},
-        {"session-get", session_get},
-        {"session-set", session_set},
-        {"session-stats", session_stats},
-        {"session-close", session_close},
-        {"free-space", free_space},
-        {"port-test", refuse<0>},
-        {"blocklist-update", refuse<1>},
-        {"queue-move-top", refuse<2>},
-        {"queue-move-up", refuse<2>},
-        {"queue-move-down", refuse<2>},
-        {"queue-move-bottom", refuse<2>},
-        {"group-set", refuse<3>},
-        {"group-get", refuse<3>},
+MethodTable make_methods() {
+    MethodTable table{
+        {"port-test", refuse<0>},     {"blocklist-update", refuse<1>}, {"queue-move-top", refuse<2>},
+        {"queue-move-up", refuse<2>}, {"queue-move-down", refuse<2>},  {"queue-move-bottom", refuse<2>},
+        {"group-set", refuse<3>},     {"group-get", refuse<3>},
     };
+    add_session_methods(table);
+    add_torrent_methods(table);
     return table;
 }
 
-}  // namespace
-
 Method find_method(const std::string& name) {
-    const auto found = methods().find(name);
-    return found == methods().end() ? nullptr : found->second;
+    static const MethodTable methods = make_methods();
+    const auto found = methods.find(name);
+    return found == methods.end() ? nullptr : found->second;
 }
+
+}  // namespace
 
 struct RpcCall::State {
     std::string method_name;
@@ -123,8 +103,8 @@ RpcCall::RpcCall(std::string_view body) : state_(std::make_unique<State>()) {
 RpcCall::~RpcCall() = default;
 
 void RpcCall::read_sources(const SourceReader& read) {
-    if (state_->method == torrent_add) state_->attempt([&] { State::read_source(state_->arguments, read); });
-    if (state_->method != torrents_add) return;
+    if (method() == "torrent-add") state_->attempt([&] { State::read_source(state_->arguments, read); });
+    if (method() != "torrents-add") return;
     const auto torrents = state_->arguments.find("torrents");
     if (torrents == state_->arguments.end() || !torrents->is_array()) return;
     for (json& torrent : *torrents) {

@@ -1,9 +1,10 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <type_traits>
 
+#include "client/daemon/api/session_change.hpp"
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
 #include "client/daemon/rpc/rpc_call.hpp"
@@ -29,24 +30,35 @@ json totals_json(const SessionTotals& totals) {
             {"secondsActive", totals.seconds_active}};
 }
 
-json limits_json(const SessionView& session) {
-    return {{"alt-speed-down", session.alternative_down / 1000},
-            {"alt-speed-enabled", session.alternative},
-            {"alt-speed-time-begin", session.alternative_begin},
-            {"alt-speed-time-day", session.alternative_days},
-            {"alt-speed-time-enabled", session.alternative_scheduled},
-            {"alt-speed-time-end", session.alternative_end},
-            {"alt-speed-up", session.alternative_up / 1000},
-            {"speed-limit-down", session.limit_down / 1000},
-            {"speed-limit-down-enabled", session.limited_down},
-            {"speed-limit-up", session.limit_up / 1000},
-            {"speed-limit-up-enabled", session.limited_up},
-            {"seedRatioLimit", session.ratio_limit},
-            {"seedRatioLimited", session.ratio_limited},
-            {"idle-seeding-limit", session.idle_minutes},
-            {"idle-seeding-limit-enabled", session.idle_limited},
-            {"peer-limit-global", session.peer_limit},
-            {"peer-limit-per-torrent", session.peer_limit_per_torrent}};
+json changeable_json(const SessionView& session) {
+    json settings = json::object();
+    visit_session_settings(
+        [&]<typename Value>(const SessionSetting& setting, auto, Value SessionView::*member) {
+            if constexpr (std::is_same_v<Value, std::uint64_t>)
+                settings[setting.rpc_name] = session.*member / 1000;
+            else
+                settings[setting.rpc_name] = session.*member;
+        });
+    return settings;
+}
+
+template <typename Value>
+void read_setting(const json& arguments, const SessionSetting& setting, std::optional<Value>& value) {
+    const char* const name = setting.rpc_name;
+    if constexpr (std::is_same_v<Value, bool>) {
+        value = flag_argument(arguments, name);
+    } else if constexpr (std::is_same_v<Value, int>) {
+        value = number_argument(arguments, name, setting.min, setting.max);
+    } else if constexpr (std::is_same_v<Value, std::uint64_t>) {
+        value = rate_argument(arguments, name);
+    } else if constexpr (std::is_same_v<Value, double>) {
+        value = real_argument(arguments, name);
+        if (value && *value < 0) throw Error(ExitCode::kUsage, name, "must not be negative");
+    } else {
+        value = text_argument(arguments, name);
+        if (value && !std::filesystem::path(*value).is_absolute())
+            throw Error(ExitCode::kUsage, name, "must be an absolute path");
+    }
 }
 
 /// What Transmission has and we do not, at the value that says so: clients ask for it when they connect.
@@ -71,11 +83,10 @@ json absent_features() {
             {"script-torrent-done-seeding-filename", ""}};
 }
 
-json session_json(const SessionView& session) {
+/// The settings that the RPC can only read.
+json fixed_json(const SessionView& session) {
     json all = absent_features();
-    all.update(limits_json(session));
     all.update({{"config-dir", session.state_folder},
-                {"download-dir", session.download_folder},
                 {"dht-enabled", session.dht},
                 {"encryption", session.encryption},
                 {"lpd-enabled", session.lsd},
@@ -87,7 +98,6 @@ json session_json(const SessionView& session) {
                 {"rpc-version-semver", "5.3.0"},
                 {"script-torrent-done-enabled", !session.done_hook.empty()},
                 {"script-torrent-done-filename", session.done_hook},
-                {"start-added-torrents", session.start_added},
                 {"trash-original-torrent-files", session.trash_originals},
                 {"units", units()},
                 {"port-forwarding-enabled", session.map_ports},
@@ -102,29 +112,15 @@ void refuse_changes_of_config(const json& current, const json& arguments) {
     for (const auto& [name, value] : arguments.items()) {
         const auto found = current.find(name);
         if (found == current.end() || *found == value) continue;
-        static constexpr std::string_view kChangeable[] = {
-            "alt-speed-down",         "alt-speed-enabled",
-            "alt-speed-time-begin",   "alt-speed-time-day",
-            "alt-speed-time-enabled", "alt-speed-time-end",
-            "alt-speed-up",           "download-dir",
-            "idle-seeding-limit",     "idle-seeding-limit-enabled",
-            "peer-limit-global",      "peer-limit-per-torrent",
-            "seedRatioLimit",         "seedRatioLimited",
-            "speed-limit-down",       "speed-limit-down-enabled",
-            "speed-limit-up",         "speed-limit-up-enabled",
-            "start-added-torrents"};
-        if (std::find(std::begin(kChangeable), std::end(kChangeable), name) == std::end(kChangeable)) {
-            throw Error(ExitCode::kUsage, name, "cannot be changed by RPC",
-                        "set it in the daemon's configuration, if it is there");
-        }
+        throw Error(ExitCode::kUsage, name, "cannot be changed by RPC",
+                    "set it in the daemon's configuration, if it is there");
     }
 }
 
-}  // namespace
-
 json session_get(Engine& engine, const json& arguments) {
     const SessionView session = engine.session();
-    json all = session_json(session);
+    json all = fixed_json(session);
+    all.update(changeable_json(session));
     // Not for session_set(), to which a client may send back the id of an earlier process.
     all["session-id"] = session.rpc_session_id;
     const auto fields = texts_argument(arguments, "fields");
@@ -136,32 +132,11 @@ json session_get(Engine& engine, const json& arguments) {
 }
 
 json session_set(Engine& engine, const json& arguments) {
-    refuse_changes_of_config(session_json(engine.session()), arguments);
-    constexpr int kMinutesADay = 24 * 60;
+    refuse_changes_of_config(fixed_json(engine.session()), arguments);
     SessionChange change;
-    change.download_folder = text_argument(arguments, "download-dir");
-    if (change.download_folder && !std::filesystem::path(*change.download_folder).is_absolute())
-        throw Error(ExitCode::kUsage, "download-dir", "must be an absolute path");
-    change.limited_down = flag_argument(arguments, "speed-limit-down-enabled");
-    change.limited_up = flag_argument(arguments, "speed-limit-up-enabled");
-    change.limit_down = rate_argument(arguments, "speed-limit-down");
-    change.limit_up = rate_argument(arguments, "speed-limit-up");
-    change.alternative = flag_argument(arguments, "alt-speed-enabled");
-    change.alternative_scheduled = flag_argument(arguments, "alt-speed-time-enabled");
-    change.alternative_down = rate_argument(arguments, "alt-speed-down");
-    change.alternative_up = rate_argument(arguments, "alt-speed-up");
-    change.alternative_begin = number_argument(arguments, "alt-speed-time-begin", 0, kMinutesADay - 1);
-    change.alternative_end = number_argument(arguments, "alt-speed-time-end", 0, kMinutesADay - 1);
-    change.alternative_days = number_argument(arguments, "alt-speed-time-day", 0, 127);
-    change.ratio_limited = flag_argument(arguments, "seedRatioLimited");
-    change.ratio_limit = real_argument(arguments, "seedRatioLimit");
-    if (change.ratio_limit && *change.ratio_limit < 0)
-        throw Error(ExitCode::kUsage, "seedRatioLimit", "must not be negative");
-    change.idle_limited = flag_argument(arguments, "idle-seeding-limit-enabled");
-    change.idle_minutes = number_argument(arguments, "idle-seeding-limit", 0, kMostMinutes);
-    change.start_added = flag_argument(arguments, "start-added-torrents");
-    change.peer_limit = number_argument(arguments, "peer-limit-global", 1, kMostPeers);
-    change.peer_limit_per_torrent = number_argument(arguments, "peer-limit-per-torrent", 1, kMostPeers);
+    visit_session_settings([&](const SessionSetting& setting, auto member, auto) {
+        read_setting(arguments, setting, change.*member);
+    });
     engine.change_session(change);
     return {};
 }
@@ -190,6 +165,16 @@ json free_space(Engine&, const json& arguments) {
     const auto space = std::filesystem::space(*path, error);
     if (error) throw file_error(*path, error.value());
     return {{"path", *path}, {"size-bytes", space.available}, {"total_size", space.capacity}};
+}
+
+}  // namespace
+
+void add_session_methods(MethodTable& table) {
+    table.insert({{"session-get", session_get},
+                  {"session-set", session_set},
+                  {"session-stats", session_stats},
+                  {"session-close", session_close},
+                  {"free-space", free_space}});
 }
 
 }  // namespace shoal::daemon

@@ -1,20 +1,18 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
 
-#include "client/daemon/rpc/field_source.hpp"
+#include "client/daemon/api/torrent_view.hpp"
 
-/// The fields of `torrent-get` that are lists or objects themselves.
+/// The fields of `torrent-get` that list peers and trackers.
 namespace shoal::daemon {
 
-nlohmann::json files_json(FieldSource& source);
-nlohmann::json file_stats_json(FieldSource& source);
-nlohmann::json priorities_json(FieldSource& source);
-nlohmann::json wanted_json(FieldSource& source);
-nlohmann::json peers_json(FieldSource& source);
-nlohmann::json peer_sources_json(FieldSource& source);
-nlohmann::json pieces_json(FieldSource& source);  ///< a bit field in base64, first piece in the highest bit
-nlohmann::json trackers_json(FieldSource& source);
-nlohmann::json tracker_stats_json(FieldSource& source);
+nlohmann::json peers_json(const std::vector<PeerView>& peers);
+nlohmann::json peer_sources_json(const std::vector<PeerView>& peers);
+nlohmann::json trackers_json(const std::vector<TrackerView>& trackers, bool with_stats);
+/// Trackers as torrent-set's `trackerList` writes them: one a line, an empty line between tiers.
+std::string tracker_list_text(const std::vector<TrackerView>& trackers);
 
 }  // namespace shoal::daemon

@@ -1,7 +1,6 @@
 #include "client/daemon/state/state_files.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <exception>
 #include <system_error>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -18,24 +18,15 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMostRecordBytes = 256u << 20;
 
-/// "17.json" -> 17
-std::optional<TorrentNumber> number_of(const fs::path& path) {
-    const std::string stem = path.stem().string();
-    TorrentNumber number = 0;
-    const auto [end, error] = std::from_chars(stem.data(), stem.data() + stem.size(), number);
-    if (error != std::errc{} || end != stem.data() + stem.size()) return std::nullopt;
-    if (number <= 0 || number > kMaxTorrentNumber) return std::nullopt;
-    return number;
-}
-
 /// Files of torrents, by what they end in.
 std::vector<std::pair<TorrentNumber, fs::path>> files_of(const fs::path& folder, std::string_view extension) {
     std::vector<std::pair<TorrentNumber, fs::path>> files;
     std::error_code error;
     for (fs::directory_iterator entry(folder / "torrents", error), end; !error && entry != end;
          entry.increment(error)) {
-        const auto number = number_of(entry->path());
-        if (number && entry->path().extension() == extension) files.emplace_back(*number, entry->path());
+        const auto number = parse_number<TorrentNumber>(entry->path().stem().string()).value_or(0);
+        if (number > 0 && number <= kMaxTorrentNumber && entry->path().extension() == extension)
+            files.emplace_back(number, entry->path());
     }
     if (error && error != std::errc::no_such_file_or_directory)
         throw file_error((folder / "torrents").string(), error.value());
@@ -69,16 +60,13 @@ auto read_or_set_aside(const fs::path& path, const Read& read)
 
 }  // namespace
 
-void for_each_torrent_file(const fs::path& folder, const std::function<void(const TorrentFiles&)>& take) {
+void for_each_torrent_file(const fs::path& folder, const TakeTorrentFiles& take) {
     for (const auto& [number, path] : files_of(folder, ".json")) {
         auto record = read_or_set_aside(path, read_record);
         if (!record) continue;
-        TorrentFiles files;
-        files.number = record->number = number;
-        files.record = std::move(*record);
+        record->number = number;
         const fs::path manifest = fs::path(path).replace_extension(".torrent");
-        files.manifest = read_or_set_aside(manifest, [](std::string bytes) { return bytes; });
-        take(files);
+        take(*record, read_or_set_aside(manifest, [](std::string bytes) { return bytes; }));
     }
 }
 

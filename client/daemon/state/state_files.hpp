@@ -11,17 +11,12 @@
 /// torrents/NUMBER.json and torrents/NUMBER.torrent.
 namespace shoal::daemon {
 
-/// What one torrent had.
-struct TorrentFiles {
-    TorrentNumber number = 0;
-    TorrentRecord record;
-    std::optional<std::string> manifest;
-};
+using TakeTorrentFiles =
+    std::function<void(const TorrentRecord&, const std::optional<std::string>& manifest)>;
 
 /// Calls `take` for each torrent whose record can be read; the others are set aside as NAME.damaged and
 /// logged.
-void for_each_torrent_file(const std::filesystem::path& folder,
-                           const std::function<void(const TorrentFiles&)>& take);
+void for_each_torrent_file(const std::filesystem::path& folder, const TakeTorrentFiles& take);
 /// Nothing where there is none, or where it is set aside.
 std::optional<SessionRecord> read_session_file(const std::filesystem::path& folder);
 /// Of what was taken in, and manifests whose record was never written. Those of records that were set aside

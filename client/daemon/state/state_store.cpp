@@ -4,18 +4,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <exception>
+#include <fstream>
 #include <system_error>
 #include <unordered_set>
 #include <utility>
 
-#include "client/daemon/state/manifest_copies.hpp"
-#include "client/daemon/state/manifest_reader.hpp"
+#include "client/daemon/api/directories.hpp"
 #include "client/daemon/state/state_database.hpp"
 #include "client/daemon/state/state_files.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/base/mutex.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
@@ -25,13 +25,59 @@ namespace fs = std::filesystem;
 
 constexpr TorrentNumber kSession = 0;  // the number that no torrent has
 
+/// A copy of what state.db holds, for clients that ask for a manifest's path. The daemon never depends on it.
+fs::path manifest_copy_path(const fs::path& state_folder, TorrentNumber torrent) {
+    return fs::absolute(state_folder / "manifests" / (std::to_string(torrent) + ".torrent"));
+}
+
+bool file_holds(const fs::path& file, const std::string& bytes) {
+    std::error_code error;
+    if (fs::file_size(file, error) != bytes.size()) return false;
+    std::string there(bytes.size(), '\0');
+    return std::ifstream(file, std::ios::binary).read(there.data(), std::ssize(there)) && there == bytes;
+}
+
 }  // namespace
+
+/// Reads manifests from any thread, also while the store writes, over a connection that it opens on first
+/// use.
+class StateStore::ManifestReader {
+  public:
+    explicit ManifestReader(fs::path file) : file_(std::move(file)) {}
+
+    /// Throws Error (kFileSystem), also where there is none.
+    std::string read(TorrentNumber torrent) {
+        constexpr int kBusyTimeoutMs = 5000;
+        const Lock lock(mutex_);
+        try {
+            if (!query_) {
+                database_.emplace(file_.string(), SQLite::OPEN_READWRITE, kBusyTimeoutMs);
+                query_.emplace(*database_, "SELECT bytes FROM manifest WHERE number = ?");
+            }
+            query_->bind(1, torrent);
+            const bool found = query_->executeStep();
+            std::string bytes = found ? query_->getColumn(0).getString() : std::string();
+            query_->reset();  // it holds up the writer's checkpoints otherwise
+            if (found) return bytes;
+        } catch (const SQLite::Exception& failure) {
+            query_.reset();
+            database_.reset();
+            throw Error(ExitCode::kFileSystem, file_.string(), failure.what());
+        }
+        throw Error(ExitCode::kFileSystem, file_.string(),
+                    "has no manifest of torrent " + std::to_string(torrent));
+    }
+
+  private:
+    const fs::path file_;
+    Mutex mutex_;
+    std::optional<SQLite::Database> database_ SHOAL_GUARDED_BY(mutex_);
+    std::optional<SQLite::Statement> query_ SHOAL_GUARDED_BY(mutex_);
+};
 
 StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience)
     : folder_(std::move(folder)), database_file_(folder_ / "state.db") {
-    std::error_code error;
-    fs::create_directories(folder_, error);
-    if (error) throw file_error(folder_.string(), error.value());
+    make_directories(folder_);
     // Trackers' keys are in here.
     ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
     lock_ = FileLock(folder_ / "lock", 0600);
@@ -76,17 +122,18 @@ void StateStore::take_in_files() {
     std::optional<std::unordered_set<std::string>> saved;  // before these files
     database_->at_once([&] {
         count = 0;
-        for_each_torrent_file(folder_, [&](const TorrentFiles& files) {
-            if (!saved) saved = saved_hashes();
-            // Taken in before, and then the daemon was killed: the store knows more.
-            if (saved->contains(files.record.hash)) return;
-            TorrentNumber number = files.number;
-            // An older version ran in between, and counted from one again.
-            while (database_->record(number)) ++number;
-            database_->save_record(number, write_record(files.record));
-            if (files.manifest) database_->save_manifest(number, *files.manifest);
-            ++count;
-        });
+        for_each_torrent_file(folder_,
+                              [&](const TorrentRecord& record, const std::optional<std::string>& bytes) {
+                                  if (!saved) saved = saved_hashes();
+                                  // Taken in before, and then the daemon was killed: the store knows more.
+                                  if (saved->contains(record.hash)) return;
+                                  TorrentNumber number = record.number;
+                                  // An older version ran in between, and counted from one again.
+                                  while (database_->record(number)) ++number;
+                                  database_->save_record(number, write_record(record));
+                                  if (bytes) database_->save_manifest(number, *bytes);
+                                  ++count;
+                              });
         const auto session = read_session_file(folder_);
         if (session && !database_->record(kSession)) database_->save_record(kSession, write_record(*session));
     });
@@ -222,7 +269,18 @@ std::function<std::string()> StateStore::manifest_reader(TorrentNumber torrent) 
 
 std::string StateStore::manifest_file(TorrentNumber torrent) const {
     const auto bytes = manifest(torrent);
-    return bytes ? copy_manifest(folder_, torrent, *bytes) : std::string();
+    if (!bytes) return {};
+    const fs::path path = manifest_copy_path(folder_, torrent);
+    if (file_holds(path, *bytes)) return path.string();
+    std::error_code error;
+    fs::create_directory(path.parent_path(), error);
+    // Not synced: one request may ask for thousands, and a damaged copy is replaced before it is named again.
+    std::ofstream file(path, std::ios::binary);
+    file << *bytes;
+    file.close();
+    if (file) return path.string();
+    fs::remove(path, error);
+    return {};
 }
 
 void StateStore::set_manifest_aside(TorrentNumber torrent, const std::string& why) {
@@ -233,7 +291,8 @@ void StateStore::set_manifest_aside(TorrentNumber torrent, const std::string& wh
 void StateStore::remove(TorrentNumber torrent) {
     gathered_.erase(torrent);
     gathered_manifests_.erase(torrent);
-    remove_manifest_copy(folder_, torrent);
+    std::error_code ignored;
+    fs::remove(manifest_copy_path(folder_, torrent), ignored);
     // The record first: a manifest without a record is nothing, a record without its manifest a fault.
     database_->remove_record(torrent);
     database_->remove_manifest(torrent);

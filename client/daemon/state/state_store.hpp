@@ -17,21 +17,14 @@
 
 namespace shoal::daemon {
 
-class ManifestReader;
-
 /// The largest number that a torrent may get: exact in the JSON of every client.
 inline constexpr TorrentNumber kMaxTorrentNumber = TorrentNumber{1} << 53;
 
 /// What survives of a torrent when the daemon ends, however it ends.
-struct TorrentRecord {
-    TorrentNumber number = 0;
-    std::string hash;    ///< 40 hex digits
-    std::string magnet;  ///< where the manifest is not there yet
-    std::string name;    ///< of the content, as it was before the manifest came or by renaming
-    std::string folder;
-    std::string made_folder;  ///< the topmost folder that was made for it; empty: it was there
-    std::string moving_to;    ///< the folder that the content is on its way to; empty: it stays
-    TorrentRole role = TorrentRole::kDownload;
+struct TorrentRecord : TorrentProperties {
+    std::string magnet;         ///< where the manifest is not there yet
+    std::string made_folder;    ///< the topmost folder that was made for it; empty: it was there
+    std::string moving_to;      ///< the folder that the content is on its way to; empty: it stays
     bool role_missing = false;  ///< the record is from a version that stored no role
     bool started = true;
     bool staged = false;     ///< still under a temporary name beside its place
@@ -41,19 +34,8 @@ struct TorrentRecord {
     bool removing = false;   ///< it is no torrent any more: its content is being deleted
     std::string watched;     ///< the file of the watch folder that it came from; empty: none
     bool foreign = false;    ///< what lies in its place was there before it, and must not be changed
-    bool displaced = false;  ///< another torrent took its place over: its content is not there any more
     bool first = false;      ///< see AddRequest::first
-    bool goal_met = false;
     bool hook_owed = false;  ///< it is done, and the hook that is to hear of that has not ended yet
-    std::uint64_t uploaded = 0;
-    std::uint64_t downloaded = 0;
-    std::uint64_t corrupt = 0;
-    std::int64_t added_at = 0;
-    std::int64_t done_at = 0;
-    std::int64_t active_at = 0;
-    std::int64_t seconds_downloading = 0;
-    std::int64_t seconds_seeding = 0;
-    TorrentSettings settings;
     std::vector<std::vector<std::string>> trackers;  ///< edited ones; empty: the manifest's
     std::vector<std::int8_t> file_choices;  ///< one a file: -2 unwanted, else FilePriority; empty: all normal
     /// One a file, of content in its place: is this file there too? The others have their places in the
@@ -120,7 +102,7 @@ class StateStore {
     [[nodiscard]] std::optional<std::string> manifest(TorrentNumber torrent) const;
     /// The same from any thread, for as long as the store is there. What it gives throws Error.
     [[nodiscard]] std::function<std::string()> manifest_reader(TorrentNumber torrent) const;
-    /// The path of a copy of the manifest; empty where there is none. See manifest_copies.hpp.
+    /// Writes manifests/NUMBER.torrent unless it is there, and returns its absolute path; empty on failure.
     [[nodiscard]] std::string manifest_file(TorrentNumber torrent) const;
     /// For a manifest that turned out to be none.
     void set_manifest_aside(TorrentNumber torrent, const std::string& why);
@@ -131,6 +113,7 @@ class StateStore {
 
   private:
     class Database;
+    class ManifestReader;
 
     struct Gathered {
         TorrentRecord record;

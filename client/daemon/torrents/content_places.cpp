@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <numeric>
 #include <system_error>
 #include <unordered_set>
@@ -12,10 +13,6 @@
 #include "client/content/file_selection.hpp"
 #include "client/content/link_check.hpp"
 #include "client/content/mount_points.hpp"
-#include "client/daemon/torrents/manifest_files.hpp"
-#include "client/daemon/torrents/sources.hpp"
-#include "client/daemon/torrents/torrent_facts.hpp"
-#include "client/swarm/swarm.hpp"
 #include "client/swarm/torrent_spec.hpp"
 
 namespace shoal::daemon {
@@ -38,8 +35,20 @@ std::vector<bool> files_of_delivery(const client::StagingFolder& staging, const 
 
 }  // namespace
 
-ContentPlaces::ContentPlaces(const TorrentTable& torrents, StateStore& store, const client::Swarm& swarm)
-    : torrents_(torrents), store_(store), swarm_(swarm) {}
+Error source_is_read_only(const Torrent& source) {
+    return {
+        ExitCode::kFailed, source.place().string(),
+        fmt::format("is the published source of torrent {}, which the daemon only reads", source.number()),
+        fmt::format("remove torrent {} first, or choose another directory", source.number())};
+}
+
+bool has_every_piece(const client::TorrentSpec& spec) {
+    return !spec.have.empty() && std::find(spec.have.begin(), spec.have.end(), false) == spec.have.end();
+}
+
+ContentPlaces::ContentPlaces(TorrentTable& torrents, StateStore& store, StateSaver& saver,
+                             const client::Swarm& swarm)
+    : torrents_(torrents), store_(store), saver_(saver), swarm_(swarm) {}
 
 client::ContentPlace ContentPlaces::place_of(const Torrent& torrent) const {
     return {torrent.record.folder, torrent.record.name, [this, &torrent] {
@@ -175,15 +184,6 @@ bool ContentPlaces::only_lacks_files(const Torrent& torrent) const {
     return only;
 }
 
-std::map<std::uint32_t, std::string> ContentPlaces::awaited_files(const Torrent& torrent,
-                                                                  const manifest::Manifest& facts) {
-    std::map<std::uint32_t, std::string> files;
-    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (torrent.wants(number) && !torrent.placed(number)) files[number] = file.path;
-    });
-    return files;
-}
-
 std::map<std::uint32_t, std::string> ContentPlaces::hidden_paths(const Torrent& torrent,
                                                                  const manifest::Manifest& facts) {
     std::map<std::uint32_t, std::string> paths;
@@ -221,6 +221,89 @@ bool ContentPlaces::pieces_are_behind(const Torrent& torrent, const manifest::Ma
     for (std::size_t file = 0; file < whole.size(); ++file)
         if (torrent.wants(file) && !whole[file]) return difference(torrent).empty();
     return false;
+}
+
+bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec) {
+    TorrentRecord& record = torrent.record;
+    std::error_code error;
+    torrents_.place_changed(torrent);
+    if (record.staged)
+        find_delivered(torrent, facts, spec);
+    else
+        find_placed(torrent, facts, spec);
+    if (pieces_are_behind(torrent, facts, spec.have)) spec.have.clear();
+    // Nothing may be downloaded under the final name, also where the content is lost.
+    if (!record.staged && !client::is_there(torrent.place())) {
+        if (torrent.is_source()) throw file_error(torrent.place().string(), ENOENT);
+        record.staged = true;
+        record.foreign = false;
+        record.placed.clear();
+        spec.have.clear();
+        record.have.clear();
+        store_.save(record);
+    }
+    const bool begun =
+        std::find(spec.have.begin(), spec.have.end(), true) != spec.have.end() || !spec.blocks.empty();
+    const bool complete = begun && has_every_piece(spec);
+    // What is in its place already is not written to. Files that were chosen later come beside it.
+    const std::vector<bool> whole = client::whole_files(facts, spec.have);
+    if (begun && !record.staged && !record.foreign && record.placed.empty() && !record.file_choices.empty() &&
+        record.done_at != 0)
+        note_placed(torrent, facts, whole);
+    // What was lost comes again, beside the rest.
+    if (!record.placed.empty() && !record.foreign)
+        note_placed(torrent, facts, std::vector<bool>(torrent.files, true));
+    bool rest_is_whole = !record.placed.empty();
+    for (std::size_t file = 0; file < whole.size(); ++file)
+        if (torrent.wants(file) && torrent.placed(file) && !whole[file]) rest_is_whole = false;
+    const bool more_chosen = begun && record.done_at != 0 && rest_is_whole && other_owner(torrent) == nullptr;
+    const bool there = fs::exists(torrent.content_path(), error);
+    if (!complete && there && !record.staged && !more_chosen && !std::exchange(record.foreign, true))
+        saver_.touch(torrent);
+    const bool all_chosen = complete || (more_chosen && !torrent.awaits_files());
+    if (all_chosen && !record.staged && !record.foreign) {
+        const std::uint64_t mark = record.content_mark;
+        start_watch(torrent, facts);
+        // Somebody was at it while nobody looked.
+        if (mark != 0 && mark != record.content_mark) record.foreign = true;
+        // The mark does not cover modes, links and extra files.
+        if (record.role == TorrentRole::kRelease && !difference(torrent).empty()) record.foreign = true;
+    }
+    // Content without bits to it: it was here before the torrent, or the bits were lost.
+    const bool unknown = !begun && there;
+    if (unknown && !record.staged && !std::exchange(record.foreign, true)) saver_.touch(torrent);
+    spec.check = unknown || record.foreign;
+    spec.hold = record.foreign;
+    if (spec.check) torrent.activity.state = Torrent::State::kCheckWaiting;
+    if (!complete && !spec.hold) {
+        if (const auto link = find_link(torrent, facts)) throw client::link_error(*link);
+    }
+    return there;
+}
+
+void ContentPlaces::note_placed(Torrent& torrent, const manifest::Manifest& facts,
+                                const std::vector<bool>& whole) {
+    std::vector<bool> placed;
+    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        placed.push_back(torrent.placed(number) && number < whole.size() && whole[number] &&
+                         client::is_there(client::file_path(facts, file, torrent.place())));
+    });
+    torrent.set_placed(std::move(placed));
+}
+
+void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& facts) {
+    torrent.watch = std::make_unique<client::ContentWatch>(wanted_part(facts, torrent), torrent.place(),
+                                                           torrent.record.role == TorrentRole::kRelease);
+    const std::uint64_t now = torrent.watch->mark();
+    if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
+}
+
+void ContentPlaces::watch(Torrent& torrent, const manifest::Manifest* facts) {
+    const bool settled = torrent.complete() && torrent.owns_place() && torrent.record.done_at != 0 &&
+                         !torrent.awaits_files() && torrent.is<Settled>();
+    if (!settled) return;
+    if (facts != nullptr) return start_watch(torrent, *facts);
+    if (const auto stored = facts_of(store_, torrent)) start_watch(torrent, *stored);
 }
 
 }  // namespace shoal::daemon

@@ -9,22 +9,23 @@
 
 #include "client/content/overlap.hpp"
 #include "client/daemon/state/state_store.hpp"
+#include "client/daemon/torrents/state_saver.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
 #include "common/base/error.hpp"
 #include "manifest/manifest.hpp"
 
-namespace shoal::client {
-class Swarm;
-struct TorrentSpec;
-}  // namespace shoal::client
-
 namespace shoal::daemon {
+
+/// The error for a request that would change a source.
+Error source_is_read_only(const Torrent& source);
+
+bool has_every_piece(const client::TorrentSpec& spec);
 
 /// What lies in the places of contents, and whose it is. Of two torrents that name the same place one owns
 /// it.
 class ContentPlaces {
   public:
-    ContentPlaces(const TorrentTable& torrents, StateStore& store, const client::Swarm& swarm);
+    ContentPlaces(TorrentTable& torrents, StateStore& store, StateSaver& saver, const client::Swarm& swarm);
 
     /// The other torrent whose own content would change with this one's; null: there is none.
     [[nodiscard]] Torrent* other_owner(const Torrent& torrent) const;
@@ -48,12 +49,22 @@ class ContentPlaces {
     [[nodiscard]] bool has_all_wanted(const Torrent& torrent) const;
     /// Was some of its files there before, whole, and were others chosen since?
     [[nodiscard]] bool only_lacks_files(const Torrent& torrent) const;
-    /// Files that are wanted, and have their places in the hidden folder: by number.
-    [[nodiscard]] static std::map<std::uint32_t, std::string> awaited_files(const Torrent& torrent,
-                                                                            const manifest::Manifest& facts);
     /// Of all that are not in their places, for the swarm.
     [[nodiscard]] static std::map<std::uint32_t, std::string> hidden_paths(const Torrent& torrent,
                                                                            const manifest::Manifest& facts);
+
+    /// Corrects the record of a joining torrent by what is on the disk, and sets what the swarm keeps and
+    /// checks. Returns whether any content exists.
+    bool inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
+    /// Records that the files which are not whole in their place now belong in the staging directory.
+    static void note_placed(Torrent& torrent, const manifest::Manifest& facts,
+                            const std::vector<bool>& whole);
+    /// Starts to watch for changes if the content is complete, in its place and not moving.
+    /// @param facts  its manifest, if the caller has parsed it already
+    void watch(Torrent& torrent, const manifest::Manifest* facts = nullptr);
+
+  private:
+    void start_watch(Torrent& torrent, const manifest::Manifest& facts);
 
     // After a kill. Each puts right what the record says of the content.
 
@@ -65,12 +76,11 @@ class ContentPlaces {
     /// written to what is in its place, so files that have their sizes there came whole.
     [[nodiscard]] bool pieces_are_behind(const Torrent& torrent, const manifest::Manifest& facts,
                                          const std::vector<bool>& have) const;
-
-  private:
     [[nodiscard]] client::ContentPlace place_of(const Torrent& torrent) const;
 
-    const TorrentTable& torrents_;
+    TorrentTable& torrents_;
     StateStore& store_;
+    StateSaver& saver_;
     const client::Swarm& swarm_;
 };
 

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "client/daemon/torrents/torrent.hpp"
-
 namespace shoal::daemon {
 
 namespace {
@@ -63,6 +61,7 @@ Torrent* JoinQueue::next() {
 }
 
 void JoinQueue::tick(std::int64_t now) {
+    last_tick_ = now;
     std::erase_if(under_way_, [&](const auto& entry) {
         const Torrent* const torrent = torrents_.find(entry.first);
         if (torrent == nullptr || torrent->activity.paused) return true;

@@ -47,6 +47,7 @@ class JoinQueue {
     Torrent* next();
     /// Once a second.
     void tick(std::int64_t now);
+    [[nodiscard]] std::int64_t last_tick() const { return last_tick_; }
     [[nodiscard]] std::vector<TorrentNumber> under_way() const;
 
   private:
@@ -60,6 +61,7 @@ class JoinQueue {
 
     TorrentTable& torrents_;
     std::size_t most_ = SIZE_MAX;
+    std::int64_t last_tick_ = 0;
     std::array<std::deque<TorrentNumber>, 3> waiting_;  ///< by priority, the highest first
     std::map<TorrentNumber, UnderWay> under_way_;
     std::uint64_t bytes_ = 0;  ///< of all that are under way

@@ -32,14 +32,11 @@ void PeerLookup::start(TorrentNumber torrent, std::vector<std::string> peers) {
 
 std::vector<PeerLookup::Found> PeerLookup::take() {
     std::vector<Found> found;
-    for (auto it = running_.begin(); it != running_.end();) {
-        if (it->wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
-            ++it;
-            continue;
-        }
-        found.push_back(it->get());
-        it = running_.erase(it);
-    }
+    std::erase_if(running_, [&](std::future<Found>& lookup) {
+        const bool ready = lookup.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+        if (ready) found.push_back(lookup.get());
+        return ready;
+    });
     return found;
 }
 

@@ -6,7 +6,6 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/free_space.hpp"
-#include "client/daemon/torrents/manifest_files.hpp"
 
 namespace shoal::daemon {
 
@@ -16,8 +15,7 @@ std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torre
     const TorrentRecord& record = torrent.record;
     const auto free = client::FreeSpace::of(record.folder);
     if (!free) return Need{};
-    Need need{free->file_system(), facts.total_size, torrent.content_path(), facts};
-    keep_wanted(*need.wanted, record.file_choices);
+    Need need{free->file_system(), facts.total_size, torrent.content_path(), wanted_part(facts, torrent)};
     if (begun || !record.file_choices.empty()) need.bytes = client::missing_space(*need.wanted, need.content);
     if (need.wanted->files.size() > kFewFiles) need.wanted.reset();
     // A channel deletes older releases when its disk is full. A mere promise to others must not cause that.

@@ -1,12 +1,12 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 
 #include "client/daemon/api/session_view.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/state_health.hpp"
+#include "client/daemon/torrents/torrent.hpp"
 
 namespace shoal::daemon {
 
@@ -14,7 +14,7 @@ namespace shoal::daemon {
 /// that torrents get.
 class SessionState {
   public:
-    using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
+    static constexpr std::int64_t kSaveEvery = 60;  ///< seconds
 
     SessionState(StateStore& store, StateHealth& health, Clock clock);
 

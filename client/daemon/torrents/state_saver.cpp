@@ -3,8 +3,6 @@
 #include <cstddef>
 #include <utility>
 
-#include "client/swarm/events.hpp"
-#include "client/swarm/swarm.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::daemon {
@@ -72,8 +70,8 @@ void StateSaver::write(const Torrent& torrent) {
     write_gathered(torrent.number());
 }
 
-void StateSaver::write(const Torrent& torrent, const client::ResumeDataReady& resume) {
-    write_soon(torrent, resume);
+void StateSaver::write_without_pieces(const Torrent& torrent) {
+    write_soon(torrent, client::ResumeDataReady{});
     write_gathered(torrent.number());
 }
 
@@ -106,8 +104,27 @@ void StateSaver::write_gathered(TorrentNumber number) {
     }
 }
 
+void StateSaver::write_gathered() {
+    try {
+        store_.write_gathered();
+    } catch (const Error& failure) {
+        health_.session_failed(failure.what());
+    }
+}
+
+bool StateSaver::flush() {
+    try {
+        store_.flush();
+        return true;
+    } catch (const Error& failure) {
+        health_.session_failed(failure.what());
+        return false;
+    }
+}
+
 void StateSaver::forget(TorrentNumber number) {
     for (auto* const list : {&changed_, &overdue_, &asked_}) list->erase(number);
+    health_.forget(number);
 }
 
 }  // namespace shoal::daemon

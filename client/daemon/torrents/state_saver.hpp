@@ -1,17 +1,11 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <unordered_set>
 
 #include "client/daemon/state/state_store.hpp"
 #include "client/daemon/torrents/state_health.hpp"
 #include "client/daemon/torrents/torrent_table.hpp"
-
-namespace shoal::client {
-class Swarm;
-struct ResumeDataReady;
-}  // namespace shoal::client
 
 namespace shoal::daemon {
 
@@ -19,8 +13,6 @@ namespace shoal::daemon {
 /// of so many at once only. A save that fails is tried again, and told to the StateHealth.
 class StateSaver {
   public:
-    using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
-
     StateSaver(TorrentTable& torrents, StateStore& store, StateHealth& health, client::Swarm& swarm,
                TorrentGuard guard, Clock clock);
 
@@ -38,11 +30,15 @@ class StateSaver {
     [[nodiscard]] bool idle() const { return asked_.empty() && overdue_.empty(); }
     /// Before it returns. What is saved already of the swarm's knowledge stays.
     void write(const Torrent& torrent);
-    /// With the swarm's answer.
-    void write(const Torrent& torrent, const client::ResumeDataReady& resume);
+    /// The same, and discards what is saved of the swarm's knowledge.
+    void write_without_pieces(const Torrent& torrent);
     /// The same with whatever is written next: see StateStore::save_soon.
     void write_soon(const Torrent& torrent);
     void write_soon(const Torrent& torrent, const client::ResumeDataReady& resume);
+    /// Writes what the store has gathered. A failure goes to the StateHealth.
+    void write_gathered();
+    /// The same, and waits for the disk. Returns false if that fails.
+    bool flush();
     /// The swarm has no answer: what is saved already stays.
     void no_answer(const Torrent& torrent) { asked_.erase(torrent.number()); }
     void forget(TorrentNumber number);

@@ -1,79 +1,25 @@
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <filesystem>
-#include <functional>
-#include <memory>
-#include <optional>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "client/content/file_jobs.hpp"
-#include "client/content/staging_folder.hpp"
 #include "client/daemon/api/engine.hpp"
-#include "client/daemon/state/state_store.hpp"
-#include "client/daemon/torrents/content_places.hpp"
+#include "client/daemon/torrents/content_mover.hpp"
 #include "client/daemon/torrents/content_rounds.hpp"
-#include "client/daemon/torrents/join_queue.hpp"
-#include "client/daemon/torrents/peer_lookup.hpp"
-#include "client/daemon/torrents/promised_space.hpp"
-#include "client/daemon/torrents/removals.hpp"
-#include "client/daemon/torrents/session_limits.hpp"
-#include "client/daemon/torrents/session_state.hpp"
-#include "client/daemon/torrents/state_health.hpp"
-#include "client/daemon/torrents/state_saver.hpp"
-#include "client/daemon/torrents/torrent_table.hpp"
-#include "client/daemon/torrents/torrent_views.hpp"
-#include "client/daemon/torrents/traffic.hpp"
-#include "client/daemon/torrents/web_seed_rounds.hpp"
-#include "client/swarm/events.hpp"
-
-namespace shoal::client {
-class Swarm;
-struct TorrentSpec;
-}  // namespace shoal::client
-namespace shoal::manifest {
-struct Manifest;
-}
+#include "client/daemon/torrents/content_verifier.hpp"
+#include "client/daemon/torrents/torrent_registry.hpp"
+#include "client/daemon/torrents/torrent_upkeep.hpp"
 
 namespace shoal::daemon {
 
-/// What only the configuration chooses.
-struct EngineOptions {
-    SessionView session;               ///< the values at the start, before the control port's changes
-    std::vector<RateRule> rate_rules;  ///< by time of day; the first that fits wins
-    std::int64_t seed_seconds = 0;     ///< seeding goal; 0: none
-    bool keep_old = false;             ///< of every torrent, what it replaces stays beside it
-    bool done_hook = false;            ///< somebody is to be told of what is done, see hook_ended()
-    std::int64_t save_every = 20;      ///< seconds, for torrents that changed
-    webseed::Rules web_seeds;          ///< where they may be asked
-    std::size_t fitting = SIZE_MAX;    ///< torrents under way that there are open files for
-    std::string boot;                  ///< differs after each start of the machine; empty: not known
-};
-
-/// Something that hooks are run for.
-struct TorrentNotice {
-    enum class Kind { kDone, kError } kind = Kind::kDone;
-    TorrentView torrent;
-    std::filesystem::path content;
-};
-
-/// The torrents of the daemon: Engine on a Swarm, kept in a StateStore. This class has the steps of a
-/// torrent: what an event, or what somebody asks for, changes. What is shown, saved, limited and looked after
-/// has a class of its own beside it. Everything on one thread. Idle torrents cost nothing a tick: activity
-/// comes from the swarm for those that changed. Whatever goes wrong with one torrent is the state of that
-/// torrent: load, handle and tick throw nothing of it.
+/// Implements Engine on a Swarm and a StateStore. It owns the parts that do the work and dispatches events
+/// and requests to them. Each part depends only on parts that are declared before it. Everything runs on one
+/// thread. An idle torrent costs nothing per tick, because the swarm reports only those that changed. A
+/// failure of one torrent becomes that torrent's error: load, handle and tick do not throw it.
 class SwarmEngine : public Engine {
   public:
-    using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
-    using LocalTime = SessionLimits::LocalTime;
-
     SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions options, Clock clock,
                 LocalTime local_time);
-    ~SwarmEngine() override;
 
     /// Brings back what the state folder holds; goes on with what was started.
     void load();
@@ -87,28 +33,26 @@ class SwarmEngine : public Engine {
     /// @return whether more could at once
     bool join_next();
     /// Readable when join_next() has something to do that no event tells of.
-    [[nodiscard]] int file_descriptor() const { return copies_.file_descriptor(); }
+    [[nodiscard]] int file_descriptor() { return starter_.jobs().file_descriptor(); }
     /// Saves all torrents that changed, in the background; `saved` tells when that is over.
     void save_all() { saver_.save_all(); }
     void continue_saving() { saver_.save_some(); }
     [[nodiscard]] bool saved() const { return saver_.idle(); }
     /// Waits until the disk has the state as it is now. Before anybody is told of a change, and before
     /// anything is deleted that the state before it needs.
-    void flush_state();
-    void save_session() { session_state_.save(); }
+    void flush_state() { staging_.flush_state(); }
     /// The last save, when nothing is added any more. Waits until the disk has the content that came lately,
     /// because the next run believes it.
-    void end_session();
+    void end_session() { session_state_.save(registry_.sync_recent_content()); }
     /// Each is taken once in a run. One that is done comes again in the next run where the daemon ends before
     /// hook_ended().
-    std::vector<TorrentNotice> take_notices();
+    std::vector<TorrentNotice> take_notices() { return outcomes_.take_notices(); }
     /// The hook of a torrent that is done has run, or there is none any more.
     void hook_ended(TorrentNumber number);
     [[nodiscard]] bool close_requested() const { return close_requested_; }
     /// Why the state folder is behind, for as long as it is; empty: it is not.
     [[nodiscard]] const std::string& state_trouble() const { return health_.trouble(); }
     [[nodiscard]] std::uint64_t state_failures() const { return health_.failures(); }
-    [[nodiscard]] std::vector<Endpoint> listening() const { return listening_; }
 
     [[nodiscard]] std::vector<TorrentNumber> torrents() const override { return torrents_.numbers(); }
     [[nodiscard]] std::vector<TorrentNumber> active_since(std::int64_t time) const override {
@@ -141,16 +85,22 @@ class SwarmEngine : public Engine {
     [[nodiscard]] bool has_same_tree(TorrentNumber number, const std::string& path) const override;
     [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override { return removals_.recent(); }
     [[nodiscard]] std::int64_t now() const override { return clock_(); }
-    AddResult add(const AddRequest& request) override;
-    std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override;
-    void start(TorrentNumber number) override;
+    AddResult add(const AddRequest& request) override { return registry_.add(request); }
+    std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
+        return registry_.add_together(adds);
+    }
+    void start(TorrentNumber number) override { starter_.start(torrents_.at(number)); }
     void stop(TorrentNumber number) override;
-    void verify(TorrentNumber number) override;
+    void verify(TorrentNumber number) override { verifier_.verify(torrents_.at(number)); }
     void reannounce(TorrentNumber number) override;
-    void remove(TorrentNumber number, bool delete_content) override;
+    void remove(TorrentNumber number, bool delete_content) override {
+        registry_.remove(number, delete_content);
+    }
     void change(TorrentNumber number, const TorrentChange& change) override;
-    void relocate(TorrentNumber number, const std::string& folder, bool move) override;
-    void content_touched(TorrentNumber number) override;
+    void relocate(TorrentNumber number, const std::string& folder, bool move) override {
+        mover_.relocate(torrents_.at(number), folder, move);
+    }
+    void content_touched(TorrentNumber number) override { verifier_.content_touched(torrents_.at(number)); }
     bool flush_delivered() override;
     void rename(TorrentNumber number, const std::string& path, const std::string& name) override;
     [[nodiscard]] SessionView session() const override;
@@ -159,159 +109,59 @@ class SwarmEngine : public Engine {
     void close() override { close_requested_ = true; }
 
   private:
-    /// The one place where what happens to a torrent reaches it: what `step` throws stops this torrent.
-    void guarded(Torrent& torrent, const std::function<void()>& step);
-    TorrentGuard guard();
-    void load_one(TorrentNumber number, bool power_failed);
-    /// After a power failure: may there be pieces whose data the system had not written out?
-    [[nodiscard]] bool may_have_lost(const TorrentRecord& record) const;
-    /// One that finds no room on its disk stays out, with that as its trouble.
-    void join_swarm(Torrent& torrent, const std::string& manifest);
-    /// The same, when its turn comes.
-    void join_in_turn(Torrent& torrent, const std::string& manifest);
-    static void take_facts(Torrent& torrent, const manifest::Manifest& facts);
-    /// Looks at what is on the disk, puts right what the record says of it, and tells the swarm what to keep
-    /// and what to check.
-    /// @return whether anything is there
-    bool find_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
-    /// As PromisedSpace::ask(). Nothing where it does not fit: the torrent is stopped then.
-    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
-                                                 bool begun);
-    /// Makes its hidden folder where it needs one, and tells the swarm where to write.
-    void open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
-    /// Of a torrent that joins: nothing is to be done with it but to serve it.
-    static bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec);
-    void leave_swarm(Torrent& torrent, bool delete_content = false);
-    /// So that the end of the process takes no more than a second of it along.
-    void write_state();
-    /// Takes it out of every list; `torrent` is gone then.
-    void forget(const Torrent& torrent);
-    void check_goal(Torrent& torrent);
-    /// Where a torrent that wants something has got nothing for a while.
-    void ask_for_peers(Torrent& torrent);
-    /// What no event tells of, such as a seeding goal: of all torrents that move bytes, and of the others in
-    /// turn.
-    void look_after_some();
-
-    // swarm_engine_events.cpp
     void on(const client::ActivityChanged& changed);
     void on(const client::Listening& listening);
-    void on(const client::ItemReceived&) {}  // of no torrent: for who follows channels
-    void on(const client::ListenFailed& failed);
-    void on(Torrent& torrent, const client::MetadataReceived& metadata);
-    void on(Torrent& torrent, const client::MetadataRejected& rejected);
+    static void on(const client::ListenFailed& failed);
+    static void on(const client::ItemReceived&) {}  // ChannelFollowers takes these
+    static void on(Torrent& torrent, const client::MetadataRejected& rejected);
     void on(Torrent& torrent, const client::PieceLayersReceived& received);
-    void on(Torrent& torrent, const client::ContentChecked& checked);
+    static void on(Torrent& torrent, const client::ContentChecked& checked);
     void on(Torrent& torrent, const client::Finished& finished);
-    void on(Torrent& torrent, const client::Flushed& flushed);
     void on(Torrent& torrent, const client::TorrentFailed& failed);
     void on(Torrent& torrent, const client::TrackerAnswered& answered);
     void on(Torrent& torrent, const client::TrackerFailed& failed);
-    void on(Torrent& torrent, const client::ResumeDataReady& resume);
-    void on(Torrent& torrent, const client::ResumeDataFailed& failed);
     void on(Torrent& torrent, const client::PieceRejected& rejected);
-    void on(Torrent& torrent, const client::WebSeedFailed& failed);
     void on(Torrent& torrent, const client::ContentMoved& moved);
     void on(Torrent& torrent, const client::MoveFailed& failed);
-    void on(Torrent& torrent, const client::FilePlaced& placed);
     void on(Torrent& torrent, const client::FilePlaceFailed& failed);
     void on(Torrent& torrent, const client::BecameDormant& dormant);
+    void on(Torrent& torrent, const client::MetadataReceived& got) {
+        starter_.metadata_received(torrent, got);
+    }
+    void on(Torrent& torrent, const client::Flushed&) { delivery_.flushed(torrent); }
+    void on(Torrent& torrent, const client::FilePlaced& placed) { delivery_.file_placed(torrent, placed); }
+    void on(Torrent& torrent, const client::ResumeDataReady& resume) { saver_.write_soon(torrent, resume); }
+    void on(Torrent& torrent, const client::ResumeDataFailed&) { saver_.no_answer(torrent); }
+    void on(Torrent& torrent, const client::WebSeedFailed& failed) { web_seeds_.failed(torrent, failed); }
     void update(Torrent& torrent, const client::TorrentActivity& activity);
-    void joined(Torrent& torrent);
-    void recheck(Torrent& torrent);
-    void judge_foreign(Torrent& torrent);
-    void content_complete(Torrent& torrent);
-    void announce_done(Torrent& torrent);
-    void local_trouble(Torrent& torrent, TroubleReason reason, const std::string& text);
-
-    // swarm_engine_files.cpp: files that are chosen when the content is in its place
-
-    /// From now on what is not there whole has its place in the hidden folder.
-    void note_placed(Torrent& torrent, const manifest::Manifest& facts, const std::vector<bool>& whole);
-    void open_staging(Torrent& torrent);
-    void choices_changed(Torrent& torrent);
-    /// Puts what was chosen later, and is complete, beside the rest.
-    void deliver_awaited(Torrent& torrent);
-    /// Where it has failed, and for a move of the user that has.
-    void end_delivery(Torrent& torrent);
-    void awaited_delivered(Torrent& torrent, Delivering delivery);
-    /// Then what is verified by now is in the files: see on(Flushed).
-    void flush(Torrent& torrent);
-    /// The same where the swarm flushes by itself. False where nothing is to be done then.
-    static bool await_flush(Torrent& torrent);
-
-    // swarm_engine_place.cpp: content on its way into its place, and out of it
-
-    static void choose_place(Torrent& torrent, const std::string& name);
-    /// What lies in its place is not its content, and it may be: it comes beside that, starting from it, and
-    /// takes the place when it is complete.
-    void begin_update(Torrent& torrent);
-    void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
-    void copied(const client::FileJobs::Ended& copy);
-    /// The daemon was killed while the user's move was under way.
-    void finish_move(Torrent& torrent, const manifest::Manifest& facts);
-    /// @param failure  none: all of it is in the other folder
-    void move_finished(Torrent& torrent, const std::exception_ptr& failure);
-    /// Completes a move to `folder` with the links and empty directories that the swarm does not know.
-    void move_tree_entries(const Torrent& torrent, const std::string& folder) const;
-    /// Some of them were wrong: goes on with what is good of whole pieces.
-    void distrust_held_blocks(Torrent& torrent);
-    /// What a delivery does with what it finds in its place.
-    [[nodiscard]] client::OldContent old_content(const TorrentRecord& record) const;
-    /// @return as record.placed, once the swarm has the final names
-    std::vector<bool> deliver(Torrent& torrent);
-    static void drop_staging(Torrent& torrent);
-    static void remove_staging(client::StagingFolder& staging);
-    void remove_spares();
-    /// Of a delivery that is over, where a kill left its hidden folder.
-    static void remove_leftovers(const Torrent& torrent);
-    /// Makes the place its own. The owners before it stop.
-    void take_over_place(Torrent& torrent);
-    /// From now on its complete content is to stay as it is.
-    void watch(Torrent& torrent, const manifest::Manifest& facts);
-    /// The same, where it is settled: complete, in its place, and not on its way to another.
-    void watch(Torrent& torrent);
-    /// Serves nothing of it until all of it was read again.
-    void doubt(Torrent& torrent, const std::string& seen);
-    /// False where the disk takes no note.
-    bool note_removal(Torrent& torrent);
-    /// Of a torrent that is in no swarm.
-    void remove_content(Torrent& torrent, const manifest::Manifest& facts) const;
-    /// Deletes what a torrent that was being removed left when the daemon was killed.
-    void finish_removals();
 
     client::Swarm& swarm_;
     StateStore& store_;
-    EngineOptions options_;
     Clock clock_;
-    SessionView session_;
     TorrentTable torrents_;
-    JoinQueue queue_;
+    JoinQueue queue_{torrents_};
     PromisedSpace space_;
     Traffic traffic_;
     StateHealth health_;
-    SessionState session_state_;
-    SessionLimits limits_;
-    TorrentViews views_;
-    StateSaver saver_;
-    ContentPlaces places_;
-    ContentRounds rounds_;
+    Removals removals_{store_};
+    SessionState session_state_{store_, health_, clock_};
+    SessionSettings settings_;
+    TorrentViews views_{torrents_, traffic_, store_, swarm_, clock_};
+    TorrentOutcomes outcomes_{queue_, space_, swarm_, views_};
+    StateSaver saver_{torrents_, store_, health_, swarm_, outcomes_.guard(), clock_};
+    ContentPlaces places_{torrents_, store_, saver_, swarm_};
+    StagingPool staging_{saver_, queue_};
     WebSeedRounds web_seeds_;
-    Removals removals_;
-    PeerLookup lookup_;
-    client::FileJobs copies_;  ///< of older versions, and moves that were killed; by the torrent's number
+    TorrentUpkeep upkeep_;
+    TorrentStarter starter_;
+    TorrentRegistry registry_;
+    ContentMover mover_;
+    ContentDelivery delivery_;
+    ContentVerifier verifier_;
+    ContentRounds rounds_;
     std::int64_t ticks_ = 0;
-    std::set<TorrentNumber> wanting_peers_;  ///< these do not wait for their turn among the idle ones
-    TorrentNumber looked_after_ = 0;         ///< the last one that had its turn
-    std::int64_t next_activity_ = 0;         ///< the tick from which on the swarm is asked for news again
-    /// Hidden folders of what was delivered, until the state has been flushed.
-    std::vector<std::unique_ptr<client::StagingFolder>> delivered_;
-    /// The same after that, for the torrents that wait for their turn. A daemon that is killed finds each by
-    /// the torrent that it was made for: so there are none when one is removed or leaves its folder.
-    std::vector<std::unique_ptr<client::StagingFolder>> spares_;
-    std::vector<TorrentNumber>* added_together_ = nullptr;  ///< in add_together(): those that it has to save
-    std::vector<TorrentNotice> notices_;
-    std::vector<Endpoint> listening_;
+    std::int64_t next_activity_ = 0;  ///< the first tick at which the swarm is asked for activity again
+    std::optional<std::uint16_t> peer_port_;  ///< of the first address that the swarm listens on
     bool close_requested_ = false;
 };
 

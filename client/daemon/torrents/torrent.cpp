@@ -3,19 +3,35 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/daemon/torrents/manifest_files.hpp"
+#include "client/content/existing_content.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 
 namespace fs = std::filesystem;
-using client::TorrentActivity;
+
+void Torrent::clear_error() {
+    trouble = TroubleKind::kNone;
+    trouble_text.clear();
+}
+
+void Torrent::choose_place(const std::string& name) {
+    record.staged = !is_source() && !client::is_there(fs::path(record.folder) / name);
+}
+
+bool Torrent::await_flush() {
+    if (!is<Settled>() && !is<Flushing>()) return false;
+    work = Flushing{};
+    ++flushes;
+    return true;
+}
 
 bool Torrent::wants(std::size_t file) const {
-    return file >= record.file_choices.size() || record.file_choices[file] >= -1;
+    return file >= record.file_choices.size() || record.file_choices[file] > kUnwanted;
 }
 
 bool Torrent::wants_all() const {
-    return std::none_of(record.file_choices.begin(), record.file_choices.end(), is_unwanted);
+    return std::ranges::find(record.file_choices, kUnwanted) == record.file_choices.end();
 }
 
 manifest::Match Torrent::match() const {
@@ -45,18 +61,16 @@ bool Torrent::awaits_files() const {
 }
 
 bool Torrent::checking() const {
-    return swarm_id != 0 && (activity.state == TorrentActivity::State::kChecking ||
-                             activity.state == TorrentActivity::State::kCheckWaiting);
+    return swarm_id != 0 && (activity.state == State::kChecking || activity.state == State::kCheckWaiting);
 }
 
 bool Torrent::wants_peers() const {
-    using State = TorrentActivity::State;
     return swarm_id != 0 && record.started && !activity.paused && !joining() && !record.foreign &&
            (activity.state == State::kMetadata || activity.state == State::kDownloading);
 }
 
 bool Torrent::complete() const {
-    return activity.state == TorrentActivity::State::kFinished;
+    return activity.state == State::kFinished;
 }
 
 fs::path Torrent::place() const {
@@ -114,6 +128,47 @@ TorrentRecord Torrent::as_saved(std::int64_t now) const {
 void Torrent::end_run(std::int64_t now) {
     record = as_saved(now);
     activity.downloaded = activity.uploaded = activity.failed = 0;
+}
+
+void request_flush(client::Swarm& swarm, Torrent& torrent) {
+    if (torrent.await_flush()) swarm.flush(torrent.swarm_id);
+}
+
+std::optional<manifest::Manifest> facts_of(const StateStore& store, const Torrent& torrent) {
+    try {
+        const auto bytes = store.manifest(torrent.number());
+        if (bytes) return manifest::parse_manifest(*bytes, torrent.record.name);
+    } catch (const Error&) {
+        // Damaged since it was loaded. Who lists all torrents still gets the others, and the next start sets
+        // it aside.
+    }
+    return std::nullopt;
+}
+
+std::uint32_t count_files(const manifest::Manifest& facts) {
+    return static_cast<std::uint32_t>(std::ranges::count(facts.files, false, &manifest::FileEntry::pad));
+}
+
+bool apply_file_choices(const TorrentChange& change, std::uint32_t files, std::vector<std::int8_t>& choices) {
+    if (change.wanted.empty() && change.priorities.empty()) return false;
+    choices.resize(files, 0);
+    for (const auto& [file, wanted] : change.wanted) {
+        if (!wanted) choices.at(file) = kUnwanted;
+        if (wanted && choices.at(file) == kUnwanted) choices.at(file) = 0;
+    }
+    for (const auto& [file, priority] : change.priorities)
+        if (choices.at(file) != kUnwanted) choices.at(file) = static_cast<std::int8_t>(priority);
+    return true;
+}
+
+manifest::Manifest wanted_part(manifest::Manifest facts, const Torrent& torrent) {
+    std::vector<manifest::FileEntry> wanted;
+    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        if (torrent.wants(number)) wanted.push_back(file);
+    });
+    if (wanted.size() < count_files(facts)) facts.tree_entries.clear();
+    facts.files = std::move(wanted);
+    return facts;
 }
 
 }  // namespace shoal::daemon

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -12,15 +13,22 @@
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/content_watch.hpp"
 #include "client/content/staging_folder.hpp"
-#include "client/daemon/api/torrent_view.hpp"
+#include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "client/swarm/reannounce_rule.hpp"
-#include "client/swarm/torrent_activity.hpp"
+#include "client/swarm/swarm.hpp"
 #include "client/webseed/web_seeds.hpp"
+#include "common/base/log.hpp"
+#include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
 
 namespace shoal::daemon {
+
+using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
+
+/// In TorrentRecord::file_choices.
+inline constexpr std::int8_t kUnwanted = -2;
 
 /// Has the swarm looked at what lies in the files? Until then its activity does not tell of them.
 ///
@@ -60,6 +68,7 @@ struct Delivering {
     std::vector<bool> placed;      ///< as record.placed, once it is over
     std::size_t files = 0;         ///< that the swarm has still to call by their final names
     bool choices_changed = false;  ///< meanwhile
+    std::unique_ptr<const manifest::Manifest> facts;  ///< null unless the delivery has parsed it
 };
 /// The user wants it in another folder, record.moving_to.
 struct Relocating {
@@ -94,10 +103,11 @@ struct SeenToChange {
 using Question = std::variant<std::monostate, AskedByUser, SeenToChange>;
 
 /// One torrent of the daemon: what is saved of it, what the swarm says of it, and what is under way.
-/// TorrentTable has them all; SwarmEngine changes them. `record.have` and `record.swarm_state` are empty
-/// while the torrent runs: the swarm has them, and tells them when they are to be saved. It is a record with
-/// many fields, and functions that only read them; what changes them is in the steps of SwarmEngine.
+/// TorrentTable has them all; the parts of SwarmEngine change them. `record.have` and `record.swarm_state`
+/// are empty while the torrent runs: the swarm has them, and tells them when they are to be saved.
 struct Torrent {
+    using State = client::TorrentActivity::State;
+
     TorrentRecord record;
     client::TorrentId swarm_id = 0;
     client::TorrentActivity activity;
@@ -134,6 +144,15 @@ struct Torrent {
     std::map<std::string, TrackerTime> tracker_times;  ///< by URL; of those that were heard of
 
     [[nodiscard]] TorrentNumber number() const { return record.number; }
+    [[nodiscard]] log::Field log_id() const { return {"id", std::to_string(record.number)}; }
+    [[nodiscard]] log::Field log_name() const { return {"torrent", record.name}; }
+    void clear_error();
+    /// Sets `record.staged`: new content is downloaded beside its path, and existing content is checked
+    /// there.
+    void choose_place(const std::string& name);
+    /// Counts a flush that the swarm will answer. Returns false if content is moving, which is flushed
+    /// afterwards.
+    bool await_flush();
     template <typename Kind>
     [[nodiscard]] bool is() const {
         return std::holds_alternative<Kind>(work);
@@ -181,5 +200,27 @@ struct Torrent {
 
 /// Runs a step of one torrent. What the step throws becomes that torrent's error, and nobody else's.
 using TorrentGuard = std::function<void(Torrent&, const std::function<void()>&)>;
+
+/// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
+void request_flush(client::Swarm& swarm, Torrent& torrent);
+
+/// Parses the stored manifest. Returns nothing if there is none or it is damaged.
+std::optional<manifest::Manifest> facts_of(const StateStore& store, const Torrent& torrent);
+
+/// Calls `visit` with the number and the entry of each file. Padding has no number.
+template <typename Visit>
+void for_each_file(const manifest::Manifest& facts, const Visit& visit) {
+    std::uint32_t number = 0;
+    for (const manifest::FileEntry& file : facts.files)
+        if (!file.pad) visit(number++, file);
+}
+
+std::uint32_t count_files(const manifest::Manifest& facts);
+
+/// Applies the file choices of `change` to `choices`. Returns whether it has any.
+bool apply_file_choices(const TorrentChange& change, std::uint32_t files, std::vector<std::int8_t>& choices);
+
+/// Returns the manifest with only the files that the torrent wants.
+manifest::Manifest wanted_part(manifest::Manifest facts, const Torrent& torrent);
 
 }  // namespace shoal::daemon

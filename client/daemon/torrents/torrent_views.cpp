@@ -3,10 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/daemon/torrents/manifest_files.hpp"
-#include "client/daemon/torrents/torrent_facts.hpp"
 #include "client/swarm/slow_reason.hpp"
-#include "client/swarm/swarm.hpp"
 #include "common/base/error.hpp"
 #include "manifest/manifest.hpp"
 
@@ -28,16 +25,6 @@ TorrentState state_of(const Torrent& torrent) {
     return queued ? TorrentState::kDownloadWaiting : TorrentState::kDownloading;
 }
 
-PeerView::Source source_of(const client::PeerDetail& peer) {
-    if (peer.incoming) return PeerView::Source::kIncoming;
-    if (peer.from_tracker) return PeerView::Source::kTracker;
-    if (peer.from_dht) return PeerView::Source::kDht;
-    if (peer.from_pex) return PeerView::Source::kPex;
-    if (peer.from_lsd) return PeerView::Source::kLsd;
-    if (peer.from_resume_data) return PeerView::Source::kResume;
-    return PeerView::Source::kOther;
-}
-
 }  // namespace
 
 TorrentViews::TorrentViews(const TorrentTable& torrents, const Traffic& traffic, const StateStore& store,
@@ -46,18 +33,13 @@ TorrentViews::TorrentViews(const TorrentTable& torrents, const Traffic& traffic,
 
 TorrentView TorrentViews::view(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
-    const TorrentRecord& record = torrent.record;
     const TorrentActivity& activity = torrent.activity;
     TorrentView view;
-    view.number = record.number;
-    view.hash = record.hash;
-    view.name = record.name;
-    view.folder = record.folder;
+    static_cast<TorrentProperties&>(view) = torrent.record;
     view.state = state_of(torrent);
     view.check_progress = activity.check_progress;
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
-    view.goal_met = record.goal_met;
     view.size = torrent.size;
     view.size_wanted = activity.wanted;
     view.have_verified = activity.done;
@@ -82,24 +64,18 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
             if (peer.rate_up > 0) ++view.peers_receiving;
         }
     }
-    view.role = torrent.record.role;
-    view.displaced = torrent.record.displaced;
     view.trouble = torrent.trouble;
     if (torrent.trouble == TroubleKind::kLocal)
         view.trouble_reason = torrent.trouble_reason;
     else if (torrent.trouble != TroubleKind::kNone)
         view.trouble_reason = TroubleReason::kTracker;
     view.trouble_text = torrent.trouble_text;
-    view.added_at = record.added_at;
     view.started_at = torrent.started_at;
-    view.done_at = record.done_at;
-    view.active_at = record.active_at;
     view.edited_at = torrent.edited_at;
     view.seconds_seeding = torrent.seconds_seeding(clock_());
     view.seconds_downloading = torrent.seconds_downloading(clock_());
     view.stalled = view.state == TorrentState::kDownloading && view.rate_down == 0 &&
                    clock_() - std::max(view.active_at, view.started_at) > kStalledSeconds;
-    view.settings = record.settings;
     return view;
 }
 
@@ -125,46 +101,21 @@ std::vector<FileView> TorrentViews::files(TorrentNumber number) const {
     if (!facts) return files;
     const std::vector<std::uint64_t> progress =
         torrent.swarm_id == 0 ? std::vector<std::uint64_t>{} : swarm_.file_progress(torrent.swarm_id);
-    for (const manifest::FileEntry& from : facts->files) {
-        if (from.pad) continue;
-        const std::size_t i = files.size();
-        FileView file;
-        file.path = facts->single_file ? facts->name : facts->name + "/" + from.path;
-        file.size = from.size;
+    for_each_file(*facts, [&](std::uint32_t i, const manifest::FileEntry& entry) {
+        FileView& file = files.emplace_back();
+        file.path = facts->single_file ? facts->name : facts->name + "/" + entry.path;
+        file.size = entry.size;
         if (i < progress.size()) file.have = progress[i];
-        if (i < torrent.record.file_choices.size()) {
-            const std::int8_t choice = torrent.record.file_choices[i];
-            file.wanted = choice != kUnwanted;
-            if (file.wanted) file.priority = static_cast<FilePriority>(choice);
-        }
-        files.push_back(std::move(file));
-    }
+        file.wanted = torrent.wants(i);
+        if (file.wanted && i < torrent.record.file_choices.size())
+            file.priority = static_cast<FilePriority>(torrent.record.file_choices[i]);
+    });
     return files;
 }
 
 std::vector<PeerView> TorrentViews::peers(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
-    std::vector<PeerView> views;
-    if (torrent.swarm_id == 0) return views;
-    for (const client::PeerDetail& peer : swarm_.peer_details(torrent.swarm_id)) {
-        PeerView view;
-        view.address = peer.endpoint.address.to_string();
-        view.port = peer.endpoint.port;
-        view.client = peer.client;
-        view.progress = peer.progress;
-        view.rate_to_us = peer.rate_down;
-        view.rate_to_peer = peer.rate_up;
-        view.we_choke = peer.we_choke;
-        view.we_are_interested = peer.we_are_interested;
-        view.peer_chokes = peer.peer_chokes;
-        view.peer_is_interested = peer.peer_is_interested;
-        view.incoming = peer.incoming;
-        view.encrypted = peer.encrypted;
-        view.utp = peer.utp;
-        view.source = source_of(peer);
-        views.push_back(std::move(view));
-    }
-    return views;
+    return torrent.swarm_id == 0 ? std::vector<PeerView>() : swarm_.peer_details(torrent.swarm_id);
 }
 
 std::vector<TrackerView> TorrentViews::trackers(TorrentNumber number) const {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <vector>
 
 #include "client/daemon/api/torrent_view.hpp"
@@ -9,17 +8,11 @@
 #include "client/daemon/torrents/torrent_table.hpp"
 #include "client/daemon/torrents/traffic.hpp"
 
-namespace shoal::client {
-class Swarm;
-}
-
 namespace shoal::daemon {
 
 /// What the daemon shows of its torrents. Each throws Error for a number that no torrent has.
 class TorrentViews {
   public:
-    using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
-
     TorrentViews(const TorrentTable& torrents, const Traffic& traffic, const StateStore& store,
                  const client::Swarm& swarm, Clock clock);
 

@@ -7,8 +7,6 @@
 #include <utility>
 
 #include "client/daemon/torrents/torrent.hpp"
-#include "client/daemon/torrents/torrent_facts.hpp"
-#include "client/swarm/swarm.hpp"
 #include "client/webseed/web_seeds.hpp"
 #include "common/base/log.hpp"
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <set>
 
 #include "client/daemon/state/state_store.hpp"
@@ -9,17 +8,11 @@
 #include "client/swarm/events.hpp"
 #include "client/webseed/web_seed_watch.hpp"
 
-namespace shoal::client {
-class Swarm;
-}
-
 namespace shoal::daemon {
 
 /// Looks at the web seeds of what is to be downloaded, and has those asked that can be (BEP 19).
 class WebSeedRounds {
   public:
-    using Clock = std::function<std::int64_t()>;  ///< in seconds; only differences count
-
     /// @param rules  where web seeds may be asked
     WebSeedRounds(TorrentTable& torrents, const StateStore& store, client::Swarm& swarm, webseed::Rules rules,
                   TorrentGuard guard, Clock clock);

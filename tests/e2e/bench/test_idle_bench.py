@@ -39,8 +39,8 @@ class Idle(unittest.TestCase):
             done = run([sys.executable, BENCH, "--client", "shoal", "--torrents", "20", "--parts", "--dir", folder, "--json", report])
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             [row] = json.loads(report.read_text())["rows"]
-        self.assertGreater(row["parts"]["daemon::SwarmEngine::load_one"], 0)
-        self.assertIn("| daemon::SwarmEngine::load_one ", done.stdout)
+        self.assertGreater(row["parts"]["daemon::TorrentRegistry::load_one"], 0)
+        self.assertIn("| daemon::TorrentRegistry::load_one ", done.stdout)
 
 
 if __name__ == "__main__":

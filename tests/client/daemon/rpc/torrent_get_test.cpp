@@ -152,12 +152,10 @@ TEST(TorrentGet, ShowsFilesPeersAndTrackers) {
     torrent.files = {{"one/a", 10, 5, true, FilePriority::kHigh},
                      {"one/b", 0, 0, false, FilePriority::kNormal}};
     PeerView peer;
-    peer.address = "10.0.0.1";
-    peer.port = 6881;
-    peer.rate_to_us = 7;
+    peer.endpoint = Endpoint::parse("10.0.0.1:6881").value();
+    peer.rate_down = 7;
     peer.peer_is_interested = true;
     peer.incoming = true;
-    peer.source = PeerView::Source::kIncoming;
     torrent.peers = {peer};
     TrackerView tracker;
     tracker.announce = "http://t.example:6969/announce/secret";

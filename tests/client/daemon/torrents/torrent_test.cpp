@@ -37,8 +37,8 @@ TEST(Torrent, OwnsItsPlaceUnlessTheContentIsElsewhereOrSomebodyElses) {
     EXPECT_FALSE(torrent.owns_place());
     torrent.has_metadata = true;
     EXPECT_TRUE(torrent.owns_place());
-    for (bool TorrentRecord::*const flag :
-         {&TorrentRecord::staged, &TorrentRecord::foreign, &TorrentRecord::displaced}) {
+    for (bool TorrentRecord::*const flag : std::initializer_list<bool TorrentRecord::*>{
+             &TorrentRecord::staged, &TorrentRecord::foreign, &TorrentRecord::displaced}) {
         torrent.record.*flag = true;
         EXPECT_FALSE(torrent.owns_place());
         torrent.record.*flag = false;

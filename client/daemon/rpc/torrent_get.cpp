@@ -1,17 +1,49 @@
-#include "client/daemon/rpc/torrent_fields.hpp"
-
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <unordered_map>
 
-#include "client/daemon/rpc/field_source.hpp"
+#include "client/daemon/api/bit_field.hpp"
+#include "client/daemon/rpc/arguments.hpp"
+#include "client/daemon/rpc/methods.hpp"
 #include "client/daemon/rpc/torrent_lists.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 using nlohmann::json;
+
+/// One torrent while its fields are written: asks the engine for each part once, and only when a field needs
+/// it.
+class FieldSource {
+  public:
+    FieldSource(const Engine& engine, TorrentNumber torrent)
+        : engine_(engine), torrent_(torrent), view_(engine.view(torrent)) {}
+
+    [[nodiscard]] const Engine& engine() const { return engine_; }
+    [[nodiscard]] const TorrentView& view() const { return view_; }
+    const TorrentDetail& detail() { return once(detail_, &Engine::detail); }
+    const std::vector<FileView>& files() { return once(files_, &Engine::files); }
+    const std::vector<PeerView>& peers() { return once(peers_, &Engine::peers); }
+    const std::vector<TrackerView>& trackers() { return once(trackers_, &Engine::trackers); }
+
+  private:
+    template <typename Part>
+    const Part& once(std::optional<Part>& part, Part (Engine::*ask)(TorrentNumber) const) {
+        if (!part) part = (engine_.*ask)(torrent_);
+        return *part;
+    }
+
+    const Engine& engine_;
+    TorrentNumber torrent_;
+    TorrentView view_;
+    std::optional<TorrentDetail> detail_;
+    std::optional<std::vector<FileView>> files_;
+    std::optional<std::vector<PeerView>> peers_;
+    std::optional<std::vector<TrackerView>> trackers_;
+};
+
 using Getter = json (*)(FieldSource&);
 
 constexpr std::int64_t kNoEta = -1;       // TR_ETA_NOT_AVAIL
@@ -67,13 +99,34 @@ json web_seed_states(const TorrentDetail& detail) {
 
 /// Our own field: Transmission has no word for it, and clients only get what they ask for.
 json slow_json(FieldSource& s) {
-    const SlowView slow = s.slow();
+    const SlowView slow = s.engine().slow(s.view().number);
     if (slow.cause.empty()) return nullptr;
     return {{"cause", slow.cause}, {"why", slow.why}};
 }
 
-json file_count(FieldSource& s) {
-    return s.view().files;
+/// The field that lists `kElement` of each file.
+template <json (*kElement)(const FileView&)>
+json file_list(FieldSource& s) {
+    json list = json::array();
+    for (const FileView& file : s.files()) list.push_back(kElement(file));
+    return list;
+}
+
+json file_json(const FileView& file) {
+    return {{"bytesCompleted", file.have}, {"length", file.size}, {"name", file.path}};
+}
+
+json file_stat_json(const FileView& file) {
+    return {{"bytesCompleted", file.have}, {"wanted", file.wanted}, {"priority", number(file.priority)}};
+}
+
+json file_priority(const FileView& file) {
+    return number(file.priority);
+}
+
+/// Transmission answers numbers here, whatever its documentation calls them, and clients rely on it.
+json file_wanted(const FileView& file) {
+    return file.wanted ? 1 : 0;
 }
 
 const std::unordered_map<std::string_view, Getter>& getters() {
@@ -97,9 +150,9 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"errorString", [](FieldSource& s) -> json { return s.view().trouble_text; }},
         {"eta", [](FieldSource& s) -> json { return eta(s.view()); }},
         {"etaIdle", [](FieldSource&) -> json { return kNoEta; }},
-        {"file-count", file_count},
-        {"files", files_json},
-        {"fileStats", file_stats_json},
+        {"file-count", [](FieldSource& s) -> json { return s.view().files; }},
+        {"files", file_list<file_json>},
+        {"fileStats", file_list<file_stat_json>},
         {"group", [](FieldSource&) -> json { return ""; }},
         {"hashString", [](FieldSource& s) -> json { return s.view().hash; }},
         {"haveUnchecked", [](FieldSource& s) -> json { return s.view().have_unverified; }},
@@ -118,9 +171,9 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"metadataPercentComplete", [](FieldSource& s) -> json { return s.view().has_metadata ? 1.0 : 0.0; }},
         {"name", [](FieldSource& s) -> json { return s.view().name; }},
         {"peer-limit", [](FieldSource& s) -> json { return peer_limit(s); }},
-        {"peers", peers_json},
+        {"peers", [](FieldSource& s) { return peers_json(s.peers()); }},
         {"peersConnected", [](FieldSource& s) -> json { return s.view().peers; }},
-        {"peersFrom", peer_sources_json},
+        {"peersFrom", [](FieldSource& s) { return peer_sources_json(s.peers()); }},
         {"peersGettingFromUs", [](FieldSource& s) -> json { return s.view().peers_receiving; }},
         {"peersSendingToUs", [](FieldSource& s) -> json { return s.view().peers_sending; }},
         {"percentComplete",
@@ -133,10 +186,11 @@ const std::unordered_map<std::string_view, Getter>& getters() {
              return view.has_metadata ? share(view.size_wanted - view.left, view.size_wanted) : 0.0;
          }},
         {"pieceCount", [](FieldSource& s) -> json { return s.view().pieces; }},
-        {"pieces", pieces_json},
+        {"pieces",
+         [](FieldSource& s) -> json { return encode_bit_field(s.engine().pieces(s.view().number)); }},
         {"pieceSize", [](FieldSource& s) -> json { return s.view().piece_size; }},
         {"primary-mime-type", [](FieldSource&) -> json { return "application/octet-stream"; }},
-        {"priorities", priorities_json},
+        {"priorities", file_list<file_priority>},
         {"queuePosition", [](FieldSource& s) -> json { return s.view().number; }},
         {"rateDownload", [](FieldSource& s) -> json { return s.view().rate_down; }},
         {"rateUpload", [](FieldSource& s) -> json { return s.view().rate_up; }},
@@ -155,8 +209,8 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"torrentFile", [](FieldSource& s) -> json { return s.engine().torrent_file(s.view().number); }},
         {"totalSize", [](FieldSource& s) -> json { return s.view().size; }},
         {"trackerList", [](FieldSource& s) -> json { return tracker_list_text(s.trackers()); }},
-        {"trackers", trackers_json},
-        {"trackerStats", tracker_stats_json},
+        {"trackers", [](FieldSource& s) { return trackers_json(s.trackers(), false); }},
+        {"trackerStats", [](FieldSource& s) { return trackers_json(s.trackers(), true); }},
         {"uploadedEver", [](FieldSource& s) -> json { return s.view().uploaded; }},
         {"uploadLimit", [](FieldSource& s) { return kilobytes(s.view().settings.limit_up); }},
         {"uploadLimited", [](FieldSource& s) -> json { return s.view().settings.limited_up; }},
@@ -165,7 +219,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
              const TorrentView& view = s.view();
              return ratio(view.uploaded, view.downloaded > 0 ? view.downloaded : view.have_verified);
          }},
-        {"wanted", wanted_json},
+        {"wanted", file_list<file_wanted>},
         {"webseeds", [](FieldSource& s) -> json { return s.detail().web_seeds; }},
         {"shoalWebSeeds", [](FieldSource& s) { return web_seed_states(s.detail()); }},
         {"webseedsSendingToUs", [](FieldSource& s) -> json { return s.view().web_seeds_sending; }},
@@ -175,47 +229,32 @@ const std::unordered_map<std::string_view, Getter>& getters() {
 
 }  // namespace
 
-struct TorrentFields::Field {
-    std::string_view name;  ///< the table's own
-    Getter get;
-};
-
-TorrentFields::TorrentFields(const std::vector<std::string>& names) {
-    for (const std::string& name : names) {
+json torrent_get(Engine& engine, const json& arguments) {
+    const auto names = texts_argument(arguments, "fields");
+    if (!names) throw Error(ExitCode::kUsage, "fields", "missing");
+    std::vector<std::pair<std::string, Getter>> fields;
+    json head = json::array();  // the first row of a table
+    for (const std::string& name : *names) {
         const auto found = getters().find(name);
-        if (found != getters().end()) fields_.push_back({found->first, found->second});
+        if (found == getters().end()) continue;
+        fields.emplace_back(name, found->second);
+        head.push_back(name);
     }
-}
-
-TorrentFields::~TorrentFields() = default;
-
-json TorrentFields::as_object(const Engine& engine, TorrentNumber torrent) const {
-    FieldSource source(engine, torrent);
-    json object = json::object();
-    for (const Field& field : fields_) object[std::string(field.name)] = field.get(source);
-    return object;
-}
-
-json TorrentFields::table_head() const {
-    json row = json::array();
-    for (const Field& field : fields_) row.push_back(field.name);
-    return row;
-}
-
-json TorrentFields::as_row(const Engine& engine, TorrentNumber torrent) const {
-    FieldSource source(engine, torrent);
-    json row = json::array();
-    for (const Field& field : fields_) row.push_back(field.get(source));
-    return row;
-}
-
-std::string tracker_list_text(const std::vector<TrackerView>& trackers) {
-    std::string text;
-    for (std::size_t i = 0; i < trackers.size(); ++i) {
-        if (i > 0) text += trackers[i].tier != trackers[i - 1].tier ? "\n\n" : "\n";
-        text += trackers[i].announce;
+    const std::string format = text_argument(arguments, "format").value_or("objects");
+    if (format != "objects" && format != "table")
+        throw Error(ExitCode::kUsage, "format", "must be 'objects' or 'table'");
+    const bool table = format == "table";
+    const Selection selection = select_torrents(engine, arguments);
+    json answer{{"torrents", json::array()}};
+    json& torrents = answer["torrents"];
+    if (table) torrents.push_back(std::move(head));
+    for (const TorrentNumber torrent : selection.torrents) {
+        FieldSource source(engine, torrent);
+        json& row = torrents.emplace_back(table ? json::array() : json::object());
+        for (const auto& [name, get] : fields) (table ? row.emplace_back() : row[name]) = get(source);
     }
-    return text;
+    if (selection.recently_active) answer["removed"] = engine.recently_removed();
+    return answer;
 }
 
 }  // namespace shoal::daemon

@@ -1,0 +1,132 @@
+#include "client/daemon/torrents/content_mover.hpp"
+
+#include <cerrno>
+#include <utility>
+
+#include "client/content/existing_content.hpp"
+#include "client/content/finish_move.hpp"
+#include "client/content/finish_tree.hpp"
+#include "client/daemon/api/directories.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+
+}  // namespace
+
+ContentMover::ContentMover(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
+                           ContentPlaces& places, StagingPool& staging, Removals& removals,
+                           TorrentStarter& starter, Clock clock)
+    : torrents_(torrents),
+      store_(store),
+      swarm_(swarm),
+      saver_(saver),
+      places_(places),
+      staging_(staging),
+      removals_(removals),
+      starter_(starter),
+      clock_(std::move(clock)) {}
+
+void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool move) {
+    if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
+        throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
+    if (const Torrent* const source = move && !torrent.record.staged ? places_.source_at(torrent) : nullptr)
+        throw source_is_read_only(*source);
+    const bool found_no_room = torrent.swarm_id == 0 && torrent.trouble == TroubleKind::kLocal &&
+                               torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
+    if (found_no_room && torrent.record.staged && move) {
+        // The swarm moves what there is. A stopped torrent needs no room to join it.
+        torrent.record.started = false;
+        starter_.join(torrent);
+    }
+    if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced && !torrent.is_source()))
+        throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
+    if (torrent.record.displaced && move)
+        throw Error(ExitCode::kUsage, torrent.place().string(), "is not its content any more",
+                    "move the torrent without its content");
+    if (const fs::path place = fs::path(folder) / torrent.record.name;
+        torrent.is_source() && !client::is_there(place))
+        throw file_error(place.string(), ENOENT);
+    const std::string made = client::first_missing(folder).string();
+    make_directories(folder);
+    if (torrent.record.staged && !move)
+        throw Error(ExitCode::kUsage, torrent.record.name, "is still being downloaded",
+                    "wait until it is done");
+    torrent.edited_at = clock_();
+    staging_.remove_spares();
+    if (!move) {
+        starter_.leave(torrent);
+        if (std::exchange(torrent.record.displaced, false) || torrent.is_source()) torrent.clear_error();
+        torrent.record.folder = folder;
+        torrents_.place_changed(torrent);
+        torrent.record.made_folder = made;
+        torrent.record.placed.clear();
+        torrent.staging.reset();
+        torrent.choose_place(torrent.record.name);
+        // At once, and without the bits: nobody knows yet what is there.
+        saver_.write_without_pieces(torrent);
+        return starter_.join(torrent);
+    }
+    if (const fs::path place = fs::path(folder) / torrent.record.name; client::is_there(place))
+        throw Error(ExitCode::kUsage, place.string(), "is there already", "move it away");
+    Relocating relocating{made, nullptr};
+    if (torrent.staging) {
+        relocating.staging = std::make_unique<client::StagingFolder>(folder, torrent.record.hash);
+        relocating.staging->open();
+    }
+    const fs::path target = torrent.record.staged ? relocating.staging->session_folder() : fs::path(folder);
+    torrent.watch.reset();
+    // Before it begins: a daemon that is killed on the way looks in both folders.
+    torrent.record.moving_to = folder;
+    saver_.write(torrent);
+    staging_.flush_state();
+    torrent.work = std::move(relocating);
+    swarm_.move(torrent.swarm_id, target);
+}
+
+void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::path& folder) {
+    TorrentRecord& record = torrent.record;
+    move_tree_entries(torrent, record.moving_to);
+    client::sync_move(record.folder, record.moving_to);
+    removals_.leave_made_folders(record.folder, record.made_folder);
+    record.folder = std::exchange(record.moving_to, {});
+    record.made_folder = std::move(move.made_folder);
+    log::info("content moved", {torrent.log_name(), {"folder", folder.string()}});
+    // At once: a daemon that is killed now must not look where it was.
+    torrents_.place_changed(torrent);
+    saver_.write(torrent);
+    staging_.flush_state();
+    StagingPool::drop(torrent);
+    torrent.staging = std::move(move.staging);
+    // Content may have become complete during the move.
+    const bool unfinished = record.staged || torrent.awaits_files() || record.done_at == 0;
+    if (unfinished && places_.has_all_wanted(torrent)) request_flush(swarm_, torrent);
+}
+
+void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure) {
+    torrent.work = Settled{};
+    TorrentRecord& record = torrent.record;
+    const std::string to = std::exchange(record.moving_to, {});
+    if (!failure) {
+        move_tree_entries(torrent, to);
+        torrent.hidden_folder().remove_leftovers();
+        removals_.leave_made_folders(record.folder, std::exchange(record.made_folder, {}));
+        record.folder = to;
+    }
+    // Nobody watched it on its way: all of it is read again.
+    record.have = {};
+    record.content_mark = 0;
+    torrents_.place_changed(torrent);
+    store_.save(record);
+    starter_.join(torrent);
+    if (failure) std::rethrow_exception(failure);
+}
+
+void ContentMover::move_tree_entries(const Torrent& torrent, const std::string& folder) const {
+    if (torrent.record.staged || !torrent.record.placed.empty()) return;
+    if (const auto facts = facts_of(store_, torrent))
+        client::move_tree_entries(*facts, torrent.place(), fs::path(folder) / torrent.record.name);
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <exception>
+#include <string>
+
+#include "client/daemon/torrents/removals.hpp"
+#include "client/daemon/torrents/torrent_starter.hpp"
+
+namespace shoal::daemon {
+
+/// Gives a torrent another directory at the user's request.
+class ContentMover {
+  public:
+    ContentMover(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
+                 ContentPlaces& places, StagingPool& staging, Removals& removals, TorrentStarter& starter,
+                 Clock clock);
+
+    /// See Engine::relocate().
+    void relocate(Torrent& torrent, const std::string& folder, bool move);
+    /// The swarm has moved the files to `folder`.
+    void content_moved(Torrent& torrent, Relocating& move, const std::filesystem::path& folder);
+    /// Takes the result of a FinishingMove torrent's job.
+    void resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure);
+
+  private:
+    /// Completes a move to `folder` with the links and empty directories that the swarm does not know.
+    void move_tree_entries(const Torrent& torrent, const std::string& folder) const;
+
+    TorrentTable& torrents_;
+    StateStore& store_;
+    client::Swarm& swarm_;
+    StateSaver& saver_;
+    ContentPlaces& places_;
+    StagingPool& staging_;
+    Removals& removals_;
+    TorrentStarter& starter_;
+    Clock clock_;
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,137 @@
+#include "client/daemon/torrents/content_verifier.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace shoal::daemon {
+namespace {
+
+std::string source_changed(const Torrent& torrent, const std::string& difference) {
+    return fmt::format(
+        "the published source {} has changed{}{}. Restore it and resume the torrent, or publish "
+        "a copy of the same content",
+        torrent.place().string(), difference.empty() ? "" : ": ", difference);
+}
+
+}  // namespace
+
+ContentVerifier::ContentVerifier(StateStore& store, client::Swarm& swarm, StateSaver& saver,
+                                 ContentPlaces& places, TorrentOutcomes& outcomes, TorrentStarter& starter,
+                                 ContentDelivery& delivery)
+    : store_(store),
+      swarm_(swarm),
+      saver_(saver),
+      places_(places),
+      outcomes_(outcomes),
+      starter_(starter),
+      delivery_(delivery) {}
+
+void ContentVerifier::verify(Torrent& torrent) {
+    if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
+    if (torrent.preparing()) return;                               // all of it is looked at after that
+    if (torrent.record.displaced) return starter_.start(torrent);  // which looks at all of it first
+    if (torrent.swarm_id == 0) starter_.join(torrent);
+    if (torrent.swarm_id == 0) return;
+    if (!torrent.record.foreign && (!torrent.record.staged || places_.find_link(torrent))) {
+        // What turns out to be other content is somebody's: it is said, and not written over.
+        torrent.record.foreign = true;
+        torrent.question = AskedByUser{};
+        swarm_.hold(torrent.swarm_id);
+    }
+    if (torrent.joining())
+        torrent.look = Look::kJoiningToVerify;
+    else
+        recheck(torrent);
+    // From now on: what is saved before the swarm says so must not be the bits of a check that has not begun.
+    // A stopped torrent waits with it until it is started.
+    if (torrent.record.started) torrent.activity.state = Torrent::State::kCheckWaiting;
+    saver_.touch_soon(torrent);
+}
+
+void ContentVerifier::recheck(Torrent& torrent) {
+    torrent.look = Look::kAgain;
+    swarm_.recheck(torrent.swarm_id);
+}
+
+void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen) {
+    log::warning("content changed while it was served",
+                 {torrent.log_id(), torrent.log_name(), {"seen", seen}});
+    torrent.watch.reset();
+    torrent.question = SeenToChange{seen};
+    torrent.record.foreign = true;
+    swarm_.hold(torrent.swarm_id);
+    recheck(torrent);
+    torrent.activity.state = Torrent::State::kCheckWaiting;
+    saver_.touch_soon(torrent);
+}
+
+void ContentVerifier::content_touched(Torrent& torrent) {
+    const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
+    if (const std::string differs = release ? places_.difference(torrent) : ""; !differs.empty())
+        return content_changed(torrent, differs);
+    torrent.watch.reset();
+    places_.watch(torrent);
+}
+
+void ContentVerifier::evaluate_check(Torrent& torrent) {
+    const bool known = torrent.complete() || torrent.activity.state == Torrent::State::kDownloading;
+    if (!known) return;
+    const std::string differs = torrent.complete() ? places_.difference(torrent) : "";
+    const Question question = std::exchange(torrent.question, {});
+    const auto* const change = std::get_if<SeenToChange>(&question);
+    if (torrent.complete() && differs.empty()) {
+        // What was asked for when it was added is settled.
+        torrent.record.foreign = torrent.record.replaces = false;
+        torrent.record.reuse.clear();
+        if (change != nullptr)
+            log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
+        if (const Torrent* const owner = places_.other_owner(torrent))
+            log::info("content is the same as another torrent's",
+                      {{"path", torrent.place().string()},
+                       torrent.log_id(),
+                       {"other", std::to_string(owner->record.number)}});
+        swarm_.approve(torrent.swarm_id);
+        if (torrent.awaits_files())
+            request_flush(swarm_, torrent);
+        else if (!torrent.record.staged)
+            StagingPool::remove_leftovers(torrent);
+        return saver_.touch(torrent);
+    }
+    if (torrent.is_source())
+        return outcomes_.fail(torrent, TroubleReason::kContentChanged,
+                              source_changed(torrent, change != nullptr ? change->what : differs));
+    if (differs.empty() && places_.only_lacks_files(torrent)) {
+        torrent.record.foreign = false;
+        delivery_.choices_changed(torrent);
+        swarm_.approve(torrent.swarm_id);
+        return saver_.touch(torrent);
+    }
+    if (torrent.record.replaces && !places_.find_link(torrent)) return starter_.begin_update(torrent);
+    if (const Torrent* const owner = places_.other_owner(torrent)) {
+        return outcomes_.fail(
+            torrent, TroubleReason::kPlaceTaken,
+            fmt::format("{} is the content of torrent {} ({}): start this one again to "
+                        "have it take the place over when it is complete, which stops that one",
+                        torrent.place().string(), owner->record.number, owner->record.name));
+    }
+    if (change != nullptr)
+        return outcomes_.fail(
+            torrent, TroubleReason::kContentChanged,
+            fmt::format("content changed: {}. Put the old content back, or start the torrent again to "
+                        "have what is there replaced when that is complete",
+                        differs.empty() ? change->what : differs));
+    // Somebody else's file under our name: only the user can say that it may be overwritten.
+    outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
+                   fmt::format("{} is there already, with other content{}: move it away, or start the "
+                               "torrent again to have it replaced when that is complete",
+                               torrent.content_path().string(), differs.empty() ? "" : " (" + differs + ")"));
+}
+
+void ContentVerifier::joined(Torrent& torrent) {
+    const Look before = std::exchange(torrent.look, Look::kOver);
+    // Where it did not believe what was saved, it checks everything anyway.
+    if (before == Look::kJoiningToVerify && !torrent.checking()) verify(torrent);
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <string>
+
+#include "client/daemon/torrents/content_delivery.hpp"
+
+namespace shoal::daemon {
+
+/// Has the swarm check content that may not be the torrent's own, and acts on the result. See Look and
+/// Question.
+class ContentVerifier {
+  public:
+    ContentVerifier(StateStore& store, client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
+                    TorrentOutcomes& outcomes, TorrentStarter& starter, ContentDelivery& delivery);
+
+    /// Carries out the user's request to verify a torrent.
+    void verify(Torrent& torrent);
+    /// Serves nothing until all of the content has been read again. `seen` describes the change.
+    void content_changed(Torrent& torrent, const std::string& seen);
+    /// See Engine::content_touched().
+    void content_touched(Torrent& torrent);
+    /// Once the check of foreign content has ended: accepts the content, replaces it, or fails the torrent.
+    void evaluate_check(Torrent& torrent);
+    /// The swarm has looked at the files of a joining torrent. Starts a check that had to wait for that.
+    void joined(Torrent& torrent);
+
+  private:
+    void recheck(Torrent& torrent);
+
+    StateStore& store_;
+    client::Swarm& swarm_;
+    StateSaver& saver_;
+    ContentPlaces& places_;
+    TorrentOutcomes& outcomes_;
+    TorrentStarter& starter_;
+    ContentDelivery& delivery_;
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,47 @@
+#include "client/daemon/torrents/torrent_outcomes.hpp"
+
+#include <exception>
+
+namespace shoal::daemon {
+
+TorrentOutcomes::TorrentOutcomes(JoinQueue& queue, PromisedSpace& space, client::Swarm& swarm,
+                                 const TorrentViews& views)
+    : queue_(queue), space_(space), swarm_(swarm), views_(views) {}
+
+void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::string& text) {
+    // A full disk fails many writes at once.
+    if (torrent.trouble == TroubleKind::kLocal) return;
+    torrent.trouble = TroubleKind::kLocal;
+    torrent.trouble_reason = reason;
+    torrent.trouble_text = text;
+    queue_.over(torrent);
+    space_.release(torrent.number());
+    if (torrent.swarm_id != 0) swarm_.pause(torrent.swarm_id);
+    torrent.activity.paused = true;
+    log::error("torrent stopped", {torrent.log_id(), torrent.log_name(), {"why", text}});
+    notify(TorrentNotice::Kind::kError, torrent);
+}
+
+void TorrentOutcomes::guarded(Torrent& torrent, const std::function<void()>& step) {
+    try {
+        step();
+    } catch (const std::exception& failure) {
+        const std::string why = failure.what();
+        try {
+            fail(torrent, reason_of(failure), why);
+        } catch (const std::exception& another) {
+            log::error("torrent cannot be stopped",
+                       {torrent.log_id(), {"why", why}, {"and", another.what()}});
+        }
+    }
+}
+
+TorrentGuard TorrentOutcomes::guard() {
+    return [this](Torrent& torrent, const std::function<void()>& step) { guarded(torrent, step); };
+}
+
+void TorrentOutcomes::notify(TorrentNotice::Kind kind, const Torrent& torrent) {
+    notices_.push_back({kind, views_.view(torrent.number()), torrent.content_path()});
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,308 @@
+#include "client/daemon/torrents/torrent_registry.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "client/content/existing_content.hpp"
+#include "client/content/finish_tree.hpp"
+#include "client/content/remove_content.hpp"
+#include "client/daemon/api/directories.hpp"
+#include "client/daemon/torrents/legacy_upgrade.hpp"
+#include "client/source/magnet.hpp"
+#include "common/posix/sync_file_systems.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The system writes content out within half a minute or so; and as old may alive_at be.
+constexpr std::int64_t kWrittenOut = 120 + SessionState::kSaveEvery;
+
+/// Throws Error unless the request names complete files that the daemon can read and asks for no change to
+/// them.
+void require_servable(const AddRequest& request, const manifest::Manifest& manifest,
+                      const std::string& folder) {
+    if (request.replace || request.keep_old || !request.reuse.empty())
+        throw Error(ExitCode::kUsage, "source", "cannot be combined with replace, keep-old or reuse");
+    const std::filesystem::path path = std::filesystem::path(folder) / manifest.name;
+    if (const std::string differs = client::tree_difference(manifest, path, manifest::Match::kBytes);
+        !differs.empty())
+        throw Error(ExitCode::kFileSystem, path.string(), "cannot be served: " + differs);
+}
+
+/// Decides whether a torrent that the daemon has can stay when the same content is published from `folder`.
+bool already_serves(Torrent& torrent, const std::string& folder) {
+    const bool suits = torrent.record.role == TorrentRole::kRelease ||
+                       (torrent.is_source() && torrent.record.folder == folder);
+    return suits && torrent.complete() && torrent.owns_place() && torrent.trouble != TroubleKind::kLocal &&
+           torrent.watch && torrent.watch->changed(torrent.watch->files()).empty();
+}
+
+}  // namespace
+
+TorrentRegistry::TorrentRegistry(TorrentTable& torrents, StateStore& store, StateSaver& saver,
+                                 SessionState& session_state, const JoinQueue& queue, Traffic& traffic,
+                                 ContentPlaces& places, StagingPool& staging, Removals& removals,
+                                 TorrentOutcomes& outcomes, TorrentStarter& starter,
+                                 const SessionSettings& settings, Clock clock)
+    : torrents_(torrents),
+      store_(store),
+      saver_(saver),
+      session_state_(session_state),
+      queue_(queue),
+      traffic_(traffic),
+      places_(places),
+      staging_(staging),
+      removals_(removals),
+      outcomes_(outcomes),
+      starter_(starter),
+      settings_(settings),
+      clock_(std::move(clock)) {}
+
+void TorrentRegistry::load() {
+    store_.remove_orphans();
+    // State files are written through, content is not: where both ended with the machine, the state claims
+    // more than there may be.
+    const bool power_failed = session_state_.power_failed(settings_.options().boot);
+    // One at a time: what all of them hold for the swarm is more than what stays.
+    for (const TorrentNumber number : store_.torrents()) {
+        session_state_.number_is_taken(number);
+        load_one(number, power_failed);
+    }
+    for (const TorrentNumber number : torrents_.numbers())
+        if (Torrent& torrent = torrents_.at(number); torrent.record.removing) finish_removal(torrent);
+}
+
+bool TorrentRegistry::may_have_lost(const TorrentRecord& record) const {
+    const bool growing = record.staged || !record.placed.empty() || record.done_at == 0;
+    return growing || record.done_at + kWrittenOut >= session_state_.alive_at();
+}
+
+bool TorrentRegistry::sync_recent_content() {
+    std::vector<fs::path> folders;
+    for (const auto& [number, torrent] : torrents_)
+        if (may_have_lost(torrent->record)) folders.push_back(torrent->record.folder);
+    return sync_file_systems(folders);
+}
+
+void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
+    auto record = store_.load(number);
+    if (!record) return;  // set aside, and logged
+    if (power_failed && !record->have.empty() && may_have_lost(*record)) {
+        log::warning("content is read again, because the machine was started without a stop of the daemon",
+                     {{"id", std::to_string(number)}, {"torrent", record->name}});
+        record->have.clear();
+    }
+    auto torrent = std::make_unique<Torrent>();
+    torrent->record = std::move(*record);
+    Torrent& inserted = torrents_.insert(std::move(torrent));
+    // A torrent that fails here stays in the list with its trouble, so that nobody wonders where it went.
+    if (inserted.record.removing) return;
+    outcomes_.guarded(inserted, [&] {
+        torrents_.name_hashes(inserted, {inserted.record.hash});
+        std::string manifest_bytes;
+        try {
+            manifest_bytes = store_.manifest(number).value_or("");
+            if (!manifest_bytes.empty()) manifest::parse_manifest(manifest_bytes, inserted.record.name);
+        } catch (const Error& failure) {
+            store_.set_manifest_aside(number, failure.what());
+            // Where there is a magnet link, peers have the metadata.
+            if (inserted.record.magnet.empty()) throw;
+            manifest_bytes.clear();
+        }
+        upgrade_legacy_torrent(inserted, manifest_bytes, store_);
+        starter_.join_in_turn(inserted, manifest_bytes);
+    });
+}
+
+AddResult TorrentRegistry::add(const AddRequest& request) {
+    auto torrent = std::make_unique<Torrent>();
+    TorrentRecord& record = torrent->record;
+    std::string name;
+    std::vector<std::string> hashes;
+    std::uint32_t files = 0;
+    const bool source = request.role == TorrentRole::kSource;
+    record.folder = request.folder.empty() ? settings_.view().download_folder : request.folder;
+    record.settings.labels = request.labels;
+    record.settings.peer_limit = request.peer_limit;
+    record.settings.priority = request.priority;
+    if (source && !request.magnet.empty())
+        throw Error(ExitCode::kUsage, "source", "needs a manifest, not a magnet link");
+    if (request.magnet.empty()) {
+        const manifest::Manifest facts = manifest::parse_manifest(request.manifest, "torrent");
+        hashes = {facts.info_hash_v1, facts.info_hash_v2};
+        name = facts.name;
+        files = count_files(facts);
+        if (source) require_servable(request, facts, record.folder);
+        if (const std::string remark = manifest::remark_on(facts); !remark.empty())
+            log::warning("torrent added with a remark", {{"torrent", name}, {"remark", remark}});
+    } else {
+        const client::Magnet magnet = client::parse_magnet(request.magnet);
+        hashes = {magnet.info_hash_v1, magnet.info_hash_v2};
+        name = magnet.name;
+        record.magnet = request.magnet;
+    }
+    bool duplicate = false;
+    for (const std::string& hash : hashes) {
+        const auto known = torrents_.find_hash(hash);
+        if (!known) continue;
+        Torrent& other = torrents_.at(*known);
+        if (!source)
+            return {*known, true, !request.watched.empty() && other.record.watched == request.watched};
+        std::vector<std::string>& labels = other.record.settings.labels;
+        for (const std::string& label : request.labels)
+            if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);
+        if (already_serves(other, record.folder)) {
+            starter_.start(other);
+            return {*known, true};
+        }
+        record.settings = other.record.settings;
+        duplicate = true;
+        remove(*known, false);
+    }
+    if (!request.reuse.empty() && !client::is_there(request.reuse)) throw file_error(request.reuse, ENOENT);
+    if (request.choose && !source) apply_file_choices(request.choose(files), files, record.file_choices);
+    // As the protocol names a torrent: v1, or the v2 hash cut to the same length (BEP 52).
+    record.hash = (hashes.front().empty() ? hashes.back() : hashes.front()).substr(0, 40);
+    if (name.empty()) name = record.hash;
+    record.number = session_state_.take_number();
+    record.name = name;
+    record.role = request.role;
+    record.started = !request.paused.value_or(!settings_.view().start_added);
+    record.added_at = clock_();
+    record.reuse = request.reuse;
+    record.replaces = request.replace || request.keep_old;
+    record.keep_old = request.keep_old;
+    record.watched = request.watched;
+    record.first = request.first;
+    record.made_folder = client::first_missing(record.folder).string();
+    make_directories(record.folder);
+    if (request.magnet.empty()) torrent->choose_place(name);
+    if (request.own_place && record.staged && !record.replaces) places_.require_own(*torrent);
+    Torrent& added = torrents_.insert(std::move(torrent));
+    // One that joins at once has files that its record tells of.
+    const bool waits = !request.first && request.magnet.empty() && queue_.full(added);
+    const bool with_others = waits && added_together_ != nullptr;
+    try {
+        if (with_others)
+            store_.save_soon(added.record, request.manifest);
+        else if (request.magnet.empty())
+            store_.save(added.record, request.manifest);
+        else
+            store_.save(added.record);
+        torrents_.name_hashes(added, {added.record.hash});
+        if (request.first)
+            starter_.join(added, request.manifest);
+        else
+            starter_.join_in_turn(added, request.manifest);
+    } catch (const std::exception&) {
+        const TorrentNumber number = added.record.number;
+        starter_.leave(added);
+        if (added.staging) added.staging->remove_if_unused();
+        forget(added);
+        store_.remove(number);
+        throw;
+    }
+    if (with_others) added_together_->push_back(added.number());
+    session_state_.count_files(added.files);
+    log::info("torrent added", {added.log_id(), added.log_name(), {"hash", added.record.hash}});
+    return {added.record.number, duplicate};
+}
+
+std::map<TorrentNumber, std::string> TorrentRegistry::add_together(const std::function<void()>& adds) {
+    std::vector<TorrentNumber> added;
+    added_together_ = &added;
+    adds();
+    added_together_ = nullptr;
+    std::map<TorrentNumber, std::string> unsaved;
+    try {
+        store_.write_gathered();
+    } catch (const Error& failure) {
+        for (const TorrentNumber number : added) {
+            unsaved[number] = failure.what();
+            store_.remove(number);
+            forget(torrents_.at(number));
+        }
+    }
+    return unsaved;
+}
+
+void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
+    Torrent& torrent = torrents_.at(number);
+    staging_.remove_spares();
+    starter_.jobs().cancel(number);
+    // What was there before the torrent is not its content, and what another has too stays for that one.
+    const bool shared = !torrent.record.staged &&
+                        (places_.other_owner(torrent) != nullptr || places_.source_at(torrent) != nullptr);
+    const bool own = !torrent.record.foreign || std::holds_alternative<AskedByUser>(torrent.question);
+    const bool deletes =
+        delete_content && torrent.has_metadata && own && !shared && !torrent.record.displaced;
+    // First what a restart would read: a torrent that was removed must not come back, and what is left of its
+    // content then must still go.
+    if (!deletes || !note_removal(torrent)) store_.remove(number);
+    if (deletes) staging_.flush_state();
+    if (delete_content) removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
+    log::info("torrent removed", {{"id", std::to_string(number)},
+                                  {"torrent", torrent.record.name},
+                                  {"with content", delete_content ? "yes" : "no"}});
+    removals_.remember(number, clock_());
+    if (deletes) {
+        if (const auto facts = facts_of(store_, torrent))
+            torrent.swarm_id == 0 ? remove_content(torrent, *facts)
+                                  : client::remove_tree_entries(*facts, torrent.content_path());
+        // Nobody has opened it yet where the torrent still waits for its turn.
+        if (!torrent.staging && (torrent.record.staged || torrent.awaits_files()))
+            StagingPool::remove_leftovers(torrent);
+        removals_.finish(number, torrent.content_path(), std::move(torrent.staging));
+    }
+    const bool delivered = torrent.is<Delivering>();
+    starter_.leave(torrent, deletes);
+    if (delivered) StagingPool::drop(torrent);  // nothing of it is left there
+    forget(torrent);
+    removals_.look();
+}
+
+bool TorrentRegistry::note_removal(Torrent& torrent) {
+    torrent.record.removing = true;
+    try {
+        store_.save(torrent.record);
+        return true;
+    } catch (const Error&) {
+        return false;  // a full disk must not keep anybody from making room
+    }
+}
+
+void TorrentRegistry::remove_content(Torrent& torrent, const manifest::Manifest& facts) const {
+    std::string& folder = torrent.record.folder;
+    if (!ContentPlaces::find_link(torrent, facts)) client::remove_content(facts, torrent.content_path());
+    if (torrent.record.moving_to.empty()) return;
+    // Some of it may have got there before the daemon was killed.
+    std::swap(folder, torrent.record.moving_to);
+    if (!ContentPlaces::find_link(torrent, facts)) client::remove_content(facts, torrent.content_path());
+    std::swap(folder, torrent.record.moving_to);
+}
+
+void TorrentRegistry::finish_removal(Torrent& torrent) {
+    const auto facts = facts_of(store_, torrent);
+    if (facts && places_.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
+    try {
+        if (torrent.record.staged || torrent.awaits_files()) torrent.hidden_folder().remove_leftovers();
+        sync_folder(torrent.record.folder);
+        store_.remove(torrent.number());
+        log::info("torrent removed", {torrent.log_id(), {"with content", "yes"}});
+    } catch (const Error& failure) {
+        log::error("torrent cannot be removed", {torrent.log_id(), {"why", failure.what()}});
+    }
+    removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
+    forget(torrent);
+}
+
+void TorrentRegistry::forget(const Torrent& torrent) {
+    saver_.forget(torrent.number());
+    traffic_.forget(torrent.number());
+    torrents_.erase(torrent);
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "client/daemon/torrents/removals.hpp"
+#include "client/daemon/torrents/torrent_starter.hpp"
+
+namespace shoal::daemon {
+
+/// Loads, adds and removes torrents, and keeps the TorrentTable and the StateStore in agreement.
+class TorrentRegistry {
+  public:
+    TorrentRegistry(TorrentTable& torrents, StateStore& store, StateSaver& saver, SessionState& session_state,
+                    const JoinQueue& queue, Traffic& traffic, ContentPlaces& places, StagingPool& staging,
+                    Removals& removals, TorrentOutcomes& outcomes, TorrentStarter& starter,
+                    const SessionSettings& settings, Clock clock);
+
+    /// Loads the stored torrents, and finishes the removals that a kill interrupted.
+    void load();
+    /// Waits until the disk has the recently downloaded content. Returns false if that fails.
+    bool sync_recent_content();
+    // See Engine.
+    AddResult add(const AddRequest& request);
+    std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds);
+    void remove(TorrentNumber number, bool delete_content);
+
+  private:
+    void load_one(TorrentNumber number, bool power_failed);
+    /// Returns whether a power failure may have lost pieces that the record claims.
+    [[nodiscard]] bool may_have_lost(const TorrentRecord& record) const;
+    /// Stores that the torrent is being removed. Returns false if that fails.
+    bool note_removal(Torrent& torrent);
+    /// Deletes the content of a torrent that is not in the swarm.
+    void remove_content(Torrent& torrent, const manifest::Manifest& facts) const;
+    void finish_removal(Torrent& torrent);
+    /// Destroys `torrent`.
+    void forget(const Torrent& torrent);
+
+    TorrentTable& torrents_;
+    StateStore& store_;
+    StateSaver& saver_;
+    SessionState& session_state_;
+    const JoinQueue& queue_;
+    Traffic& traffic_;
+    ContentPlaces& places_;
+    StagingPool& staging_;
+    Removals& removals_;
+    TorrentOutcomes& outcomes_;
+    TorrentStarter& starter_;
+    const SessionSettings& settings_;
+    Clock clock_;
+    std::vector<TorrentNumber>* added_together_ = nullptr;  ///< the torrents that add_together() has to save
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,383 @@
+#include "client/daemon/torrents/torrent_starter.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "client/content/existing_content.hpp"
+#include "client/content/file_selection.hpp"
+#include "client/content/finish_move.hpp"
+#include "client/content/letter_case.hpp"
+#include "client/content/link_check.hpp"
+#include "client/source/magnet.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+using State = Torrent::State;
+
+constexpr std::size_t kSmallManifest = 1024;  // bytes: reading it takes longer than a copy takes room
+constexpr int kJoinsAtOnce = 20;              // the control port waits for as long
+
+/// Returns whether a joining torrent only has to be served.
+bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
+    const TorrentRecord& record = torrent.record;
+    return has_every_piece(spec) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
+           !spec.check && spec.paths.empty() && record.trackers.empty();
+}
+
+}  // namespace
+
+TorrentStarter::TorrentStarter(TorrentTable& torrents, StateStore& store, client::Swarm& swarm,
+                               StateSaver& saver, JoinQueue& queue, PromisedSpace& space,
+                               ContentPlaces& places, StagingPool& staging, TorrentOutcomes& outcomes,
+                               WebSeedRounds& web_seeds, const SessionSettings& settings, Clock clock)
+    : torrents_(torrents),
+      store_(store),
+      swarm_(swarm),
+      saver_(saver),
+      queue_(queue),
+      space_(space),
+      places_(places),
+      staging_(staging),
+      outcomes_(outcomes),
+      web_seeds_(web_seeds),
+      settings_(settings),
+      clock_(std::move(clock)) {}
+
+void TorrentStarter::start(Torrent& torrent) {
+    const TorrentNumber number = torrent.number();
+    if (torrent.record.displaced) {
+        if (const Torrent* const owner = places_.other_owner(torrent))
+            throw ContentPlaces::not_its_own(torrent, *owner);
+        // Nobody has it any more. What lies there now is looked at before anything is written.
+        torrent.record.displaced = false;
+        torrent.record.have = {};
+        torrent.record.placed.clear();
+        torrent.choose_place(torrent.record.name);
+        torrent.record.foreign = !torrent.record.staged;
+    }
+    // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
+    if (torrent.is_source() && torrent.record.foreign && !torrent.checking()) leave(torrent);
+    const auto is_out = [&] {
+        return torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>();
+    };
+    if (is_out()) {
+        // What it was to start from may be gone.
+        if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
+        const std::string manifest = store_.manifest(number).value_or("");
+        // Thousands may have found no room, and are started by one request.
+        if (torrent.record.staged)
+            join_in_turn(torrent, manifest);
+        else
+            join(torrent, manifest);
+        if (is_out()) return;  // there is still no room
+    }
+    // Said again by the user, what lies in its place may be replaced, but never through a link, and not while
+    // the check runs that tells whether there is something to say.
+    // It is being copied, or its turn has not come: what is to come is saved with it.
+    if (torrent.swarm_id == 0) {
+        torrent.clear_error();
+        torrent.record.started = true;
+        torrent.activity.paused = false;
+        return saver_.touch_soon(torrent);
+    }
+    const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
+    const auto link = in_doubt ? places_.find_link(torrent) : std::nullopt;
+    if (link && !(torrent.checking() && torrent.record.foreign)) throw client::link_error(*link);
+    const bool updates = !link && !torrent.checking() && torrent.record.foreign && !torrent.is_source();
+    if (updates) places_.require_replaceable(torrent);
+    const bool was_failed = torrent.trouble == TroubleKind::kLocal;
+    torrent.clear_error();
+    if (updates) {
+        torrent.record.started = true;
+        torrent.started_at = clock_();
+        return begin_update(torrent);
+    }
+    // Something has the name of what is complete, and it was said so.
+    const bool undelivered = torrent.has_metadata && (torrent.record.staged || torrent.awaits_files()) &&
+                             places_.has_all_wanted(torrent);
+    if (was_failed && undelivered) torrent.record.replaces = true;
+    if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = clock_();
+    torrent.record.started = true;
+    torrent.record.goal_met = false;
+    const bool grows = in_doubt && torrent.record.staged && !undelivered;
+    if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
+        auto need = find_room(torrent, *facts, true);
+        if (!need) return saver_.touch_soon(torrent);
+        space_.promise(number, std::move(*need));
+    }
+    torrent.activity.paused = false;
+    swarm_.retry(torrent.swarm_id);
+    web_seeds_.begin(torrent);
+    if (torrent.record.foreign) swarm_.hold(torrent.swarm_id);
+    if (undelivered && !torrent.record.foreign) request_flush(swarm_, torrent);
+    saver_.touch_soon(torrent);
+}
+
+void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {
+    torrents_.name_hashes(torrent, {facts.info_hash_v1, facts.info_hash_v2});
+    torrent.has_metadata = true;
+    torrent.is_private = facts.is_private;
+    torrent.pieces = facts.piece_count;
+    torrent.piece_size = facts.piece_size;
+    torrent.files = count_files(facts);
+    torrent.single_file = facts.single_file;
+    torrent.has_web_seeds = !facts.web_seeds.empty();
+    torrent.size = torrent.activity.wanted = facts.total_size;
+    torrent.record.name = facts.name;
+}
+
+std::optional<PromisedSpace::Need> TorrentStarter::find_room(Torrent& torrent,
+                                                             const manifest::Manifest& facts, bool begun) {
+    auto answer = space_.ask(torrent, facts, begun);
+    const Error* const shortage = std::get_if<Error>(&answer);
+    // What an earlier look found is past, whatever this one finds.
+    if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
+    if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
+    if (torrent.swarm_id == 0) torrent.activity.state = State::kDownloading;
+    outcomes_.fail(torrent, TroubleReason::kDiskFull, shortage->what());
+    return std::nullopt;
+}
+
+void TorrentStarter::open_content(Torrent& torrent, const manifest::Manifest& facts,
+                                  client::TorrentSpec& spec) {
+    const TorrentRecord& record = torrent.record;
+    if (record.staged || torrent.awaits_files())
+        staging_.open(torrent);
+    else if (!record.foreign)
+        StagingPool::remove_leftovers(torrent);
+    if (!record.staged) spec.paths = places_.hidden_paths(torrent, facts);
+    if (torrent.staging && !has_every_piece(spec))
+        client::require_letter_case(facts, torrent.staging->content(""));
+}
+
+void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_bytes) {
+    TorrentRecord& record = torrent.record;
+    if (manifest_bytes.empty() || record.displaced || !queue_.full(torrent))
+        return join(torrent, manifest_bytes);
+    const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
+    take_facts(torrent, facts);
+    // What lies in its place may be somebody else's.
+    if (!record.staged && record.have.empty()) record.foreign = true;
+    client::TorrentActivity& activity = torrent.activity;
+    activity.paused = !record.started;
+    const bool complete = record.done_at != 0 && torrent.owns_place();
+    if (complete) activity.wanted_done = activity.done = torrent.size;
+    activity.state = complete         ? State::kFinished
+                     : record.foreign ? State::kCheckWaiting
+                                      : State::kDownloading;
+    torrent.work = Queued{manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string()};
+    queue_.wait(torrent);
+}
+
+bool TorrentStarter::join_waiting() {
+    if (staging_.retired() >= settings_.options().fitting) staging_.flush_state();
+    for (int joins = 0; joins < kJoinsAtOnce; ++joins) {
+        Torrent* const torrent = queue_.next();
+        if (torrent == nullptr) {
+            if (!queue_.has_waiting()) staging_.remove_spares();
+            return false;
+        }
+        outcomes_.guarded(*torrent, [&] {
+            std::string manifest = std::move(std::get<Queued>(torrent->work).manifest);
+            if (manifest.empty()) manifest = store_.manifest(torrent->number()).value_or("");
+            join(*torrent, manifest);
+        });
+    }
+    return true;
+}
+
+void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
+    TorrentRecord& record = torrent.record;
+    if (torrent.is<Queued>()) torrent.work = Settled{};
+    torrent.activity = {};
+    if (record.displaced) {
+        torrent.activity.paused = true;
+        if (const auto facts = facts_of(store_, torrent)) take_facts(torrent, *facts);
+        torrent.trouble_text =
+            Error(ExitCode::kFailed, torrent.place().string(), "belongs to another torrent now",
+                  "remove one of them, or give one another folder")
+                .what();
+        return;
+    }
+    client::TorrentSpec spec;
+    spec.label = record.name;
+    spec.paused = !record.started;
+    spec.read_only = torrent.is_source();
+    const client::Magnet magnet =
+        record.magnet.empty() ? client::Magnet{} : client::parse_magnet(record.magnet);
+    std::vector<std::string> hosts;
+    for (const std::string& peer : magnet.peers) {
+        if (const auto literal = Endpoint::parse(peer))
+            spec.peers.push_back(*literal);
+        else
+            hosts.push_back(peer);
+    }
+    std::optional<PromisedSpace::Need> need;
+    if (manifest_bytes.empty()) {
+        if (record.magnet.empty())
+            throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state folder",
+                        "add it again");
+        spec.magnet = record.magnet;
+        torrents_.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
+    } else {
+        const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
+        take_facts(torrent, facts);
+        if (!record.moving_to.empty()) return resume_move(torrent, facts);
+        spec.manifest = client::asked_at_once(facts, manifest_bytes);
+        spec.read_manifest = store_.manifest_reader(record.number);
+        // Bits of other content say nothing about this one.
+        if (record.have.size() == facts.piece_count) spec.have = record.have;
+        spec.blocks = torrent.held_blocks;
+        spec.swarm_state = record.swarm_state;
+        for (const std::int8_t choice : record.file_choices) spec.file_choices.push_back(choice);
+        const bool begun = places_.inspect(torrent, facts, spec);
+        // A copy may share its blocks with the older version, so what is needed shows only after it.
+        const bool copies = record.staged && !record.reuse.empty();
+        if (record.staged && record.started && !copies && !has_every_piece(spec)) {
+            need = find_room(torrent, facts, begun);
+            if (!need) return;
+        }
+        open_content(torrent, facts, spec);
+        if (copies) return begin_copy(torrent, facts, manifest_bytes);
+        spec.dormant = may_stay_dormant(torrent, spec);
+    }
+    spec.seconds_seeding = record.seconds_seeding;
+    spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
+    spec.folder =
+        record.staged && torrent.staging ? torrent.staging->session_folder() : fs::path(record.folder);
+    settings_.set_limits(spec, record.settings);
+    torrents_.join(torrent, swarm_.add(spec));
+    if (record.started) queue_.joined(torrent, queue_.last_tick());
+    if (need) space_.promise(record.number, std::move(*need));
+    torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
+    // Assigning nothing would keep the memory of each.
+    std::vector<bool>().swap(record.have);
+    std::string().swap(record.swarm_state);
+    lookup_.start(record.number, std::move(hosts));
+    torrent.activity_at = clock_();
+    torrent.fed_at = queue_.last_tick();
+    if (record.started) torrent.started_at = clock_();
+    torrent.activity.paused = !record.started;
+    if (!record.trackers.empty()) swarm_.set_trackers(torrent.swarm_id, record.trackers);
+    if (record.started && !spec.dormant) web_seeds_.begin(torrent);
+}
+
+void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
+    if (torrent.swarm_id == 0) return;
+    queue_.over(torrent);
+    space_.release(torrent.number());
+    torrent.watch.reset();
+    torrent.held_blocks.clear();
+    swarm_.remove(torrent.swarm_id, delete_content);
+    torrents_.leave(torrent);
+    torrent.end_run(clock_());
+    torrent.work = Settled{};
+    torrent.question = {};
+    torrent.flushes = 0;
+    torrent.web_seeds.reset();
+}
+
+void TorrentStarter::begin_update(Torrent& torrent) {
+    TorrentRecord& record = torrent.record;
+    if (const auto link = places_.find_link(torrent)) throw client::link_error(*link);
+    places_.require_replaceable(torrent);
+    leave(torrent);
+    record.have = {};
+    record.swarm_state = {};
+    record.staged = record.replaces = true;
+    record.foreign = false;
+    record.placed.clear();
+    if (record.reuse.empty()) record.reuse = torrent.place().string();
+    // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
+    store_.save(record);
+    log::info("update begun", {torrent.log_id(), torrent.log_name(), {"from", record.reuse}});
+    join(torrent);
+}
+
+void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
+                                const std::string& manifest) {
+    const auto held = std::make_shared<client::HeldContent>();
+    jobs_.start(
+        torrent.number(), [held, manifest, wanted = wanted_part(facts, torrent), from = torrent.record.reuse,
+                           to = torrent.content_path()](const client::FileJobs::Stopped& stopped) {
+            *held = client::reuse_version(manifest, wanted, from, to,
+                                          [&](const manifest::CreateProgress&) { return !stopped(); });
+        });
+    torrent.work = Copying{held};
+    torrent.activity.state = State::kCheckWaiting;
+    torrent.activity.paused = !torrent.record.started;
+}
+
+void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure) {
+    const auto held = std::get<Copying>(std::exchange(torrent.work, Settled{})).held;
+    if (failure) std::rethrow_exception(failure);
+    torrent.record.reuse.clear();
+    store_.save(torrent.record);
+    torrent.record.have = std::move(held->pieces);
+    torrent.held_blocks = std::move(held->blocks);
+    join(torrent);
+}
+
+void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& facts) {
+    const TorrentRecord& record = torrent.record;
+    std::vector<fs::path> files;
+    const auto add_files_in = [&](const fs::path& folder) {
+        for_each_file(facts, [&](std::uint32_t, const manifest::FileEntry& file) {
+            files.push_back(client::file_path(facts, file, folder / record.name));
+        });
+        // What pieces hold of files that are not wanted, see client/session/disk/storage.hpp.
+        for (const std::string& hash : {facts.info_hash_v1, facts.info_hash_v2.substr(0, 40)})
+            if (!hash.empty()) files.push_back(folder / fmt::format(".{}.parts", hash));
+    };
+    add_files_in({});
+    if (record.staged || !record.placed.empty()) add_files_in(torrent.hidden_folder().content_folder());
+    log::info("move goes on", {torrent.log_id(), torrent.log_name(), {"to", record.moving_to}});
+    jobs_.start(record.number, [files = std::move(files), from = record.folder,
+                                to = record.moving_to](const client::FileJobs::Stopped& stopped) {
+        client::finish_move(files, from, to, stopped);
+    });
+    torrent.work = FinishingMove{};
+    torrent.activity.state = State::kCheckWaiting;
+    torrent.activity.paused = !record.started;
+}
+
+void TorrentStarter::drop_held_blocks(Torrent& torrent) {
+    log::warning("a torrent's chunk index is wrong: whole pieces are fetched",
+                 {torrent.log_id(), torrent.log_name()});
+    // With it goes what the session holds against the peers that sent the other blocks.
+    leave(torrent);
+    torrent.record.have = {};
+    torrent.record.swarm_state = {};
+    join(torrent);
+}
+
+void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataReceived& metadata) {
+    manifest::parse_info(metadata.info, torrent.record.name);  // throws on anything unsafe
+    const manifest::Manifest facts = manifest::parse_manifest(metadata.manifest, torrent.record.name);
+    leave(torrent);
+    if (torrent.record.file_choices.empty()) {
+        const client::Magnet magnet = client::parse_magnet(torrent.record.magnet);
+        torrent.record.file_choices = client::select_places(facts, magnet.files).choices;
+    }
+    torrent.choose_place(facts.name);
+    torrent.record.name = facts.name;
+    // The place before the manifest: a daemon that is killed in between asks for the metadata again, and one
+    // that comes back with it knows that nothing may be downloaded under the final name.
+    store_.save(torrent.record);
+    store_.save_manifest(torrent.record.number, metadata.manifest);
+    join(torrent, metadata.manifest);
+    saver_.touch(torrent);
+}
+
+void TorrentStarter::dial_resolved_peers() {
+    for (const PeerLookup::Found& found : lookup_.take()) {
+        Torrent* const torrent = torrents_.find(found.first);
+        if (torrent == nullptr || torrent->swarm_id == 0) continue;
+        outcomes_.guarded(*torrent, [&] { swarm_.dial(torrent->swarm_id, found.second); });
+    }
+}
+
+}  // namespace shoal::daemon

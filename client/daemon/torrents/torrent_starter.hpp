@@ -1,0 +1,73 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "client/content/file_jobs.hpp"
+#include "client/daemon/torrents/content_places.hpp"
+#include "client/daemon/torrents/peer_lookup.hpp"
+#include "client/daemon/torrents/session_settings.hpp"
+#include "client/daemon/torrents/staging_pool.hpp"
+#include "client/daemon/torrents/torrent_outcomes.hpp"
+#include "client/daemon/torrents/web_seed_rounds.hpp"
+
+namespace shoal::daemon {
+
+/// Prepares torrents for the swarm, adds them to it and takes them out of it.
+class TorrentStarter {
+  public:
+    TorrentStarter(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
+                   JoinQueue& queue, PromisedSpace& space, ContentPlaces& places, StagingPool& staging,
+                   TorrentOutcomes& outcomes, WebSeedRounds& web_seeds, const SessionSettings& settings,
+                   Clock clock);
+
+    /// Carries out the user's request to start a torrent, which also permits it to replace other content.
+    void start(Torrent& torrent);
+    /// A torrent that does not fit on its disk stays out of the swarm, with that as its error.
+    void join(Torrent& torrent, const std::string& manifest_bytes);
+    void join(Torrent& torrent) { join(torrent, store_.manifest(torrent.number()).value_or("")); }
+    /// The same, when the JoinQueue permits it.
+    void join_in_turn(Torrent& torrent, const std::string& manifest_bytes);
+    /// Lets some waiting torrents join. Returns whether more could join at once.
+    bool join_waiting();
+    void leave(Torrent& torrent, bool delete_content = false);
+    /// Downloads the torrent beside the other content in its place, starting from a copy of that.
+    void begin_update(Torrent& torrent);
+    /// Joins again with whole pieces only, because blocks of the older version were wrong.
+    void drop_held_blocks(Torrent& torrent);
+    void metadata_received(Torrent& torrent, const client::MetadataReceived& metadata);
+    /// Connects to the peers of magnet links whose names have been resolved. Call it once a second.
+    void dial_resolved_peers();
+    /// The background jobs of torrents that are Copying or FinishingMove, by torrent number.
+    client::FileJobs& jobs() { return jobs_; }
+    /// Takes the result of a Copying torrent's job.
+    void copied(Torrent& torrent, const std::exception_ptr& failure);
+
+  private:
+    void take_facts(Torrent& torrent, const manifest::Manifest& facts);
+    /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
+    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
+                                                 bool begun);
+    /// Opens the staging directory if one is needed, and sets where the swarm writes.
+    void open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
+    void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
+    /// Continues a move that a kill interrupted. ContentMover::resumed_move_ended() takes the result.
+    void resume_move(Torrent& torrent, const manifest::Manifest& facts);
+
+    TorrentTable& torrents_;
+    StateStore& store_;
+    client::Swarm& swarm_;
+    StateSaver& saver_;
+    JoinQueue& queue_;
+    PromisedSpace& space_;
+    ContentPlaces& places_;
+    StagingPool& staging_;
+    TorrentOutcomes& outcomes_;
+    WebSeedRounds& web_seeds_;
+    const SessionSettings& settings_;
+    Clock clock_;
+    PeerLookup lookup_;
+    client::FileJobs jobs_;
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,93 @@
+#include "client/daemon/torrents/torrent_upkeep.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "client/daemon/torrents/seed_goal.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+constexpr std::int64_t kRoundEvery = 5;    // seconds
+constexpr std::size_t kIdleAtOnce = 2000;  // of 20,000 torrents each has its turn within a minute
+
+}  // namespace
+
+TorrentUpkeep::TorrentUpkeep(TorrentTable& torrents, client::Swarm& swarm, StateSaver& saver,
+                             const JoinQueue& queue, const Traffic& traffic, TorrentOutcomes& outcomes,
+                             const SessionSettings& settings, Clock clock)
+    : torrents_(torrents),
+      swarm_(swarm),
+      saver_(saver),
+      queue_(queue),
+      traffic_(traffic),
+      outcomes_(outcomes),
+      settings_(settings),
+      clock_(std::move(clock)) {}
+
+void TorrentUpkeep::tick() {
+    for (const TorrentNumber number : queue_.under_way()) {
+        Torrent* const torrent = torrents_.find(number);
+        if (torrent != nullptr) outcomes_.guarded(*torrent, [&] { ask_for_peers(*torrent); });
+    }
+    if (queue_.last_tick() % kRoundEvery == 0) poll_round();
+}
+
+void TorrentUpkeep::poll_round() {
+    std::erase_if(wanting_peers_, [this](TorrentNumber number) { return torrents_.find(number) == nullptr; });
+    std::vector<TorrentNumber> numbers = traffic_.busy();
+    numbers.insert(numbers.end(), wanting_peers_.begin(), wanting_peers_.end());
+    for (std::size_t left = std::min(torrents_.size(), kIdleAtOnce); left > 0; --left) {
+        last_polled_ = torrents_.next_after(last_polled_).number();
+        numbers.push_back(last_polled_);
+    }
+    std::sort(numbers.begin(), numbers.end());
+    numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+    for (const TorrentNumber number : numbers) {
+        Torrent& one = torrents_.at(number);
+        outcomes_.guarded(one, [&] {
+            check_goal(one);
+            ask_for_peers(one);
+            const bool settled = one.complete() && one.owns_place() && one.trouble != TroubleKind::kLocal;
+            // Chosen, and there was nothing to download: no event tells of that.
+            if (settled && one.staging && one.is<Settled>() && one.awaits_files()) request_flush(swarm_, one);
+        });
+    }
+}
+
+void TorrentUpkeep::check_goal(Torrent& torrent) {
+    if (torrent.swarm_id == 0 || !torrent.complete() || torrent.activity.paused) return;
+    const SeedGoal goal =
+        seed_goal(torrent.record.settings, settings_.view(), settings_.options().seed_seconds);
+    if (goal.empty()) return;
+    SeedProgress progress;
+    progress.uploaded = torrent.uploaded();
+    progress.downloaded = torrent.downloaded();
+    progress.size = torrent.size;
+    progress.seconds_seeding = torrent.seconds_seeding(clock_());
+    progress.seconds_idle =
+        clock_() - std::max({torrent.record.active_at, torrent.started_at, torrent.record.done_at});
+    if (!goal_met(goal, progress)) return;
+    log::info("seeding goal met", {torrent.log_id(), torrent.log_name()});
+    torrent.record.goal_met = true;
+    torrent.record.started = false;
+    torrent.activity.paused = true;
+    swarm_.pause(torrent.swarm_id);
+    saver_.touch(torrent);
+}
+
+void TorrentUpkeep::ask_for_peers(Torrent& torrent) {
+    if (torrent.wants_peers()) {
+        wanting_peers_.insert(torrent.number());
+    } else {
+        wanting_peers_.erase(torrent.number());
+        torrent.fed_at = queue_.last_tick();
+    }
+    // Ticks and not the clock, which may be set.
+    const std::chrono::seconds without_progress(queue_.last_tick() - torrent.fed_at);
+    const bool unanswered = torrent.trouble == TroubleKind::kTracker;
+    if (torrent.reannounce.should_announce(without_progress, unanswered)) swarm_.reannounce(torrent.swarm_id);
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <set>
+
+#include "client/daemon/torrents/session_settings.hpp"
+#include "client/daemon/torrents/state_saver.hpp"
+#include "client/daemon/torrents/torrent_outcomes.hpp"
+
+namespace shoal::daemon {
+
+/// Polls torrents for what no event reports: a seeding goal that is met, a download that needs more peers,
+/// and chosen files that need no download. Active torrents are polled in every round, and idle ones in turn.
+class TorrentUpkeep {
+  public:
+    TorrentUpkeep(TorrentTable& torrents, client::Swarm& swarm, StateSaver& saver, const JoinQueue& queue,
+                  const Traffic& traffic, TorrentOutcomes& outcomes, const SessionSettings& settings,
+                  Clock clock);
+
+    /// Call it once a second, after JoinQueue::tick().
+    void tick();
+
+  private:
+    void poll_round();
+    void check_goal(Torrent& torrent);
+    /// Announces again if a download has received nothing for a while.
+    void ask_for_peers(Torrent& torrent);
+
+    TorrentTable& torrents_;
+    client::Swarm& swarm_;
+    StateSaver& saver_;
+    const JoinQueue& queue_;
+    const Traffic& traffic_;
+    TorrentOutcomes& outcomes_;
+    const SessionSettings& settings_;
+    Clock clock_;
+    std::set<TorrentNumber> wanting_peers_;  ///< polled in every round, although they are idle
+    TorrentNumber last_polled_ = 0;          ///< of the idle ones
+};
+
+}  // namespace shoal::daemon
