@@ -16,11 +16,10 @@ std::string source_changed(const Torrent& torrent, const std::string& difference
 
 }  // namespace
 
-ContentVerifier::ContentVerifier(StateStore& store, client::Swarm& swarm, StateSaver& saver,
-                                 ContentPlaces& places, TorrentOutcomes& outcomes, TorrentStarter& starter,
+ContentVerifier::ContentVerifier(client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
+                                 TorrentOutcomes& outcomes, TorrentStarter& starter,
                                  ContentDelivery& delivery)
-    : store_(store),
-      swarm_(swarm),
+    : swarm_(swarm),
       saver_(saver),
       places_(places),
       outcomes_(outcomes),

@@ -10,8 +10,8 @@ namespace shoal::daemon {
 /// Question.
 class ContentVerifier {
   public:
-    ContentVerifier(StateStore& store, client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
-                    TorrentOutcomes& outcomes, TorrentStarter& starter, ContentDelivery& delivery);
+    ContentVerifier(client::Swarm& swarm, StateSaver& saver, ContentPlaces& places, TorrentOutcomes& outcomes,
+                    TorrentStarter& starter, ContentDelivery& delivery);
 
     /// Carries out the user's request to verify a torrent.
     void verify(Torrent& torrent);
@@ -27,7 +27,6 @@ class ContentVerifier {
   private:
     void recheck(Torrent& torrent);
 
-    StateStore& store_;
     client::Swarm& swarm_;
     StateSaver& saver_;
     ContentPlaces& places_;

@@ -29,7 +29,7 @@ SwarmEngine::SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions 
                 outcomes_, starter_, settings_, clock_),
       mover_(torrents_, store, swarm, saver_, places_, staging_, removals_, starter_, clock_),
       delivery_(store, swarm, saver_, places_, staging_, outcomes_, starter_, settings_, clock_),
-      verifier_(store, swarm, saver_, places_, outcomes_, starter_, delivery_),
+      verifier_(swarm, saver_, places_, outcomes_, starter_, delivery_),
       rounds_(torrents_, traffic_, outcomes_.guard(),
               std::bind_front(&ContentVerifier::content_changed, &verifier_)) {
     reconfigure(std::move(options));
