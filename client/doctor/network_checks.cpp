@@ -1,6 +1,5 @@
 #include "client/doctor/network_checks.hpp"
 
-#include <curl/curl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -15,7 +14,6 @@
 #include "client/source/resolve.hpp"
 #include "client/source/tracker_words.hpp"
 #include "common/base/error.hpp"
-#include "common/fetch/curl_handle.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/socket_address.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -26,39 +24,10 @@ namespace {
 
 using State = Check::State;
 
-constexpr long kPatienceSeconds = 5;
+constexpr std::chrono::seconds kTimeout{5};
 constexpr std::size_t kMaxAnswer = 64 * 1024;
-constexpr long kMaxRedirects = 5;  // as libtorrent
 constexpr const char* kOwnKey = "use a URL whose path begins with /announce";
 constexpr const char* kUnreachable = "check the address, its machine, and the firewalls between";
-
-struct Answer {
-    std::string body;
-    std::string status;  ///< of the last answer: "404 Not Found"
-    std::optional<std::int64_t> date;
-};
-
-std::size_t take_body(const char* data, std::size_t size, std::size_t count, void* user) {
-    std::string& body = static_cast<Answer*>(user)->body;
-    if (body.size() + size * count > kMaxAnswer) return 0;
-    body.append(data, size * count);
-    return size * count;
-}
-
-std::size_t take_header(const char* data, std::size_t size, std::size_t count, void* user) {
-    const std::string line(data, size * count);
-    if (line.starts_with("HTTP/")) {
-        std::string& status = static_cast<Answer*>(user)->status;
-        status = line.substr(std::min(line.size(), line.find(' ') + 1));
-        status.resize(std::min(status.size(), status.find_last_not_of("\r\n ") + 1));
-    }
-    constexpr std::size_t kNameSize = 5;  // "Date:"
-    if (line.size() > kNameSize && curl_strnequal(line.c_str(), "date:", kNameSize) != 0) {
-        const std::time_t date = curl_getdate(line.c_str() + kNameSize, nullptr);
-        if (date >= 0) static_cast<Answer*>(user)->date = date;
-    }
-    return size * count;
-}
 
 /// 40 hex digits -> %xx each.
 std::string escaped_hash(const std::string& hex) {
@@ -76,14 +45,6 @@ std::string text_behind(const std::string& body, const std::string& key) {
     const auto colon = body.find(':', length_at);
     if (colon == std::string::npos) return {};
     return body.substr(colon + 1, std::strtoul(body.c_str() + length_at, nullptr, 10));
-}
-
-/// Did the connection go to a loopback address?
-bool is_this_machine(CURL* curl) {
-    char* text = nullptr;
-    curl_easy_getinfo(curl, CURLINFO_PRIMARY_IP, &text);
-    const auto address = text == nullptr ? std::nullopt : IpAddress::parse(text);
-    return address && address->is_loopback();
 }
 
 std::string path_of(const std::string& url) {
@@ -108,40 +69,36 @@ bool has_announce_parameters(const std::string& url) {
 
 TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers) {
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
-    const std::string request = fmt::format(
+    fetch::HttpRequest request;
+    request.url = fmt::format(
         "{}{}info_hash={}&peer_id=-SH0000-doctor000000&port=6881&uploaded=0&downloaded=0&left=1&compact=1&"
         "event=stopped&numwant=0",
         url, url.find('?') == std::string::npos ? "?" : "&", escaped_hash(info_hash));
-    Answer answer;
-    std::array<char, CURL_ERROR_SIZE> detail{};
-    const fetch::CurlHandle curl = fetch::open_curl(request, fetch::Route::kDirect);
-    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, kPatienceSeconds);
-    // As a download asks it: redirects are followed, compressed answers are read.
-    curl_easy_setopt(curl.get(), CURLOPT_FOLLOWLOCATION, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_MAXREDIRS, kMaxRedirects);
-    curl_easy_setopt(curl.get(), CURLOPT_ACCEPT_ENCODING, "");
-    curl_easy_setopt(curl.get(), CURLOPT_ERRORBUFFER, detail.data());
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, &take_body);
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &answer);
-    curl_easy_setopt(curl.get(), CURLOPT_HEADERFUNCTION, &take_header);
-    curl_easy_setopt(curl.get(), CURLOPT_HEADERDATA, &answer);
-    const CURLcode code = curl_easy_perform(curl.get());
-    result.clock = answer.date;
-    if (code == CURLE_TOO_MANY_REDIRECTS) {
-        result.check = {result.check.name, State::kFail, client::http_refusal(302, "302 Found"),
-                        "name the URL that it redirects to in the end"};
+    request.route = fetch::Route::kDirect;
+    request.timeout = kTimeout;
+    request.compressed = true;  // as a download asks it
+    fetch::HttpAnswer answer;
+    fetch::HttpSink sink;
+    sink.body = [&](std::string_view bytes) {
+        if (answer.body.size() + bytes.size() > kMaxAnswer) return false;
+        answer.body += bytes;
+        return true;
+    };
+    const auto began = std::chrono::steady_clock::now();
+    try {
+        answer.head = fetch::send(request, sink);
+    } catch (const fetch::TransferError& failure) {
+        if (failure.kind == fetch::TransferError::Kind::kTooManyRedirects)
+            result.check = {result.check.name, State::kFail, client::http_refusal(302, "302 Found"),
+                            "name the URL that it redirects to in the end"};
+        else
+            result.check = {result.check.name, State::kFail,
+                            fetch::with_proxy_note(failure.detail, request.route, url), kUnreachable};
         return result;
     }
-    if (code != CURLE_OK && code != CURLE_WRITE_ERROR) {
-        const std::string why = detail[0] != '\0' ? detail.data() : curl_easy_strerror(code);
-        result.check = {result.check.name, State::kFail,
-                        fetch::with_proxy_note(why, fetch::Route::kDirect, url), kUnreachable};
-        return result;
-    }
-    long status = 0;
-    curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-    double took = 0;
-    curl_easy_getinfo(curl.get(), CURLINFO_TOTAL_TIME, &took);
+    const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
+    result.clock = answer.head.date;
+    const bool loopback = answer.head.address && answer.head.address->is_loopback();
     const std::string refusal = text_behind(answer.body, "failure reason");
     if (!refusal.empty()) {
         result.check.found = fmt::format("answers, and refuses: {}", refusal);
@@ -149,18 +106,18 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
             result.check.state = State::kFail;
             result.check.advice = "register the torrent with the tracker, or use the URL with your key";
         }
-    } else if (status >= 300) {
+    } else if (answer.head.status >= 300) {
         result.check = {result.check.name, State::kFail,
-                        client::http_refusal(static_cast<int>(status), answer.status),
+                        client::http_refusal(static_cast<int>(answer.head.status), answer.head.reason),
                         "check the URL, and the tracker's log"};
     } else if (answer.body.empty() || answer.body.front() != 'd') {
         result.check = {result.check.name, State::kFail, client::kNoAnnounceThere,
                         "the URL should end in /announce"};
-    } else if (strangers && ((is_this_machine(curl.get()) && !path_of(url).starts_with("/announce")) ||
-                             has_announce_parameters(url))) {
+    } else if (strangers &&
+               ((loopback && !path_of(url).starts_with("/announce")) || has_announce_parameters(url))) {
         result.check = {result.check.name, State::kFail, client::kForgedRequestRule, kOwnKey};
     } else {
-        result.check.found = fmt::format("answers in {:.0f} ms", took * 1000);
+        result.check.found = fmt::format("answers in {:.0f} ms", took.count());
     }
     return result;
 }
@@ -215,8 +172,7 @@ TrackerCheck check_udp(const std::string& url) {
 TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers) {
     try {
         if (url.starts_with("udp://")) return check_udp(url);
-        if (url.starts_with("http://") || url.starts_with("https://"))
-            return check_http(url, info_hash, strangers);
+        if (fetch::is_http(url)) return check_http(url, info_hash, strangers);
     } catch (const Error& error) {
         return {{"tracker " + url, State::kFail, error.what(), kUnreachable}, std::nullopt};
     }
@@ -232,7 +188,7 @@ std::optional<Check> check_tracker_proxy(const std::string& url) {
     request.url = server + "/api/v1/torrents?limit=1";
     request.route = fetch::Route::kTrackerApi;
     request.advice = "";
-    request.timeout = std::chrono::seconds(kPatienceSeconds);
+    request.timeout = kTimeout;
     Check check{"proxy " + proxy, State::kFail, "",
                 "correct SHOAL_PROXY, or add the tracker's host to no_proxy"};
     try {

@@ -5,12 +5,14 @@
 #include <filesystem>
 #include <string_view>
 
-#include "client/source/http_fetch.hpp"
 #include "client/source/magnet.hpp"
 #include "common/base/error.hpp"
+#include "common/fetch/http_request.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/percent_encoding.hpp"
+#include "common/text/printable.hpp"
 #include "common/text/text.hpp"
+#include "common/text/units.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
@@ -18,6 +20,47 @@ namespace {
 
 bool starts_with_any_case(std::string_view text, std::string_view lower_prefix) {
     return equal_ignoring_case(text.substr(0, lower_prefix.size()), lower_prefix);
+}
+
+Error no_torrent(const std::string& url, const std::string& why) {
+    return {
+        ExitCode::kBadTorrent, url, "not a valid torrent: it " + why,
+        fmt::format("to share the file that is there, make its torrent: torrentgen create FILE --web-seed {}",
+                    url)};
+}
+
+/// Stops at the first bytes that cannot be a torrent, because the URL may be that of the content itself.
+std::string fetch_torrent(const std::string& url, const std::function<bool()>& stopped) {
+    fetch::HttpRequest request;
+    request.url = url;
+    request.compressed = true;
+    std::string body;
+    fetch::HttpSink sink;
+    sink.stopped = stopped;
+    sink.head = [&](const fetch::HttpHead& head) {
+        if (head.status < 400) return true;
+        const std::string why = fmt::format("The requested URL returned error: {}", head.status);
+        throw Error(ExitCode::kFailed, url, fetch::with_proxy_note(why, request.route, head.url),
+                    request.advice);
+    };
+    sink.body = [&](std::string_view bytes) {
+        constexpr std::size_t kShown = 20;
+        // A torrent is a dictionary (BEP 3).
+        if (body.empty() && !bytes.empty() && bytes.front() != 'd')
+            throw no_torrent(url, fmt::format("begins with '{}'", printable(bytes.substr(0, kShown))));
+        if (bytes.size() > manifest::kMaxManifestBytes - body.size())
+            throw no_torrent(url, fmt::format("is larger than {}", format_size(manifest::kMaxManifestBytes)));
+        body += bytes;
+        return true;
+    };
+    try {
+        fetch::send(request, sink);
+    } catch (const fetch::TransferError& failure) {
+        using Kind = fetch::TransferError::Kind;
+        if (failure.kind != Kind::kOther && failure.kind != Kind::kTruncated) throw;
+        throw Error(ExitCode::kFailed, failure.what(), "");
+    }
+    return body;
 }
 
 }  // namespace
@@ -62,7 +105,7 @@ void require_known_scheme(const std::string& torrent) {
 
 TorrentSource load_source(const std::string& torrent, const std::function<bool()>& stopped) {
     if (starts_with_any_case(torrent, "http://") || starts_with_any_case(torrent, "https://")) {
-        return {torrent, fetch_torrent(torrent, manifest::kMaxManifestBytes, stopped), {}};
+        return {torrent, fetch_torrent(torrent, stopped), {}};
     }
     std::error_code unreadable;
     if (!std::filesystem::exists(torrent, unreadable)) {

@@ -20,7 +20,9 @@ std::string path_of(const std::string& torrent);
 void require_known_scheme(const std::string& torrent);
 
 /// TORRENT is a file or a file: URL, "-" (standard input), an http(s) URL, or what as_magnet takes. Throws
-/// Error as read_file and fetch_torrent do, kUsage for other URLs.
+/// Error as read_file does, and kUsage for other URLs. For an http(s) URL: kNoPeer if the server cannot be
+/// reached, kBadTorrent if it sends no torrent, kFailed for an error status, kInterrupted once `stopped` is
+/// true.
 TorrentSource load_source(const std::string& torrent, const std::function<bool()>& stopped);
 
 }  // namespace shoal::client

@@ -1,11 +1,7 @@
 #include "client/webseed/web_seed_look.hpp"
 
-#include <arpa/inet.h>
-#include <curl/curl.h>
 #include <fmt/format.h>
-#include <netinet/in.h>
 #include <openssl/evp.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
@@ -14,7 +10,7 @@
 #include <string_view>
 
 #include "client/webseed/web_seed_files.hpp"
-#include "common/fetch/curl_handle.hpp"
+#include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
@@ -25,58 +21,11 @@ namespace {
 
 using State = Finding::State;
 
-constexpr long kConnectSeconds = 5;
-constexpr long kSilenceSeconds = 8;  // without a byte
-constexpr long kMaxRedirects = 5;    // as libtorrent
-
 struct Answer {
-    const Rules* rules = nullptr;
-    const std::function<bool()>* stopped = nullptr;
-    bool query = false;
-    std::size_t most = 0;  ///< bytes of the body that are wanted
+    fetch::HttpHead head;
     std::string body;
-    std::map<std::string, std::string> headers;  ///< of the last answer, by name in small letters
-    std::string forbidden;                       ///< why its address may not be asked
-    CURLcode code = CURLE_OK;
-    long status = 0;
-    std::string landed;  ///< its URL, behind all redirects
-    std::string detail;
+    std::optional<Finding> failure;  ///< why no answer came
 };
-
-std::size_t take_body(const char* data, std::size_t size, std::size_t count, void* user) {
-    auto& answer = *static_cast<Answer*>(user);
-    const std::size_t bytes = size * count;
-    const std::size_t room = answer.most - answer.body.size();
-    answer.body.append(data, std::min(bytes, room));
-    return bytes > room ? 0 : bytes;  // a server without ranges sends all of a file
-}
-
-std::size_t take_header(const char* data, std::size_t size, std::size_t count, void* user) {
-    auto& answer = *static_cast<Answer*>(user);
-    const std::string_view line(data, size * count);
-    if (line.starts_with("HTTP/")) answer.headers.clear();
-    const auto colon = line.find(':');
-    if (colon == std::string_view::npos) return line.size();
-    answer.headers[lower_case(line.substr(0, colon))] = trimmed(line.substr(colon + 1));
-    return line.size();
-}
-
-int check_stop(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return (*static_cast<Answer*>(user)->stopped)() ? 1 : 0;
-}
-
-std::optional<IpAddress> address_of(const sockaddr* from) {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    const void* bytes = nullptr;
-    // sockaddr is made to be looked at as what its family says.
-    if (from->sa_family == AF_INET)
-        bytes = &reinterpret_cast<const sockaddr_in*>(from)->sin_addr;
-    else if (from->sa_family == AF_INET6)
-        bytes = &reinterpret_cast<const sockaddr_in6*>(from)->sin6_addr;
-    if (bytes == nullptr || ::inet_ntop(from->sa_family, bytes, text.data(), text.size()) == nullptr)
-        return std::nullopt;
-    return IpAddress::parse(text.data());
-}
 
 bool is_private(const IpAddress& address) {
     static const std::array<IpNetwork, 8> networks{
@@ -88,72 +37,23 @@ bool is_private(const IpAddress& address) {
                        [&](const IpNetwork& network) { return network.contains(address); });
 }
 
-/// Before anything is sent: whatever a name or a redirect leads to, only what the rules allow is dialled.
-curl_socket_t open_socket(void* user, curlsocktype, curl_sockaddr* to) {
-    auto& answer = *static_cast<Answer*>(user);
-    const auto address = address_of(&to->addr);
-    const auto& networks = answer.rules->networks;
-    if (address && !networks.empty() &&
-        std::none_of(networks.begin(), networks.end(),
-                     [&](const IpNetwork& network) { return network.contains(*address); })) {
-        answer.forbidden = address->to_string() + " is outside of --peers-from";
-        return CURL_SOCKET_BAD;
-    }
-    if (address && answer.rules->strangers && answer.query && is_private(*address)) {
-        answer.forbidden = "with --profile internet no private address is asked with a query";
-        return CURL_SOCKET_BAD;
-    }
-    return ::socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
-}
-
-Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>& stopped) {
-    const fetch::CurlHandle curl = fetch::open_curl(part.url, fetch::Route::kDirect);
-    Answer answer;
-    answer.rules = &rules;
-    answer.stopped = &stopped;
-    answer.query = part.url.find('?') != std::string::npos;
-    answer.most = part.length;
-    std::array<char, CURL_ERROR_SIZE> detail{};
-    const std::string range = fmt::format("{}-{}", part.offset, part.offset + part.length - 1);
-    const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(curl.get(), option, value); };
-    set(CURLOPT_RANGE, range.c_str());
-    set(CURLOPT_FOLLOWLOCATION, 1L);
-    set(CURLOPT_MAXREDIRS, kMaxRedirects);
-    set(CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
-    set(CURLOPT_LOW_SPEED_TIME, kSilenceSeconds);
-    set(CURLOPT_ERRORBUFFER, detail.data());
-    set(CURLOPT_WRITEFUNCTION, &take_body);
-    set(CURLOPT_WRITEDATA, &answer);
-    set(CURLOPT_HEADERFUNCTION, &take_header);
-    set(CURLOPT_HEADERDATA, &answer);
-    set(CURLOPT_OPENSOCKETFUNCTION, &open_socket);
-    set(CURLOPT_OPENSOCKETDATA, &answer);
-    set(CURLOPT_NOPROGRESS, 0L);
-    set(CURLOPT_XFERINFOFUNCTION, &check_stop);
-    set(CURLOPT_XFERINFODATA, &answer);
-    answer.code = curl_easy_perform(curl.get());
-    curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &answer.status);
-    answer.landed = fetch::last_url(curl.get(), part.url);
-    answer.detail = detail[0] != '\0' ? detail.data() : curl_easy_strerror(answer.code);
-    // All that was wanted came, and the rest was not waited for.
-    if (answer.code == CURLE_WRITE_ERROR && answer.body.size() == answer.most) answer.code = CURLE_OK;
-    return answer;
-}
-
-std::string header(const Answer& answer, const char* name) {
-    const auto found = answer.headers.find(name);
-    return found == answer.headers.end() ? std::string() : found->second;
+/// Why the rules forbid a connection to this address; empty if they allow it.
+std::string why_forbidden(const IpAddress& address, const std::string& url, const Rules& rules) {
+    const auto holds = [&](const IpNetwork& network) { return network.contains(address); };
+    if (!rules.networks.empty() && std::none_of(rules.networks.begin(), rules.networks.end(), holds))
+        return address.to_string() + " is outside of --peers-from";
+    if (rules.strangers && url.find('?') != std::string::npos && is_private(address))
+        return "with --profile internet no private address is asked with a query";
+    return {};
 }
 
 /// Of the whole file, as far as the answer tells.
 std::optional<std::uint64_t> size_told(const Answer& answer) {
-    std::string text = header(answer, "content-length");
-    if (answer.status == 206 || answer.status == 416) {
-        text = header(answer, "content-range");
-        const auto slash = text.find('/');
-        text = slash == std::string::npos ? "" : text.substr(slash + 1);
-    }
-    return parse_number<std::uint64_t>(text);
+    const fetch::HttpHead& head = answer.head;
+    if (head.status != 206 && head.status != 416) return head.length;
+    const auto slash = head.content_range.find('/');
+    if (slash == std::string::npos) return std::nullopt;
+    return parse_number<std::uint64_t>(head.content_range.substr(slash + 1));
 }
 
 /// "404 Not Found": what servers write there is theirs, so the well-known ones are ours.
@@ -170,40 +70,68 @@ Finding bad(std::string why, std::string advice) {
     return {State::kBad, std::move(why), std::move(advice), {}};
 }
 
-Finding judge_failure(const Answer& answer) {
-    if (!answer.forbidden.empty())
-        return bad("is not asked: " + answer.forbidden, "allow its network, or leave the web seed out");
-    switch (answer.code) {
-        case CURLE_ABORTED_BY_CALLBACK:
-            return {State::kUnclear, "was not looked at", "", {}};
-        case CURLE_TOO_MANY_REDIRECTS:
-            return bad(fmt::format("redirects more than {} times, perhaps in a circle", kMaxRedirects),
-                       "name the URL where the file is");
-        case CURLE_PARTIAL_FILE:
-        case CURLE_GOT_NOTHING:
-        case CURLE_RECV_ERROR:
-            return bad("closes the connection before it has sent what it promised: " + answer.detail,
-                       "look into the server's log");
-        default:
-            return bad(fetch::with_proxy_note("cannot be asked: " + answer.detail, fetch::Route::kDirect,
-                                              answer.landed),
-                       "check the URL, its server and the firewalls between");
+Finding judge_failure(const fetch::TransferError& failure) {
+    using Kind = fetch::TransferError::Kind;
+    if (failure.kind == Kind::kTooManyRedirects)
+        return bad(fmt::format("redirects more than {} times, perhaps in a circle", fetch::kMaxRedirects),
+                   "name the URL where the file is");
+    if (failure.kind == Kind::kClosed || failure.kind == Kind::kTruncated)
+        return bad("closes the connection before it has sent what it promised: " + failure.detail,
+                   "look into the server's log");
+    return bad(
+        fetch::with_proxy_note("cannot be asked: " + failure.detail, fetch::Route::kDirect, failure.url),
+        "check the URL, its server and the firewalls between");
+}
+
+Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>& stopped) {
+    fetch::HttpRequest request;
+    request.url = part.url;
+    request.route = fetch::Route::kDirect;
+    request.headers = {fmt::format("Range: bytes={}-{}", part.offset, part.offset + part.length - 1)};
+    request.connect_timeout = std::chrono::seconds(5);
+    request.idle_timeout = std::chrono::seconds(8);
+    Answer answer;
+    std::string forbidden;
+    fetch::HttpSink sink;
+    sink.stopped = stopped;
+    sink.body = [&](std::string_view bytes) {
+        const std::size_t wanted = part.length - answer.body.size();
+        answer.body += bytes.substr(0, wanted);
+        return bytes.size() <= wanted;  // a server without ranges sends all of a file
+    };
+    // Whatever a name or a redirect leads to, only what the rules allow is dialled.
+    sink.may_connect = [&](const IpAddress& address) {
+        const std::string why = why_forbidden(address, part.url, rules);
+        if (!why.empty()) forbidden = why;
+        return why.empty();
+    };
+    try {
+        answer.head = fetch::send(request, sink);
+    } catch (const fetch::TransferError& failure) {
+        answer.failure = forbidden.empty() ? judge_failure(failure)
+                                           : bad("is not asked: " + forbidden,
+                                                 "allow its network, or leave the web seed out");
+    } catch (const Error& error) {
+        if (error.code() != ExitCode::kInterrupted) throw;
+        answer.failure = Finding{State::kUnclear, "was not looked at", "", {}};
+        answer.head.url = part.url;
     }
+    return answer;
 }
 
 Finding judge_size(const Answer& answer, const FilePart& part) {
     const auto size = size_told(answer);
-    const std::string type = header(answer, "content-type");
-    if (answer.status == 200 && type.find("html") != std::string::npos && size != part.file_size)
+    const std::string type = answer.head.field("content-type");
+    if (answer.head.status == 200 && type.find("html") != std::string::npos && size != part.file_size)
         return bad("answers with a web page instead of the file, perhaps to log in",
                    "name a URL that needs no login, as an object store's signed one");
     if (size && *size != part.file_size)
         return bad(fmt::format("has a file of {} bytes there, the torrent's has {}", *size, part.file_size),
                    "put the torrent's version of the content there");
-    if (answer.status == 416)
+    if (answer.head.status == 416)
         return bad(fmt::format("has fewer bytes than the torrent's {}", part.file_size),
                    "put the torrent's version of the content there");
-    if (const std::string coding = header(answer, "content-encoding");
+    if (const std::string& coding = answer.head.content_encoding;
         !coding.empty() && coding != "identity" && coding != "aws-chunked")
         return bad(fmt::format("sends it as {}, though nobody asked for that", coding),
                    "switch compression off for these files");
@@ -214,13 +142,14 @@ Finding judge_size(const Answer& answer, const FilePart& part) {
 }
 
 Finding judge(const Answer& answer, const FilePart& part) {
-    if (answer.code != CURLE_OK) return judge_failure(answer);
-    if (answer.status == 200 || answer.status == 206 || answer.status == 416) return judge_size(answer, part);
-    return bad(fmt::format("answers HTTP {}", status_text(answer.status)),
-               answer.status == 401 || answer.status == 403
+    if (answer.failure) return *answer.failure;
+    const long status = answer.head.status;
+    if (status == 200 || status == 206 || status == 416) return judge_size(answer, part);
+    return bad(fmt::format("answers HTTP {}", status_text(status)),
+               status == 401 || status == 403
                    ? "let everybody read it, or name a signed URL that has not expired"
-               : answer.status == 404 || answer.status == 410 ? "check that the URL names the content"
-                                                              : "look into the server's log");
+               : status == 404 || status == 410 ? "check that the URL names the content"
+                                                : "look into the server's log");
 }
 
 /// The bytes of a piece, padding included; nothing where it did not come whole.
@@ -234,7 +163,8 @@ std::optional<std::string> fetch_piece(const std::vector<FilePart>& parts, const
         }
         const Answer answer = ask(part, rules, stopped);
         if (judge(answer, part).bad()) return std::nullopt;
-        if (answer.status == 200 && part.offset > 0) return std::nullopt;  // no ranges: from the beginning
+        if (answer.head.status == 200 && part.offset > 0)
+            return std::nullopt;  // no ranges: from the beginning
         piece += answer.body;
     }
     return piece;
@@ -289,9 +219,9 @@ Finding look_at(const std::string& web_seed, std::string_view manifest_bytes,
             if (one.bad()) return one;
             finding = one;
         }
-        if (manifest.single_file || answer.landed == part.url) continue;
+        if (manifest.single_file || answer.head.url == part.url) continue;
         // libtorrent stops in the middle of a folder whose files are redirected one by one.
-        const auto moved = moved_base(answer.landed, part.path);
+        const auto moved = moved_base(answer.head.url, part.path);
         if (!moved || (base && *base != *moved))
             return {State::kBad,
                     "redirects each file of the folder to a place of its own, which no download follows",

@@ -1,86 +1,95 @@
 #include "common/fetch/exchange.hpp"
 
+#include <netdb.h>
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <charconv>
 #include <string_view>
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "common/base/version.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::fetch {
 namespace {
 
-std::string trimmed(std::string_view text) {
-    const auto begin = text.find_first_not_of(" \t\r\n");
-    if (begin == std::string_view::npos) return {};
-    return std::string(text.substr(begin, text.find_last_not_of(" \t\r\n") + 1 - begin));
+using Kind = TransferError::Kind;
+
+void allow_only_http(CURL* curl) {
+#if LIBCURL_VERSION_NUM >= 0x075500
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
+#else
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+    curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+#endif
 }
 
-void take_field(HttpHead& head, std::string_view line) {
-    const auto colon = line.find(':');
-    if (colon == std::string_view::npos) return;
-    const std::string name(line.substr(0, colon));
-    const std::string value = trimmed(line.substr(colon + 1));
-    const auto is = [&](const char* known) { return curl_strequal(name.c_str(), known) != 0; };
-    if (is("Content-Length")) {
-        std::uint64_t length = 0;
-        const auto end = value.data() + value.size();
-        if (const auto read = std::from_chars(value.data(), end, length); read.ptr == end)
-            head.length = length;
-    } else if (is("ETag")) {
-        head.etag = value;
-    } else if (is("Last-Modified")) {
-        head.last_modified = value;
-    } else if (is("Content-Range")) {
-        head.content_range = value;
-    } else if (is("Content-Encoding")) {
-        head.content_encoding = value;
-    } else if (is("Accept-Ranges")) {
-        head.accept_ranges = value;
-    }
-}
-
-ExitCode code_of(CURLcode result) {
+std::pair<Kind, ExitCode> classify(CURLcode result) {
     switch (result) {
         case CURLE_URL_MALFORMAT:
         case CURLE_UNSUPPORTED_PROTOCOL:
-            return ExitCode::kUsage;
+            return {Kind::kOther, ExitCode::kUsage};
         case CURLE_COULDNT_CONNECT:
         case CURLE_COULDNT_RESOLVE_HOST:
         case CURLE_COULDNT_RESOLVE_PROXY:
+            return {Kind::kUnreachable, ExitCode::kNoPeer};
         case CURLE_OPERATION_TIMEDOUT:
+            return {Kind::kTimeout, ExitCode::kNoPeer};
         case CURLE_RECV_ERROR:
-        case CURLE_SEND_ERROR:
-        case CURLE_PARTIAL_FILE:
         case CURLE_GOT_NOTHING:
-            return ExitCode::kNoPeer;
+            return {Kind::kClosed, ExitCode::kNoPeer};
+        case CURLE_PARTIAL_FILE:
+            return {Kind::kTruncated, ExitCode::kNoPeer};
+        case CURLE_SEND_ERROR:
+            return {Kind::kOther, ExitCode::kNoPeer};
+        case CURLE_TOO_MANY_REDIRECTS:
+            return {Kind::kTooManyRedirects, ExitCode::kFailed};
         default:
-            return ExitCode::kFailed;
+            return {Kind::kOther, ExitCode::kFailed};
     }
 }
 
 }  // namespace
 
-Exchange::Exchange(HttpRequest request, HttpSink sink)
-    : request_(std::move(request)), sink_(std::move(sink)), curl_(open_curl(request_.url, request_.route)) {
+std::shared_ptr<CURL> open_curl(const std::string& url) {
+    static const CURLcode global = curl_global_init(CURL_GLOBAL_DEFAULT);
+    std::shared_ptr<CURL> curl(curl_easy_init(), &curl_easy_cleanup);
+    if (global != CURLE_OK || !curl) throw Error(ExitCode::kFailed, url, "libcurl does not start");
+    return curl;
+}
+
+Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> curl)
+    : request_(std::move(request)), sink_(std::move(sink)), curl_(std::move(curl)) {
     for (const std::string& header : request_.headers) add_header(header);
     // Otherwise libcurl asks first whether a large body may come, and waits a second for the answer.
-    if (request_.method != "GET") add_header("Expect:");
+    if (request_.method != "GET" && !request_.expect_continue) add_header("Expect:");
     const auto set = [this](CURLoption option, auto value) { curl_easy_setopt(curl_.get(), option, value); };
+    allow_only_http(curl_.get());
+    // libcurl keeps copies of these texts.
+    set(CURLOPT_URL, request_.url.c_str());
+    set(CURLOPT_USERAGENT, ("shoal/" + std::string(version())).c_str());
+    if (const auto proxy = proxy_setting(request_.route, request_.url)) set(CURLOPT_PROXY, proxy->c_str());
+    if (!request_.unix_socket.empty()) set(CURLOPT_UNIX_SOCKET_PATH, request_.unix_socket.c_str());
+    if (request_.compressed) set(CURLOPT_ACCEPT_ENCODING, "");
+    set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_HTTPHEADER, headers_.get());
     if (request_.method != "GET") {
         set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
         set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_.body.size()));
         set(CURLOPT_POSTFIELDS, request_.body.data());
     }
-    if (!request_.sigv4.empty()) {
-        set(CURLOPT_AWS_SIGV4, request_.sigv4.c_str());
-        set(CURLOPT_USERPWD, request_.credentials.c_str());
-    }
+    if (!request_.sigv4.empty()) set(CURLOPT_AWS_SIGV4, request_.sigv4.c_str());
+    if (!request_.credentials.empty()) set(CURLOPT_USERPWD, request_.credentials.c_str());
     if (!request_.source.empty()) set(CURLOPT_INTERFACE, ("host!" + request_.source).c_str());
     // While there is a limit libcurl looks at the speed of each connection once a second, and then at all
     // others.
-    if (request_.may_be_silent) set(CURLOPT_LOW_SPEED_LIMIT, 0L);
+    set(CURLOPT_LOW_SPEED_LIMIT, request_.may_be_silent ? 0L : 1L);
+    set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(request_.idle_timeout.count()));
+    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request_.connect_timeout.count()));
+    set(CURLOPT_MAXREDIRS, kMaxRedirects);
     set(CURLOPT_FOLLOWLOCATION, request_.redirects ? 1L : 0L);
     if (request_.timeout.count() > 0) set(CURLOPT_TIMEOUT_MS, static_cast<long>(request_.timeout.count()));
     set(CURLOPT_ERRORBUFFER, detail_.data());
@@ -88,6 +97,10 @@ Exchange::Exchange(HttpRequest request, HttpSink sink)
     set(CURLOPT_HEADERDATA, this);
     set(CURLOPT_WRITEFUNCTION, &Exchange::take_body);
     set(CURLOPT_WRITEDATA, this);
+    if (sink_.may_connect) {
+        set(CURLOPT_OPENSOCKETFUNCTION, &Exchange::open_socket);
+        set(CURLOPT_OPENSOCKETDATA, this);
+    }
     if (!sink_.stopped) return;
     set(CURLOPT_NOPROGRESS, 0L);
     set(CURLOPT_XFERINFOFUNCTION, &Exchange::check_stop);
@@ -98,10 +111,25 @@ void Exchange::add_header(const std::string& header) {
     headers_.reset(curl_slist_append(headers_.release(), header.c_str()));
 }
 
+std::string Exchange::last_url() const {
+    char* url = nullptr;
+    curl_easy_getinfo(curl_.get(), CURLINFO_EFFECTIVE_URL, &url);
+    return url == nullptr || *url == '\0' ? request_.url : url;
+}
+
 bool Exchange::give_head() {
     if (head_given_) return true;
     head_given_ = true;
-    head_.url = last_url(curl_.get(), request_.url);
+    head_.url = last_url();
+    head_.length = parse_number<std::uint64_t>(head_.field("content-length"));
+    head_.etag = head_.field("etag");
+    head_.last_modified = head_.field("last-modified");
+    head_.content_range = head_.field("content-range");
+    head_.content_encoding = head_.field("content-encoding");
+    if (const auto date = curl_getdate(head_.field("date").c_str(), nullptr); date >= 0) head_.date = date;
+    char* address = nullptr;
+    curl_easy_getinfo(curl_.get(), CURLINFO_PRIMARY_IP, &address);
+    if (address != nullptr) head_.address = IpAddress::parse(address);
     constexpr long kFirstError = 400;
     if (head_.status >= kFirstError && !proxy_in_use(request_.route, head_.url).empty())
         head_.reason = with_proxy_note(head_.reason, request_.route, head_.url);
@@ -116,8 +144,8 @@ std::size_t Exchange::take_header(const char* data, std::size_t, std::size_t siz
         head = {};
         head.reason = trimmed(line.substr(std::min(line.size(), line.find(' '))));
         std::from_chars(head.reason.data(), head.reason.data() + head.reason.size(), head.status);
-    } else {
-        take_field(head, line);
+    } else if (const auto colon = line.find(':'); colon != std::string_view::npos) {
+        head.fields[lower_case(line.substr(0, colon))] = trimmed(line.substr(colon + 1));
     }
     return size;
 }
@@ -138,14 +166,28 @@ int Exchange::check_stop(void* self, curl_off_t, curl_off_t, curl_off_t, curl_of
     return static_cast<Exchange*>(self)->sink_.stopped() ? 1 : 0;
 }
 
+curl_socket_t Exchange::open_socket(void* self, curlsocktype, curl_sockaddr* to) {
+    std::array<char, NI_MAXHOST> text{};
+    ::getnameinfo(&to->addr, to->addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
+    const std::string_view host = text.data();
+    const auto address = IpAddress::parse(host.substr(0, host.find('%')));  // without an IPv6 zone
+    if (!address || !static_cast<Exchange*>(self)->sink_.may_connect(*address)) return CURL_SOCKET_BAD;
+    return ::socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
+}
+
 HttpHead Exchange::finish(CURLcode result) {
     if (failed_) std::rethrow_exception(failed_);
     if (result == CURLE_ABORTED_BY_CALLBACK) throw Error(ExitCode::kInterrupted, request_.url, "interrupted");
     if (result != CURLE_OK && !enough_) {
         const std::string why = detail_[0] != '\0' ? detail_.data() : curl_easy_strerror(result);
-        throw Error(code_of(result), request_.url,
-                    with_proxy_note(why, request_.route, last_url(curl_.get(), request_.url)),
-                    request_.advice);
+        const auto [kind, code] = classify(result);
+        TransferError failure(code, request_.url, with_proxy_note(why, request_.route, last_url()),
+                              request_.advice);
+        failure.kind = kind;
+        failure.summary = curl_easy_strerror(result);
+        failure.detail = why;
+        failure.url = last_url();
+        throw TransferError(failure);
     }
     give_head();  // of an answer without a body
     return head_;

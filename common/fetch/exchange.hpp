@@ -8,19 +8,21 @@
 #include <memory>
 #include <string>
 
-#include "common/fetch/curl_handle.hpp"
 #include "common/fetch/http_request.hpp"
 
 namespace shoal::fetch {
 
+/// A new handle. Throws Error (kFailed) about `url` if libcurl does not start.
+std::shared_ptr<CURL> open_curl(const std::string& url);
+
 /// One request with its answer, as libcurl's handle: whoever performs that tells finish() how it ended.
 class Exchange {
   public:
-    /// Throws Error (kFailed) where libcurl does not start.
-    Exchange(HttpRequest request, HttpSink sink);
+    Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> curl);
     Exchange(const Exchange&) = delete;
     Exchange& operator=(const Exchange&) = delete;
-    ~Exchange() = default;
+    /// Leaves the handle with its connections, for another request.
+    ~Exchange() { curl_easy_reset(curl_.get()); }
 
     [[nodiscard]] CURL* handle() const { return curl_.get(); }
     /// Returns and throws as send().
@@ -30,13 +32,15 @@ class Exchange {
     void add_header(const std::string& header);
     /// True where the body is wanted.
     bool give_head();
+    [[nodiscard]] std::string last_url() const;
     static std::size_t take_header(const char* data, std::size_t, std::size_t size, void* self);
     static std::size_t take_body(const char* data, std::size_t, std::size_t size, void* self);
     static int check_stop(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t);
+    static curl_socket_t open_socket(void* self, curlsocktype, curl_sockaddr* to);
 
     HttpRequest request_;
     HttpSink sink_;
-    CurlHandle curl_;
+    std::shared_ptr<CURL> curl_;
     std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, &curl_slist_free_all};
     std::array<char, CURL_ERROR_SIZE> detail_{};
     HttpHead head_;

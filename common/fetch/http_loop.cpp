@@ -53,7 +53,7 @@ class HttpLoop::Worker {
             curl_multi_wakeup(multi_.get());
             return;
         }
-        open_curl("http://localhost", Route::kDirect);  // libcurl itself must be started first
+        open_curl("http://localhost");  // libcurl itself must be started first
         multi_.reset(curl_multi_init());
         if (!multi_) throw Error(ExitCode::kFailed, "libcurl", "does not start");
         curl_multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);
@@ -119,8 +119,9 @@ class HttpLoop::Worker {
         if (running->order.streams) sink.head = [](const HttpHead& head) { return head.status == kFound; };
         sink.body = [this, one = running.get()](std::string_view bytes) { return take_body(*one, bytes); };
         const Id id = running->order.id;
+        const HttpRequest& request = running->order.request;
         try {
-            running->exchange = std::make_unique<Exchange>(running->order.request, std::move(sink));
+            running->exchange = std::make_unique<Exchange>(request, std::move(sink), open_curl(request.url));
         } catch (const Error& failure) {
             return tell({id, {}, true, {}, failure});
         }

@@ -10,7 +10,12 @@
 namespace shoal::fetch {
 
 HttpHead send(const HttpRequest& request, const HttpSink& sink) {
-    Exchange exchange(request, sink);
+    return HttpConnection().send(request, sink);
+}
+
+HttpHead HttpConnection::send(const HttpRequest& request, const HttpSink& sink) {
+    if (!handle_) handle_ = open_curl(request.url);
+    Exchange exchange(request, sink, handle_);
     return exchange.finish(curl_easy_perform(exchange.handle()));
 }
 

@@ -3,12 +3,16 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/base/error.hpp"
 #include "common/fetch/route.hpp"
+#include "common/net/ip_address.hpp"
 
 /// Asks HTTP servers, by libcurl.
 namespace shoal::fetch {
@@ -17,6 +21,8 @@ inline bool is_http(std::string_view url) {
     return url.starts_with("http://") || url.starts_with("https://");
 }
 
+inline constexpr long kMaxRedirects = 5;  ///< as libtorrent
+
 struct HttpRequest {
     std::string method = "GET";
     std::string body;                  ///< sent along where the method is not GET
@@ -24,14 +30,18 @@ struct HttpRequest {
     std::vector<std::string> headers;  ///< "Name: value", beside the usual ones
     /// "aws:amz:REGION:SERVICE": signed with AWS's Signature Version 4; empty: not.
     std::string sigv4;
-    std::string credentials;                              ///< "ID:SECRET", of the signature
+    std::string credentials;                              ///< "ID:SECRET", for `sigv4` or Basic auth
     std::string advice = "check the URL and its server";  ///< where that cannot be reached
     bool redirects = true;                                ///< followed, to http and https only
     std::string source;                                   ///< own address that it comes from; empty: any
     Route route = Route::kFile;                           ///< decides on the proxy
-    bool may_be_silent = false;  ///< a server that sends nothing for long is not stuck
-    /// For all of it; zero: as long as bytes come. A server that is silent for 20 s is stuck in any case.
-    std::chrono::milliseconds timeout{0};
+    std::string unix_socket;                ///< the path to connect to instead of the URL's host; empty: none
+    bool compressed = false;                ///< accepts a compressed answer, and decodes it
+    bool expect_continue = false;           ///< lets the server refuse a large body before it is sent
+    bool may_be_silent = false;             ///< disables `idle_timeout`
+    std::chrono::seconds idle_timeout{20};  ///< while the server sends nothing
+    std::chrono::milliseconds connect_timeout = std::chrono::seconds(10);
+    std::chrono::milliseconds timeout{0};  ///< for the whole request; zero: none
 };
 
 /// What stands before the body of the last answer, behind all redirects.
@@ -44,7 +54,26 @@ struct HttpHead {
     std::string last_modified;
     std::string content_range;
     std::string content_encoding;
-    std::string accept_ranges;
+    std::optional<std::int64_t> date;           ///< the server's clock, in seconds since 1970
+    std::optional<IpAddress> address;           ///< of the server
+    std::map<std::string, std::string> fields;  ///< by lower-case name
+
+    /// Empty if the answer has no such field.
+    [[nodiscard]] std::string field(const std::string& name) const {
+        const auto found = fields.find(name);
+        return found == fields.end() ? std::string() : found->second;
+    }
+};
+
+/// A request that got no complete answer.
+struct TransferError : Error {
+    enum class Kind { kUnreachable, kTimeout, kClosed, kTruncated, kTooManyRedirects, kOther };
+    using Error::Error;
+
+    Kind kind = Kind::kOther;
+    std::string summary;  ///< libcurl's name for the error
+    std::string detail;   ///< libcurl's full message
+    std::string url;      ///< the last one that was requested, after redirects
 };
 
 /// What becomes of an answer. Each may be empty.
@@ -55,12 +84,25 @@ struct HttpSink {
     std::function<bool(std::string_view)> body;
     /// Asked now and then; true ends it.
     std::function<bool()> stopped;
+    /// Called before each connection, also after a redirect; false: this address is not connected to.
+    std::function<bool(const IpAddress&)> may_connect;
 };
 
 /// One request; the answer is returned whatever its status is. Throws Error: kUsage for what is no URL,
 /// kNoPeer where the server cannot be reached, stops sending or breaks off, kInterrupted once `stopped` says
 /// so, kFailed for all else (TLS, too many redirects). What `head` and `body` throw comes through.
+/// Except for kInterrupted, the Error is a TransferError.
 HttpHead send(const HttpRequest& request, const HttpSink& sink);
+
+/// Sends requests one after the other, and keeps the connection open between them.
+class HttpConnection {
+  public:
+    /// Returns and throws as fetch::send().
+    HttpHead send(const HttpRequest& request, const HttpSink& sink);
+
+  private:
+    std::shared_ptr<void> handle_;  ///< libcurl's; null before the first request
+};
 
 /// An answer that fits into memory.
 struct HttpAnswer {

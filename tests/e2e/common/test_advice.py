@@ -26,7 +26,7 @@ NEVER_PRINTED = [
     ("make_linked_tree", "--place", "shoal daemon", "it is the WHY that 'shoal follow' shows"),
     ("exchange", "--place", "shoal daemon", "it is the WHY that 'shoal follow' shows"),
     ("call", "--rpc-auth-file", "shoal (publish|rollback|rollout)", "they do without a daemon that wants a password"),
-    ("open_socket", "--peers-from", "shoal doctor", "it restricts no networks"),
+    ("why_forbidden", "--peers-from", "shoal doctor", "it restricts no networks"),
     ("edited_trackers", "--remove-announce", "shoal (get|daemon)", "they remove only web seeds"),
     ("create_manifest_from_stream", "--name --chunk-index", "shoal share", "a URL gives the name, and it makes no index"),
     ("check_options", "--comment --date --source", "shoal (share|publish)", "they do not set these"),
