@@ -4,28 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "client/commands/add.hpp"
-#include "client/commands/channel.hpp"
-#include "client/commands/daemon.hpp"
-#include "client/commands/dht_node.hpp"
-#include "client/commands/doctor.hpp"
-#include "client/commands/fleet.hpp"
-#include "client/commands/follow.hpp"
-#include "client/commands/get.hpp"
-#include "client/commands/key.hpp"
-#include "client/commands/limit.hpp"
-#include "client/commands/list.hpp"
-#include "client/commands/pause.hpp"
-#include "client/commands/publish.hpp"
-#include "client/commands/remove.hpp"
-#include "client/commands/resume.hpp"
-#include "client/commands/rollback.hpp"
-#include "client/commands/rollout.hpp"
-#include "client/commands/seed.hpp"
-#include "client/commands/share.hpp"
-#include "client/commands/status.hpp"
-#include "client/commands/top.hpp"
-#include "client/commands/verify.hpp"
+#include "client/commands/commands.hpp"
 #include "common/cli/run_cli.hpp"
 
 namespace shoal::client {

@@ -1,20 +1,6 @@
-#include "client/commands/add.hpp"
-
-#include <fmt/format.h>
-
-#include <CLI/CLI.hpp>
-#include <cstdio>
-#include <memory>
-#include <nlohmann/json.hpp>
-#include <string>
-#include <vector>
-
-#include "client/commands/add_request.hpp"
-#include "client/commands/rpc_options.hpp"
-#include "client/commands/torrent_list_options.hpp"
-#include "common/base/error.hpp"
-#include "common/cli/help.hpp"
-#include "common/posix/standard_error.hpp"
+#include "client/commands/commands.hpp"
+#include "client/commands/options.hpp"
+#include "client/output/print.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -23,22 +9,16 @@ namespace {
 
 using nlohmann::json;
 
-struct AddCommandOptions {
-    RpcOptions rpc;
-    AddOptions add;
+struct AddCommand : TorrentOptions {
+    remote::AddOptions add;
     TorrentListOptions list;
 };
-
-void print_added(const std::string& host, const Added& added) {
-    fmt::print("{}{} {} {}\n", host, added.duplicate ? "was there already" : "added", added.id,
-               printable(added.name));
-}
 
 json failure_json(const std::string& torrent, const std::string& why) {
     return {{"source", torrent}, {"error", why}};
 }
 
-json to_json(const Added& added) {
+json to_json(const remote::Added& added) {
     if (!added.refused.empty()) return failure_json(added.torrent, added.refused);
     return {{"source", added.torrent},
             {"id", added.id},
@@ -47,68 +27,58 @@ json to_json(const Added& added) {
             {"duplicate", added.duplicate}};
 }
 
-void run_add(AddCommandOptions options) {
-    options.add.torrents = listed_torrents(options.add.torrents, options.list);
-    const std::size_t asked = options.add.torrents.size();
+void run_add(const AddCommand& options) {
+    remote::AddOptions add = options.add;
+    add.torrents = listed_torrents(options.torrents, options.list);
+    const bool single = add.torrents.size() == 1;
     json list = json::array();
-    const auto print_list = [&] {
-        if (options.rpc.json) fmt::print("{}\n", list.dump(2, ' ', false, json::error_handler_t::replace));
-    };
     std::size_t failed = 0;
     // One alone fails as the command does. Of several each is its own, and the others are added.
     const auto fail = [&](const Error& error, bool alone) {
-        if (alone) print_list();
-        std::fflush(stdout);
+        if (alone && options.json) print_json(list);
         if (alone) throw Error(error);
         ++failed;
-        write_to_stderr(fmt::format("shoal: {}\n", error.what()));
+        print_error(error.what());
     };
-    const std::vector<AddCall> calls =
-        add_requests(options.add, [&](const std::string& torrent, const Error& error) {
-            list.push_back(failure_json(torrent, error.what()));
-            fail(error, asked == 1);
-        });
-    const auto replies = ask_daemons<std::vector<Added>>(
-        options.rpc, [&](remote::RpcClient& client) { return add_torrents(client, calls); });
-    if (!any_answer(replies)) return finish(replies);
-    for (const auto& reply : replies) {
-        const std::string host = host_prefix(replies, reply);
-        for (const Added& one : reply.answer.value_or(std::vector<Added>())) {
-            list.push_back(to_json(one));
-            if (replies.size() > 1) list.back()["host"] = reply.host;
+    const auto calls = add_requests(add, [&](const std::string& torrent, const Error& error) {
+        list.push_back(failure_json(torrent, error.what()));
+        fail(error, single);
+    });
+    const auto replies =
+        ask_daemons(options.rpc, [&](remote::Rpc& client) { return add_torrents(client, calls); });
+    for (const auto& [host, added] : replies.answers) {
+        for (const remote::Added& one : added) {
+            list.push_back(with_host(to_json(one), host));
             if (!one.refused.empty())
-                fail(Error(ExitCode::kFailed, host + one.refused, ""), asked * replies.size() == 1);
-            else if (!options.rpc.json)
-                print_added(host, one);
+                fail(Error(ExitCode::kFailed, host_prefix(host) + one.refused, ""), single && host.empty());
+            else if (!options.json)
+                fmt::print("{}{} {} {}\n", host_prefix(host), one.duplicate ? "was there already" : "added",
+                           one.id, printable(one.name));
         }
     }
-    print_list();
+    if (options.json) print_json(list);
     finish(replies);
-    if (failed > 0) {
-        std::fflush(stdout);
-        throw Error(ExitCode::kFailed,
-                    fmt::format("{} of {}", failed, count_of(asked * replies.size(), "torrent")),
-                    "could not be added", "see above");
-    }
+    if (failed == 0) return;
+    const std::size_t asked = add.torrents.size() * replies.answers.size();
+    throw Error(ExitCode::kFailed, fmt::format("{} of {}", failed, count_of(asked, "torrent")),
+                "could not be added", "see above");
 }
 
 }  // namespace
 
 void setup_add(CLI::App& app) {
-    auto options = std::make_shared<AddCommandOptions>();
-    CLI::App* command = app.add_subcommand("add", "Give the daemon torrents");
-    command->add_option("TORRENT", options->add.torrents,
-                        "A .torrent file of this machine or a folder of them, an http(s) URL that the daemon "
-                        "fetches, or a magnet link");
-    add_torrent_list_options(*command, options->list);
-    add_torrent_options(*command, options->add);
-    add_rpc_options(*command, options->rpc);
-    show_in_help(*command, {"--from-list", "--dir", "--paused", "--priority", "--label", "--files", "--reuse",
-                            "--force", "--rpc", "--json"});
-    command->footer(
+    auto [command, options] = add_command(app, "add", "Give the daemon torrents", run_add);
+    command.add_option("TORRENT", options.torrents,
+                       "A .torrent file of this machine or a folder of them, an http(s) URL that the daemon "
+                       "fetches, or a magnet link");
+    add_torrent_list_options(command, options.list);
+    add_torrent_options(command, options.add);
+    add_rpc_options(command, options.rpc, options.json);
+    show_in_help(command, {"--from-list", "--dir", "--paused", "--priority", "--label", "--files", "--reuse",
+                           "--force", "--rpc", "--json"});
+    command.footer(
         "Examples:\n  shoal add model.torrent --dir /srv/models --label nightly\n"
         "  shoal add manifests/ --dir /srv/clips --rpc @hosts.txt");
-    command->callback([options] { run_add(*options); });
 }
 
 }  // namespace shoal::client

@@ -1,38 +1,24 @@
-#include "client/commands/channel.hpp"
-
-#include <fmt/format.h>
-
-#include <CLI/CLI.hpp>
-#include <chrono>
 #include <ctime>
-#include <filesystem>
-#include <memory>
-#include <nlohmann/json.hpp>
-#include <optional>
-#include <string>
-#include <vector>
 
-#include "channel/channel_name.hpp"
-#include "channel/head.hpp"
-#include "channel/root.hpp"
-#include "client/commands/channel_bundle.hpp"
-#include "client/commands/channel_file.hpp"
-#include "client/commands/channel_latest.hpp"
-#include "client/commands/channel_register.hpp"
-#include "client/commands/channel_root.hpp"
-#include "client/commands/channel_status.hpp"
-#include "common/base/error.hpp"
-#include "common/cli/help.hpp"
-#include "common/cli/options.hpp"
+#include "client/channels/channel_trackers.hpp"
+#include "client/channels/tracker_json.hpp"
+#include "client/commands/commands.hpp"
+#include "client/commands/options.hpp"
+#include "client/output/channel_report.hpp"
+#include "client/output/print.hpp"
+#include "client/publish/channel_root.hpp"
+#include "client/publish/current_release.hpp"
+#include "client/publish/follow_request.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/secret_file.hpp"
-#include "common/text/units.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
+namespace {
 
 namespace fs = std::filesystem;
 
-namespace {
+using nlohmann::json;
 
 struct ChannelOptions {
     std::string action;
@@ -40,45 +26,104 @@ struct ChannelOptions {
     std::optional<fs::path> state;
     fs::path token;
     fs::path content;
-    RpcOptions rpc;
+    remote::RpcTargets rpc;
+    bool json = false;
 };
 
 std::string token_of(const ChannelOptions& options) {
     return options.token.empty() ? std::string() : read_secret(options.token);
 }
 
-void run_channel(const ChannelOptions& options) {
-    const std::string& name = options.root.name;
-    const std::optional<fs::path>& output = options.root.output;
-    if (options.action == "create") return create_root(options.root, options.rpc.json);
-    if (options.action == "sign") return sign_root(options.root, options.rpc.json);
-    if (options.action == "show") return show_root(name, options.rpc.json);
-    if (options.action == "register") return register_channel(name, token_of(options), options.rpc.json);
-    if (options.action == "export")
-        return export_channel(name, output.value_or(fs::path()), token_of(options), options.rpc.json);
-    if (options.action == "import") return import_channel(name, options.content, options.rpc);
-    if (options.action == "latest") return show_latest({name, options.state, output, options.rpc.json});
-    show_channel(name, options.action, token_of(options), options.rpc.json);
+/// The actions that end by printing the channel's file.
+void run_root_action(const ChannelOptions& options) {
+    const std::string& action = options.action;
+    if (action == "register") {
+        const auto registered = [&](const std::string& url) {
+            if (!options.json) fmt::print("registered at {}\n", url);
+        };
+        register_channel(options.root.name, token_of(options), registered, print_warning);
+        if (!options.json) return;
+    }
+    const DraftFile file = action == "create" ? create_root(options.root)
+                           : action == "sign" ? sign_root(options.root)
+                                              : load_draft(options.root.name);
+    print_root(file.draft, file.path, options.json);
+    if (action == "sign" && file.draft.complete() && !options.json)
+        fmt::print("signed     by all who must\nnext       shoal channel register {}\n", file.path.string());
 }
 
-void add_files(CLI::App& command, const std::string& name, std::vector<fs::path>& files,
-               const std::string& help) {
-    command.add_option(name, files, help)->type_name("FILE")->allow_extra_args(false);
+void run_latest(const ChannelOptions& options) {
+    const channel::Publication latest = latest_release(options.root.name, options.state, print_warning);
+    if (options.root.output) write_file_atomically(*options.root.output, latest.manifest, Overwrite::kYes);
+    print_latest(latest, std::time(nullptr), options.json);
+}
+
+void run_export(const ChannelOptions& options) {
+    const auto [head, file] = export_channel(options.root.name, options.root.output.value_or(fs::path()),
+                                             token_of(options), print_warning);
+    if (!options.json)
+        return fmt::print("{} release {} in {}, good until {}\n", head.channel, head.release, file.string(),
+                          utc(head.expires));
+    print_json(nlohmann::ordered_json{{"channel", head.channel},
+                                      {"release", head.release},
+                                      {"sequence", head.sequence},
+                                      {"expires", head.expires},
+                                      {"file", file.string()}});
+}
+
+void run_import(const ChannelOptions& options) {
+    const ChannelRequest request = import_request(options.root.name, options.content, options.rpc);
+    const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
+        return client.call("channel-import", request.arguments).value("refused", std::string());
+    });
+    json list = json::array();
+    std::optional<Error> refused;
+    for (const auto& [host, why] : replies.answers) {
+        if (!why.empty())
+            refused = Error(ExitCode::kRefused, host_prefix(host) + options.root.name, why,
+                            "what is current stays");
+        list.push_back(with_host({{"name", request.name}, {"refused", why}}, host));
+        if (why.empty() && !options.json) fmt::print("{}{} taken\n", host_prefix(host), request.name);
+    }
+    if (options.json) print_json(list);
+    if (refused) throw Error(*refused);
+    finish(replies);
+}
+
+/// The actions "status", "hosts" and "log".
+void run_tracker_query(const ChannelOptions& options) {
+    const std::string token = token_of(options);
+    const channel::Root root = load_channel(options.root.name).root.root;
+    const ChannelTrackers trackers(root, token, print_warning);
+    const json answer = parse_json(trackers.ask(options.action == "log" ? "log" : "hosts"));
+    if (options.action == "log") return options.json ? print_json(answer) : print_channel_log(answer);
+    const json& hosts = answer.at("hosts");
+    const std::int64_t now = answer.value("now", std::int64_t{std::time(nullptr)});
+    if (options.action == "hosts")
+        return options.json ? print_json(hosts) : print_channel_hosts(root.name, hosts, now);
+    json status = parse_json(trackers.ask("status"));
+    if (!options.json) return print_channel_status(root.name, status, hosts, now);
+    status["hosts"] = hosts;
+    print_json(status);
+}
+
+void run_channel(const ChannelOptions& options) {
+    if (options.action == "latest") return run_latest(options);
+    if (options.action == "export") return run_export(options);
+    if (options.action == "import") return run_import(options);
+    if (options.action == "status" || options.action == "hosts" || options.action == "log")
+        return read_tracker_json("the tracker", [&] { run_tracker_query(options); });
+    run_root_action(options);
 }
 
 }  // namespace
 
-void print_warning(const std::string& warning) {
-    fmt::print(stderr, "shoal: warning: {}\n", warning);
-}
-
 void setup_channel(CLI::App& app) {
-    auto options = std::make_shared<ChannelOptions>();
-    CLI::App* command =
-        app.add_subcommand("channel", "Make a channel, of which machines follow the releases");
+    auto [command, options] =
+        add_command(app, "channel", "Make a channel, of which machines follow the releases", run_channel);
     command
-        ->add_option(
-            "ACTION", options->action,
+        .add_option(
+            "ACTION", options.action,
             "What to do; 'create' writes the channel's file, 'sign' adds a root key's signature to it, "
             "'show' "
             "checks and prints one, "
@@ -90,72 +135,53 @@ void setup_channel(CLI::App& app) {
         ->check(CLI::IsMember(
             {"create", "sign", "show", "register", "latest", "status", "hosts", "log", "export", "import"}));
     command
-        ->add_option(
-            "NAME", options->root.name,
+        .add_option(
+            "NAME", options.root.name,
             "The channel, like camera/latest; for all but 'create' its file will do; for 'import' what "
             "'export' has written")
         ->required();
-    add_files(
-        *command, "--root", options->root.roots,
+    add_value(
+        command, "--root", options.root.roots, "FILE",
         "A secret root key, again for another one; it signs. Of who signs later, by 'sign', the public key");
-    command->add_option("--threshold", options->root.threshold, "How many root keys must sign a root")
-        ->type_name("NUMBER")
+    add_value(command, "--threshold", options.root.threshold, "NUMBER", "How many root keys must sign a root")
         ->default_str("1");
-    add_files(*command, "--publisher", options->root.publishers,
+    add_value(command, "--publisher", options.root.publishers, "FILE",
               "The public key of who may publish, again for another one");
-    add_files(*command, "--head", options->root.heads,
+    add_value(command, "--head", options.root.heads, "FILE",
               "The public key of who rolls out and back, again for another one. Publishers then only sign "
               "releases, unless they are named here too");
-    command
-        ->add_option("-t,--tracker,--announce", options->root.trackers,
-                     "Where followers ask for the newest release; an announce URL")
-        ->type_name("URL")
-        ->allow_extra_args(false);
-    command
-        ->add_option("--keep", options->root.keep,
-                     "How many releases a follower keeps, the current one included")
-        ->type_name("NUMBER")
+    add_value(command, "-t,--tracker,--announce", options.root.trackers, "URL",
+              "Where followers ask for the newest release; an announce URL");
+    add_value(command, "--keep", options.root.keep, "NUMBER",
+              "How many releases a follower keeps, the current one included")
         ->default_str("3");
-    add_duration(*command, "--expires", options->root.expires,
+    add_duration(command, "--expires", options.root.expires,
                  "How long followers believe a release without a new word")
         ->default_str("7d");
-    add_duration(*command, "--root-expires", options->root.root_expires,
-                 "How long the channel's file is good");
-    command
-        ->add_option("--after", options->root.after,
-                     "The channel's file that this one follows; keys may change. --threshold, --keep and "
-                     "--expires stay as they are there")
-        ->type_name("FILE");
-    add_files(*command, "--former-root", options->root.former_roots,
+    add_duration(command, "--root-expires", options.root.root_expires, "How long the channel's file is good");
+    add_value(command, "--after", options.root.after, "FILE",
+              "The channel's file that this one follows; keys may change. --threshold, --keep and "
+              "--expires stay as they are there");
+    add_value(command, "--former-root", options.root.former_roots, "FILE",
               "With --after: a root key that loses its role; it signs once more. Its public key where it "
               "does so later");
-    command
-        ->add_option("-o,--output", options->root.output,
-                     "Where to write what 'create' makes; without it: NAME.channel here. With "
-                     "'latest': where to write the release's torrent; with 'export': the file")
-        ->type_name("FILE");
-    command
-        ->add_option("--state", options->state,
-                     "With 'latest': which heads were seen; without it: beside the channel's file")
-        ->type_name("FILE");
-    command
-        ->add_option("--admin-token-file,--token-file", options->token,
-                     "A token of the trackers, for owner and group only: the admin's for 'register', and one "
-                     "that may read for 'status', 'hosts' and 'log', where they ask for it")
-        ->type_name("FILE");
-    command
-        ->add_option(
-            "--content", options->content,
-            "With 'import': the release's content on the daemon's machine, say on a disk that came along")
-        ->type_name("PATH");
-    add_rpc_options(*command, options->rpc);
-    show_in_help(*command, {"--root", "--publisher", "--tracker", "--keep", "--expires", "--json"});
-    command->group(kChannelCommands);
-    command->footer(
+    add_value(command, "-o,--output", options.root.output, "FILE",
+              "Where to write what 'create' makes; without it: NAME.channel here. With "
+              "'latest': where to write the release's torrent; with 'export': the file");
+    add_value(command, "--state", options.state, "FILE",
+              "With 'latest': which heads were seen; without it: beside the channel's file");
+    add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
+              "A token of the trackers, for owner and group only: the admin's for 'register', and one "
+              "that may read for 'status', 'hosts' and 'log', where they ask for it");
+    add_value(command, "--content", options.content, "PATH",
+              "With 'import': the release's content on the daemon's machine, say on a disk that came along");
+    add_rpc_options(command, options.rpc, options.json);
+    show_in_help(command, {"--root", "--publisher", "--tracker", "--keep", "--expires", "--json"});
+    command.group(kChannelCommands);
+    command.footer(
         "Examples:\n"
         "  shoal channel create a/b --root r.key --publisher p.pub -t http://t:1/announce\n"
         "  shoal channel show cam-1.channel");
-    command->callback([options] { run_channel(*options); });
 }
 
 }  // namespace shoal::client

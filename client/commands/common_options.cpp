@@ -2,7 +2,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include "client/source/resolve.hpp"
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
 #include "common/posix/text_file.hpp"
@@ -155,15 +154,6 @@ SessionProfile session_profile(const CommonOptions& options, bool origin) {
 
 webseed::Rules web_seed_rules(const SessionProfile& profile) {
     return {profile.peers_from, !network_profile(profile.network).trusts_manifests};
-}
-
-std::vector<Endpoint> resolve_peers(const std::vector<std::string>& peers) {
-    std::vector<Endpoint> endpoints;
-    for (const std::string& peer : peers) {
-        const auto resolved = resolve(peer);
-        endpoints.insert(endpoints.end(), resolved.begin(), resolved.end());
-    }
-    return endpoints;
 }
 
 }  // namespace shoal::client

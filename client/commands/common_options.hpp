@@ -40,7 +40,4 @@ SessionProfile session_profile(const CommonOptions& options, bool origin);
 /// Where the profile lets web seeds be asked.
 webseed::Rules web_seed_rules(const SessionProfile& profile);
 
-/// Throws Error for a name that is not known.
-std::vector<Endpoint> resolve_peers(const std::vector<std::string>& peers);
-
 }  // namespace shoal::client

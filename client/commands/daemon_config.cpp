@@ -1,6 +1,5 @@
 #include "client/commands/daemon_config.hpp"
 
-#include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,15 +13,17 @@
 #include <sstream>
 #include <string>
 
-#include "client/commands/rpc_secret.hpp"
+#include "channel/ed25519.hpp"
 #include "client/content/verified_note.hpp"
 #include "client/hooks/hook_runner.hpp"
+#include "client/remote/daemons.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/posix/secret_file.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::client {
 
@@ -51,16 +52,9 @@ fs::path default_state_dir() {
 
 /// What a foreign web page cannot guess.
 std::string random_session_id() {
-    std::array<unsigned char, 24> bytes{};
-    if (::getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size()))
-        throw Error(ExitCode::kFailed, "random numbers", "the system gives none");
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    std::string text;
-    for (const unsigned char byte : bytes) {
-        text += kDigits[byte >> 4];
-        text += kDigits[byte & 15];
-    }
-    return text;
+    std::array<std::uint8_t, 24> bytes{};
+    channel::fill_randomly(bytes.data(), bytes.size());
+    return hex(channel::view(bytes));
 }
 
 /// Version 0.1 started with such a value, so only --check-config refuses it.
@@ -152,9 +146,9 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     control.metrics = options.metrics_listen;
     control.rules.session_id = random_session_id();
     control.rules.host_names = options.rpc_host_names;
-    control.rules.credentials =
-        rpc_credentials(options.rpc_auth, options.rpc_auth_file.empty() ? credential_file("shoal.rpc-auth")
-                                                                        : options.rpc_auth_file);
+    control.rules.credentials = remote::rpc_credentials(
+        options.rpc_auth,
+        options.rpc_auth_file.empty() ? credential_file("shoal.rpc-auth") : options.rpc_auth_file);
     if (control.rules.credentials.starts_with(':') || control.rules.credentials.ends_with(':'))
         throw Error(ExitCode::kUsage, "user and password", "one of them is empty",
                     "write them like USER:PASSWORD");

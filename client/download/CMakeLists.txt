@@ -2,10 +2,11 @@ add_library(shoal_download STATIC
   download.cpp
   download_content.cpp
   download_health.cpp
+  get_queue.cpp
   linger_rule.cpp
   lingering.cpp
   progress_sum.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
   PUBLIC shoal_content shoal_session shoal_webseed shoal_source shoal_manifest shoal_common
-  PRIVATE shoal_warnings)
+  PRIVATE shoal_hooks shoal_warnings)

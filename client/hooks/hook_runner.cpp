@@ -14,6 +14,7 @@
 #include <system_error>
 
 #include "client/hooks/hook_facts.hpp"
+#include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::daemon {
@@ -39,28 +40,32 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
     return result;
 }
 
-/// posix_spawn with: own process group, nothing to read, both outputs into `output`, default signals.
-int spawn(const HookJob& job, int output, pid_t& pid) {
+/// Starts a program and returns 0 or an errno.
+/// @param output  isolates it, with a process group of its own, no input, default signals, and both outputs
+/// written to this descriptor; none: it shares all of that with us
+int spawn(std::vector<std::string> arguments, std::vector<std::string> environment, std::optional<int> output,
+          pid_t& pid) {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-    ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
-    // libtorrent's sockets stay open across exec: a service that a hook starts would keep our port.
-    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
     posix_spawnattr_t attributes;
     ::posix_spawnattr_init(&attributes);
-    sigset_t none;
-    sigemptyset(&none);
-    sigset_t defaults;
-    sigfillset(&defaults);
-    ::posix_spawnattr_setsigmask(&attributes, &none);
-    ::posix_spawnattr_setsigdefault(&attributes, &defaults);
-    ::posix_spawnattr_setpgroup(&attributes, 0);
+    sigset_t signals;
+    sigemptyset(&signals);
+    if (output) {
+        ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+        ::posix_spawn_file_actions_adddup2(&actions, *output, STDOUT_FILENO);
+        ::posix_spawn_file_actions_adddup2(&actions, *output, STDERR_FILENO);
+        ::posix_spawnattr_setpgroup(&attributes, 0);
+        ::posix_spawnattr_setsigmask(&attributes, &signals);
+        sigfillset(&signals);
+    }
+    sigaddset(&signals, SIGPIPE);  // we ignore it, and a command's pipelines end by it
+    ::posix_spawnattr_setsigdefault(&attributes, &signals);
     ::posix_spawnattr_setflags(&attributes,
-                               POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    std::vector<std::string> arguments = job.command;
-    std::vector<std::string> environment = environment_of(job);
+                               output ? POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF
+                                      : POSIX_SPAWN_SETSIGDEF);
+    // libtorrent's sockets stay open across exec: a service that a hook starts would keep our port.
+    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
     const int error = ::posix_spawnp(&pid, arguments.front().c_str(), &actions, &attributes,
                                      pointers(arguments).data(), pointers(environment).data());
     ::posix_spawn_file_actions_destroy(&actions);
@@ -131,7 +136,7 @@ void HookRunner::start(HookJob job, TimePoint now) {
     running->output = FileDescriptor(pipe[0]);
     const FileDescriptor write_end(pipe[1]);
     ::fcntl(pipe[0], F_SETFL, O_NONBLOCK);
-    const int error = spawn(job, write_end.get(), running->pid);
+    const int error = spawn(job.command, environment_of(job), write_end.get(), running->pid);
     if (error != 0) {
         running->result.not_started = std::generic_category().message(error);
         ended_.push_back(std::move(running->result));
@@ -195,6 +200,21 @@ std::vector<HookResult> HookRunner::collect(TimePoint now) {
 
 bool HookRunner::idle() const {
     return running_.empty() && waiting_.empty() && ended_.empty();
+}
+
+DoneHook::DoneHook(const std::string& command, const HookVariables& variables) {
+    if (const int error = spawn({"/bin/sh", "-c", command}, environment_with(variables), std::nullopt, pid_))
+        throw Error(ExitCode::kFailed, "--on-done", std::generic_category().message(error));
+}
+
+std::optional<int> DoneHook::exit_code() {
+    int status = 0;
+    if (!exit_code_ && ::waitpid(pid_, &status, WNOHANG) == pid_) exit_code_ = exit_code_of(status);
+    return exit_code_;
+}
+
+void DoneHook::terminate() const {
+    if (!exit_code_) ::kill(pid_, SIGTERM);
 }
 
 std::vector<std::string> split_command(const std::string& text) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -63,6 +65,23 @@ class HookRunner {
     std::vector<std::unique_ptr<Running>> running_;
     std::vector<HookJob> waiting_;
     std::vector<HookResult> ended_;  ///< could not even be started
+};
+
+/// The shell command of `get --on-done`. It shares our terminal and process group, and is left running at our
+/// end. Facts are in its environment: a name is never part of the command line, so it can't say anything to
+/// the shell.
+class DoneHook {
+  public:
+    /// Starts `/bin/sh -c command`. Throws Error (kFailed) where that can't be.
+    DoneHook(const std::string& command, const std::map<std::string, std::string>& variables);
+
+    /// The exit code once it has ended, 128 + signal where it was killed.
+    [[nodiscard]] std::optional<int> exit_code();
+    void terminate() const;
+
+  private:
+    pid_t pid_ = -1;
+    std::optional<int> exit_code_;
 };
 
 /// "/usr/bin/notify --quiet" -> its words; no quoting, no variables.

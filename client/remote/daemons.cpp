@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "common/posix/secret_file.hpp"
 #include "common/posix/text_file.hpp"
 #include "common/text/text.hpp"
 
@@ -71,6 +72,25 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
             if (parts.empty()) throw Error(ExitCode::kUsage, "--rpc", "is empty", "name a daemon's address");
             for (const std::string& part : parts) add(part);
         }
+    }
+    return daemons;
+}
+
+std::string rpc_credentials(const std::string& option, const std::filesystem::path& file) {
+    const std::string credentials = !option.empty() ? option : file.empty() ? "" : read_secret(file);
+    if (!credentials.empty() && credentials.find(':') == std::string::npos)
+        throw Error(ExitCode::kUsage, "user and password", "not understood", "write them like USER:PASSWORD");
+    return credentials;
+}
+
+std::vector<RpcAddress> daemons_of(const RpcTargets& targets) {
+    auto daemons =
+        parse_daemons(targets.addresses.empty() ? std::vector{RpcAddress().name} : targets.addresses);
+    const std::string credentials = rpc_credentials(targets.auth, targets.auth_file);
+    const std::string token = targets.token_file.empty() ? std::string() : read_secret(targets.token_file);
+    for (RpcAddress& daemon : daemons) {
+        daemon.credentials = credentials;
+        daemon.token = token;
     }
     return daemons;
 }

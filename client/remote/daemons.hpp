@@ -2,9 +2,12 @@
 
 #include <cstddef>
 #include <exception>
+#include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
+#include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "client/remote/rpc_client.hpp"
@@ -18,6 +21,21 @@ namespace shoal::remote {
 /// comment). Each once, in their order.
 /// Throws Error: kUsage, kFileSystem.
 std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts);
+
+/// Which daemons are asked, and with which credentials.
+struct RpcTargets {
+    std::vector<std::string> addresses;  ///< as parse_daemons() takes them; none: this machine's daemon
+    std::string auth;                    ///< "USER:PASSWORD"
+    std::filesystem::path auth_file;
+    std::filesystem::path token_file;
+};
+
+/// At least one. Throws Error.
+std::vector<RpcAddress> daemons_of(const RpcTargets& targets);
+
+/// "USER:PASSWORD" from the option or from the file; empty where neither is given. Throws Error (kUsage,
+/// kFileSystem).
+std::string rpc_credentials(const std::string& option, const std::filesystem::path& file);
 
 constexpr std::size_t kAtOnce = 32;
 
@@ -51,6 +69,28 @@ std::vector<Reply<Answer>> ask_all(const std::vector<RpcAddress>& daemons, const
         }
     };
     run_side_by_side(daemons.size(), ask_one, at_once);
+    return replies;
+}
+
+/// The replies of all daemons, each with its host. The host is empty if only one daemon was asked.
+template <typename Answer>
+struct Replies {
+    std::vector<std::pair<std::string, Answer>> answers;
+    std::vector<std::pair<std::string, Error>> failures;
+};
+
+/// Calls `ask` with an Rpc& for each daemon. Throws the Error of a daemon that is the only one.
+template <typename Ask, typename Answer = std::invoke_result_t<Ask, Rpc&>>
+Replies<Answer> ask_each(const RpcTargets& targets, const Ask& ask) {
+    std::vector<Reply<Answer>> all = ask_all<Answer>(daemons_of(targets), ask);
+    if (all.size() == 1 && all.front().error) throw Error(*all.front().error);
+    Replies<Answer> replies;
+    for (Reply<Answer>& reply : all) {
+        if (reply.error)
+            replies.failures.emplace_back(reply.host, *reply.error);
+        else
+            replies.answers.emplace_back(all.size() > 1 ? reply.host : "", std::move(*reply.answer));
+    }
     return replies;
 }
 

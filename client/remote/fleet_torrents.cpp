@@ -16,9 +16,8 @@ std::vector<FleetTorrent> fleet_torrents(const std::vector<TorrentRow>& rows) {
             torrents.back().name = row.name;
         }
         FleetTorrent& torrent = torrents[place->second];
-        const bool complete = row.left == 0 && row.done >= 1;  // a magnet without metadata has nothing left
         torrent.size = std::max(torrent.size, row.size);
-        torrent.complete += complete ? 1u : 0u;
+        torrent.complete += is_complete(row) ? 1u : 0u;
         torrent.errors += row.error != 0 ? 1u : 0u;
         torrent.mean += row.done;
         if (torrent.hosts++ == 0 || row.done < torrent.least) {

@@ -2,11 +2,12 @@
 
 #include <chrono>
 #include <filesystem>
-#include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "common/fetch/http_request.hpp"
 
 namespace shoal::remote {
 
@@ -41,26 +42,29 @@ class Refusal : public Error {
     std::string why_;
 };
 
-/// Asks one daemon, one request after the other, over one connection.
-class RpcClient {
+/// The Transmission RPC of one daemon.
+class Rpc {
   public:
-    explicit RpcClient(RpcAddress address);
-    RpcClient(const RpcClient&) = delete;
-    RpcClient& operator=(const RpcClient&) = delete;
-    ~RpcClient();
+    virtual ~Rpc() = default;
+    /// Takes the arguments of the request and returns those of the answer, both JSON objects. Throws Error:
+    /// kNoPeer if the daemon cannot be reached, kUsage for wrong credentials, a Refusal if it refuses.
+    virtual nlohmann::json call(const std::string& method, const nlohmann::json& arguments) = 0;
+};
 
-    /// @param arguments  a JSON object
-    /// @return the arguments of the answer, a JSON object
-    /// Throws Error: kNoPeer where the daemon cannot be reached, kUsage for wrong credentials, a Refusal
-    /// where it refuses. A daemon that does not know `torrents-add` is sent one `torrent-add` for each
-    /// torrent.
-    std::string call(const std::string& method, const std::string& arguments);
+/// Asks one daemon, one request after the other, over one connection.
+class RpcClient final : public Rpc {
+  public:
+    explicit RpcClient(RpcAddress address) : address_(std::move(address)) {}
+    nlohmann::json call(const std::string& method, const nlohmann::json& arguments) override;
 
   private:
-    std::string add_one_by_one(const std::string& arguments);
+    [[nodiscard]] std::string name() const;
+    fetch::HttpAnswer post(fetch::HttpRequest& request);
 
-    struct Connection;
-    std::unique_ptr<Connection> connection_;
+    RpcAddress address_;
+    fetch::HttpConnection connection_;
+    std::string session_id_;
+    std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace shoal::remote

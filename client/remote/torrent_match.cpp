@@ -124,8 +124,7 @@ std::vector<TorrentRow> filtered(std::vector<TorrentRow> rows, const ListFilter&
                                                  [&](const std::string& one) { return in_state(row, one); });
         return label && state;
     };
-    rows.erase(std::remove_if(rows.begin(), rows.end(), [&](const TorrentRow& row) { return !fits(row); }),
-               rows.end());
+    std::erase_if(rows, [&](const TorrentRow& row) { return !fits(row); });
     return rows;
 }
 

@@ -25,38 +25,6 @@ std::string priority_text(const TorrentRow& row) {
     return priority_words().at(static_cast<std::size_t>(place));
 }
 
-std::string row_fields(bool slow) {
-    json fields{"id",
-                "name",
-                "hashString",
-                "downloadDir",
-                "status",
-                "isFinished",
-                "percentDone",
-                "recheckProgress",
-                "sizeWhenDone",
-                "leftUntilDone",
-                "downloadedEver",
-                "uploadedEver",
-                "rateDownload",
-                "rateUpload",
-                "downloadLimit",
-                "downloadLimited",
-                "uploadLimit",
-                "uploadLimited",
-                "peersConnected",
-                "eta",
-                "uploadRatio",
-                "error",
-                "errorString",
-                "labels",
-                "addedDate",
-                "bandwidthPriority"};
-    if (slow)
-        for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) fields.push_back(ours);
-    return fields.dump();
-}
-
 std::vector<TorrentRow> read_rows(const std::string& answer) {
     std::vector<TorrentRow> rows;
     try {

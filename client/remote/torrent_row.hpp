@@ -40,18 +40,21 @@ struct TorrentRow {
     std::vector<std::pair<std::string, std::string>> web_seeds;
 };
 
+using Rows = std::vector<TorrentRow>;
+
 /// "low", "normal" and "high", for the priorities -1, 0 and 1.
 const std::vector<std::string>& priority_words();
 std::string priority_text(const TorrentRow& row);
 
-/// The `fields` for torrent-get, a JSON list.
-/// @param slow  also what sets the pace, which the daemon has to look for; other daemons do not know it
-std::string row_fields(bool slow = false);
 /// From the arguments of torrent-get's answer. Throws Error (kFailed).
 std::vector<TorrentRow> read_rows(const std::string& answer);
 
 /// Has another torrent taken its place over, as somebody wished? Its text says which one.
 bool is_replaced(const TorrentRow& row);
+/// Not so for a magnet link without metadata, although nothing is left of it either.
+inline bool is_complete(const TorrentRow& row) {
+    return row.left == 0 && row.done >= 1;
+}
 std::string state_text(const TorrentRow& row);
 /// Whose error it shows: "tracker" or "machine"; empty for none.
 std::string error_owner(const TorrentRow& row);

@@ -65,4 +65,13 @@ std::vector<Endpoint> resolve(const std::string& host_and_port) {
     return endpoints;
 }
 
+std::vector<Endpoint> resolve_peers(const std::vector<std::string>& peers) {
+    std::vector<Endpoint> endpoints;
+    for (const std::string& peer : peers) {
+        const auto resolved = resolve(peer);
+        endpoints.insert(endpoints.end(), resolved.begin(), resolved.end());
+    }
+    return endpoints;
+}
+
 }  // namespace shoal::client

@@ -11,4 +11,7 @@ namespace shoal::client {
 /// Throws Error: kUsage where it is not understood, kNoPeer where the name is not known.
 std::vector<Endpoint> resolve(const std::string& host_and_port);
 
+/// The addresses of all of them. Throws as resolve().
+std::vector<Endpoint> resolve_peers(const std::vector<std::string>& peers);
+
 }  // namespace shoal::client

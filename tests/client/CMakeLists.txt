@@ -54,7 +54,7 @@ target_link_libraries(swarm_engine_tests
 gtest_discover_tests(swarm_engine_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
 
 shoal_unit_test(daemon_tests
-  LIBRARIES shoal_daemon shoal_remote SQLiteCpp nlohmann_json::nlohmann_json
+  LIBRARIES shoal_daemon SQLiteCpp nlohmann_json::nlohmann_json
   SOURCES
     daemon/api/trouble_reason_test.cpp
     daemon/loop_queue_test.cpp
@@ -68,8 +68,7 @@ shoal_unit_test(daemon_tests
     daemon/torrents/seed_goal_test.cpp
     daemon/watch_folder_test.cpp
     hooks/hook_facts_test.cpp
-    hooks/hook_runner_test.cpp
-    remote/remote_test.cpp)
+    hooks/hook_runner_test.cpp)
 shoal_unit_test(torrents_tests
   LIBRARIES shoal_swarm_engine
   SOURCES
@@ -121,6 +120,18 @@ shoal_unit_test(client_tests
     swarm/steady_rate_test.cpp
     webseed/web_seed_files_test.cpp
     webseed/web_seeds_test.cpp)
+shoal_unit_test(command_logic_tests
+  LIBRARIES shoal_publish
+  SOURCES
+    download/get_queue_test.cpp
+    output/fleet_report_test.cpp
+    output/report_test.cpp
+    output/table_test.cpp
+    output/top_screen_test.cpp
+    publish/release_content_test.cpp
+    publish/rollout_test.cpp
+    remote/add_request_test.cpp
+    remote/remote_test.cpp)
 shoal_unit_test(content_tests
   LIBRARIES shoal_content
   SOURCES

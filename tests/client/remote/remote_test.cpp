@@ -10,8 +10,6 @@
 #include "client/remote/fleet_torrents.hpp"
 #include "client/remote/row_order.hpp"
 #include "client/remote/rpc_client.hpp"
-#include "client/remote/table.hpp"
-#include "client/remote/top_screen.hpp"
 #include "client/remote/torrent_match.hpp"
 #include "client/remote/torrent_row.hpp"
 #include "common/base/error.hpp"
@@ -22,7 +20,6 @@ namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 
 TorrentRow row(std::int64_t id, const std::string& name) {
     TorrentRow row;
@@ -151,36 +148,6 @@ TEST(FleetTorrents, CountEachHashOverAllHosts) {
     EXPECT_TRUE(fleet_torrents({}).empty());
 }
 
-TEST(Table, AlignsAndCutsTheLastColumn) {
-    Table table({{"ID", Table::Align::kRight}, {"NAME", Table::Align::kLeft}});
-    table.add({"7", "short"});
-    table.add({"1234", "a name that is long"});
-    EXPECT_EQ(table.text(0), "  ID  NAME\n   7  short\n1234  a name that is long\n");
-    EXPECT_EQ(table.text(16), "  ID  NAME\n   7  short\n1234  a name th…\n");
-}
-
-TEST(Table, KeepsItsColumnsWithWideLetters) {
-    Table table({{"NAME", Table::Align::kLeft, 4}, {"STATE", Table::Align::kLeft}});
-    table.add({"模型.bin", "seeding"});
-    table.add({"data.bin", "paused"});
-    EXPECT_EQ(table.text(0), "NAME      STATE\n模型.bin  seeding\ndata.bin  paused\n");
-}
-
-TEST(Table, LeavesOutWhatMattersLeastAndIsNeverWider) {
-    Table table({{"ID", Table::Align::kRight},
-                 {"PEERS", Table::Align::kRight, 0, 2},
-                 {"UP", Table::Align::kRight, 0, 1},
-                 {"NAME", Table::Align::kLeft}});
-    table.add({"7", "12", "34", "a name that is long"});
-    EXPECT_EQ(table.text(24), "ID  PEERS  UP  NAME\n 7     12  34  a name t…\n") << "the name is cut first";
-    EXPECT_EQ(table.text(20), "ID  UP  NAME\n 7  34  a name that…\n");
-    EXPECT_EQ(table.text(13), "ID  NAME\n 7  a name t…\n");
-    for (std::size_t width = 1; width < 40; ++width) {
-        std::istringstream lines(table.text(width));
-        for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), width) << line;
-    }
-}
-
 TEST(TorrentRow, ReadsAnAnswerAndRefusesAnother) {
     const auto rows =
         read_rows(R"({"torrents":[{"id":3,"name":"n","hashString":"h","downloadDir":"/d","status":6,
@@ -291,36 +258,6 @@ TEST(TorrentRow, RoundsDownSoThatOnlyAllIsAll) {
     EXPECT_EQ(percent_text(1), "100%");
 }
 
-TEST(TopScreen, ShowsTheBusiestFirstAndAsManyAsFit) {
-    std::vector<TorrentRow> rows{row(1, "idle"), row(2, "busy"), row(3, "complete")};
-    rows[1].rate_down = 5'000'000;
-    rows[2].left = 0;
-    rows[2].error = 3;
-    const std::string all = top_screen(rows, {});
-    EXPECT_THAT(all, HasSubstr("3 torrents, 1 complete   down 5.0 MB/s   up 0 B/s   3 peers   1 FAILED\n"));
-    EXPECT_LT(all.find("busy"), all.find("idle"));
-    EXPECT_LT(all.find("idle"), all.rfind("complete"));
-    EXPECT_THAT(all, HasSubstr("[##########----------]"));
-    EXPECT_THAT(all, Not(HasSubstr("\x1b")));
-    const std::string small = top_screen(rows, {80, 5});
-    EXPECT_THAT(small, HasSubstr("busy"));
-    EXPECT_THAT(small, Not(HasSubstr("idle")));
-    EXPECT_THAT(small, HasSubstr("... and 2 more"));
-}
-
-TEST(TopScreen, TurnsThePageInAnyOrder) {
-    std::vector<TorrentRow> rows;
-    for (int number = 1; number <= 9; ++number)
-        rows.push_back(row(number, std::string(3, char('j' - number))));
-    const std::string second = top_screen(rows, {80, 8}, {}, {"name", 4});
-    EXPECT_EQ(top_rows({80, 8}), 4u);
-    EXPECT_THAT(second, HasSubstr("eee"));
-    EXPECT_THAT(second, HasSubstr("hhh"));
-    EXPECT_THAT(second, Not(HasSubstr("ddd")));
-    EXPECT_THAT(second, HasSubstr("5 to 8 of 9"));
-    EXPECT_THAT(top_screen(rows, {80, 8}, {}, {"id", 40}), HasSubstr("... and 5 more")) << "gone meanwhile";
-}
-
 TEST(RowOrder, PutsTheLargestFirstAndKeepsWhatIsEqual) {
     std::vector<TorrentRow> rows{row(3, "b"), row(1, "a"), row(2, "c")};
     rows[0].size = 5;
@@ -337,17 +274,6 @@ TEST(RowOrder, PutsTheLargestFirstAndKeepsWhatIsEqual) {
     EXPECT_THAT(by("name"), ElementsAre(1, 3, 2));
     EXPECT_THAT(by("id"), ElementsAre(1, 2, 3));
     for (const std::string& word : order_words()) EXPECT_EQ(by(word).size(), 3u) << word;
-}
-
-TEST(TopScreen, IsCutToTheTerminalAndNamesHosts) {
-    std::vector<TorrentRow> rows{row(1, "a name that would be wider than all the terminal is"),
-                                 row(2, "模型")};
-    std::istringstream lines(top_screen(rows, {60, 0}));
-    for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), 60u) << line;
-    EXPECT_THAT(top_screen(rows, {}), Not(HasSubstr("HOST")));
-    rows[0].host = "node1";
-    EXPECT_THAT(top_screen(rows, {60, 0}), HasSubstr("node1"));
-    EXPECT_THAT(top_screen(rows, {}, {"node2"}), HasSubstr("NO ANSWER from node2   2 torrents"));
 }
 
 }  // namespace

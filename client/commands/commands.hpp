@@ -1,0 +1,37 @@
+#pragma once
+
+namespace CLI {
+class App;
+}
+
+/// Each function adds one command, with its options and its callback, to the program.
+namespace shoal::client {
+
+/// What the commands around channels share in the program's --help.
+inline constexpr const char* kChannelCommands = "Publish releases";
+
+void setup_add(CLI::App& app);
+void setup_channel(CLI::App& app);
+void setup_daemon(CLI::App& app);
+void setup_dht_node(CLI::App& app);
+void setup_doctor(CLI::App& app);
+void setup_fleet(CLI::App& app);
+void setup_follow(CLI::App& app);
+void setup_get(CLI::App& app);
+void setup_key(CLI::App& app);
+void setup_limit(CLI::App& app);
+void setup_list(CLI::App& app);
+void setup_pause(CLI::App& app);
+void setup_publish(CLI::App& app);
+void setup_remove(CLI::App& app);
+void setup_resume(CLI::App& app);
+void setup_rollback(CLI::App& app);
+void setup_rollout(CLI::App& app);
+void setup_seed(CLI::App& app);
+void setup_share(CLI::App& app);
+void setup_status(CLI::App& app);
+void setup_top(CLI::App& app);
+void setup_unfollow(CLI::App& app);
+void setup_verify(CLI::App& app);
+
+}  // namespace shoal::client

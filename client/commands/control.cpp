@@ -1,0 +1,118 @@
+#include "client/commands/commands.hpp"
+#include "client/commands/options.hpp"
+#include "client/output/print.hpp"
+#include "common/cli/command_doc.hpp"
+#include "common/text/printable.hpp"
+
+namespace shoal::client {
+namespace {
+
+/// Changes the torrents on each daemon, and prints what became of them.
+void act_on_torrents(const TorrentOptions& options, const remote::TorrentChange& change) {
+    const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
+        remote::Rows rows = find_torrents(client, options.torrents);
+        change_torrents(client, rows, change);
+        return rows;
+    });
+    nlohmann::json list = nlohmann::json::array();
+    for (const remote::TorrentRow& row : all_rows(replies)) {
+        list.push_back(with_host({{"id", row.id}, {"name", row.name}, {"info_hash", row.hash}}, row.host));
+        if (!options.json)
+            fmt::print("{}{} {} {}\n", host_prefix(row.host), change.result, row.id, printable(row.name));
+    }
+    if (options.json) print_json(list);
+    finish(replies);
+}
+
+struct ChangeOptions : TorrentOptions {
+    remote::TorrentChange change;
+};
+
+void run_change(const ChangeOptions& options) {
+    act_on_torrents(options, options.change);
+}
+
+/// A command that sends the same request whatever its options are.
+CLI::App& add_change(CLI::App& app, const std::string& name, const std::string& description,
+                     remote::TorrentChange change) {
+    auto [command, options] = add_command(app, name, description, run_change);
+    options.change = std::move(change);
+    add_torrent_arguments(command, options.torrents, true);
+    add_rpc_options(command, options.rpc, options.json);
+    return command;
+}
+
+struct RemoveOptions : TorrentOptions {
+    bool delete_content = false;
+};
+
+void run_remove(const RemoveOptions& options) {
+    act_on_torrents(options, remote::removal(options.delete_content));
+}
+
+struct LimitOptions : TorrentOptions {
+    remote::RateLimits limits;
+    std::optional<int> priority;
+};
+
+void run_limit(const LimitOptions& options) {
+    if (!options.torrents.empty())
+        return act_on_torrents(options, torrent_limits(options.limits, options.priority));
+    if (options.priority)
+        throw Error(ExitCode::kUsage, "--priority", "which torrent?",
+                    "name it, its label, or 'all' for each that there is");
+    const nlohmann::json arguments = session_limits(options.limits);
+    const auto replies =
+        ask_daemons(options.rpc, [&](remote::Rpc& client) { return client.call("session-set", arguments); });
+    if (options.json) print_json(arguments);
+    for (const auto& [host, answer] : replies.answers)
+        if (!options.json) fmt::print("{}limits of the whole daemon changed\n", host_prefix(host));
+    finish(replies);
+}
+
+}  // namespace
+
+void setup_pause(CLI::App& app) {
+    add_change(app, "pause", "Make the daemon stop torrents", {"torrent-stop", "paused"})
+        .alias("stop")
+        ->footer("Examples:\n  shoal pause 3\n  shoal pause nightly --rpc node1 --rpc node2");
+}
+
+void setup_resume(CLI::App& app) {
+    add_change(app, "resume", "Make the daemon start torrents", {"torrent-start", "resumed"})
+        .alias("start")
+        ->footer("Examples:\n  shoal resume all\n  shoal resume model.bin");
+}
+
+void setup_verify(CLI::App& app) {
+    add_change(app, "verify", "Make the daemon hash the content again", remote::verification())
+        .footer("Examples:\n  shoal verify 3 7\n  shoal verify model.bin");
+}
+
+void setup_remove(CLI::App& app) {
+    auto [command, options] =
+        add_command(app, "remove", "Make the daemon forget torrents; their content stays", run_remove);
+    command.alias("rm");
+    add_torrent_arguments(command, options.torrents, true);
+    command.add_flag("--delete-content", options.delete_content, "Delete the content too");
+    add_rpc_options(command, options.rpc, options.json);
+    command.footer("Examples:\n  shoal remove 3 --delete-content\n  shoal remove 5f3a09 --rpc @hosts.txt");
+}
+
+void setup_limit(CLI::App& app) {
+    auto [command, options] = add_command(
+        app, "limit", "Limit the rates of torrents or the daemon, say which come first", run_limit);
+    command
+        .add_option("TORRENT", options.torrents,
+                    "Its number in 'shoal list', info-hash or the hash's beginning, name, or label, or 'all' "
+                    "for each alone; none: the daemon's own limits")
+        ->type_name(kDaemonsTorrent);
+    add_limit_options(command, options.limits);
+    add_priority_option(command, options.priority);
+    add_rpc_options(command, options.rpc, options.json);
+    command.footer(
+        "Examples:\n  shoal limit 3 --up 20MB/s\n"
+        "  shoal limit urgent.bin --priority high");
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,116 @@
+#include "client/doctor/examine.hpp"
+
+#include <fmt/format.h>
+
+#include <ctime>
+#include <nlohmann/json.hpp>
+
+#include "client/doctor/machine_checks.hpp"
+#include "client/doctor/network_checks.hpp"
+#include "client/source/magnet.hpp"
+#include "client/source/torrent_source.hpp"
+#include "manifest/manifest.hpp"
+
+namespace shoal::doctor {
+namespace {
+
+/// What there is to ask, from the options and the torrent.
+struct Subject {
+    std::string info_hash;
+    std::string manifest;  ///< its bytes; empty for a magnet link
+    std::optional<std::uint64_t> bytes;
+    std::vector<std::string> web_seeds;
+    std::vector<std::string> trackers;
+    std::vector<std::string> dht_nodes;
+};
+
+Subject subject_of(const DoctorOptions& options) {
+    Subject subject;
+    if (!options.torrent.empty()) {
+        const auto source = client::load_source(options.torrent, [] { return false; });
+        if (source.magnet.empty()) {
+            const manifest::Manifest manifest = manifest::parse_manifest(source.manifest, source.label);
+            subject.info_hash = manifest.info_hash_v1;
+            subject.bytes = manifest.total_size;
+            subject.manifest = source.manifest;
+            subject.web_seeds = manifest.web_seeds;
+            for (const auto& tier : manifest.trackers)
+                subject.trackers.insert(subject.trackers.end(), tier.begin(), tier.end());
+            subject.dht_nodes = manifest.dht_nodes;
+        } else {
+            const auto magnet = client::parse_magnet(source.magnet);
+            subject.info_hash = magnet.info_hash();
+            subject.trackers = magnet.trackers;
+            subject.web_seeds = magnet.web_seeds;
+        }
+    }
+    subject.trackers.insert(subject.trackers.end(), options.trackers.begin(), options.trackers.end());
+    subject.dht_nodes.insert(subject.dht_nodes.end(), options.dht_nodes.begin(), options.dht_nodes.end());
+    return subject;
+}
+
+bool is_of_this_machine(const remote::RpcAddress& daemon) {
+    const std::string host = daemon.url.substr(daemon.url.find("://") + 3);
+    return !daemon.unix_socket.empty() || host.starts_with("127.") || host.starts_with("localhost") ||
+           host.starts_with("[::1]");
+}
+
+/// Where the daemon of this machine accepts peers; nothing where none answers.
+std::optional<std::uint16_t> daemons_port(const remote::RpcTargets& options) {
+    try {
+        const remote::RpcAddress daemon = daemons_of(options).front();
+        if (!is_of_this_machine(daemon)) return std::nullopt;
+        remote::RpcClient client(daemon);
+        return client.call("session-get", {{"fields", {"peer-port"}}}).at("peer-port").get<std::uint16_t>();
+    } catch (const Error&) {
+        return std::nullopt;  // no daemon, or one that does not talk to us: the port itself is looked at
+    } catch (const nlohmann::json::exception&) {
+        return std::nullopt;
+    }
+}
+
+std::vector<Check> check_ports(const DoctorOptions& options) {
+    std::vector<Check> checks;
+    const auto own = daemons_port(options.rpc);
+    for (const Endpoint& endpoint : options.listen)
+        checks.push_back(own == endpoint.port && endpoint.port != 0 ? check_daemons_port(*own)
+                                                                    : check_port(endpoint, true));
+    if (!options.listen.empty()) return checks;
+    checks.push_back(
+        own ? check_daemons_port(*own)
+            : check_port(*Endpoint::parse(fmt::format("0.0.0.0:{}", client::kDefaultPort)), false));
+    return checks;
+}
+
+Check examine_web_seed(const std::string& url, const Subject& subject, const webseed::Rules& rules) {
+    if (!subject.manifest.empty()) return check_web_seed(url, subject.manifest, rules);
+    return {"web seed " + url, Check::State::kWarn,
+            "not asked: a magnet link does not tell what it should have", "give the .torrent file instead"};
+}
+
+}  // namespace
+
+std::vector<Check> examine(const DoctorOptions& options) {
+    const Subject subject = subject_of(options);
+    const bool strangers = !network_profile(options.network).trusts_manifests;
+    std::vector<Check> checks = check_ports(options);
+    checks.push_back(check_space(options.target, subject.bytes));
+    checks.push_back(check_disk_speed(options.target));
+    checks.push_back(check_file_limit());
+    std::vector<std::int64_t> clocks;
+    std::vector<Check> trackers;
+    for (const std::string& url : subject.trackers) {
+        const TrackerCheck tracker = check_tracker(url, subject.info_hash, strangers);
+        trackers.push_back(tracker.check);
+        if (const auto proxy = check_tracker_proxy(url)) trackers.push_back(*proxy);
+        if (tracker.clock) clocks.push_back(*tracker.clock);
+    }
+    checks.push_back(check_clock(clocks, static_cast<std::int64_t>(std::time(nullptr))));
+    checks.insert(checks.end(), trackers.begin(), trackers.end());
+    for (const std::string& url : subject.web_seeds)
+        checks.push_back(examine_web_seed(url, subject, {{}, strangers}));
+    for (const std::string& node : subject.dht_nodes) checks.push_back(check_dht_node(node));
+    return checks;
+}
+
+}  // namespace shoal::doctor

@@ -1,0 +1,134 @@
+#include "client/remote/fleet.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+
+#include "client/remote/torrent_match.hpp"
+#include "common/base/mutex.hpp"
+#include "common/text/units.hpp"
+
+namespace shoal::remote {
+namespace {
+
+FleetReplies ask_fleet(const FleetHosts& options, const std::function<void(Rpc&, FleetAnswer&)>& ask) {
+    const std::vector<RpcAddress> hosts = chosen_hosts(options);
+    FleetReplies fleet;
+    for (const RpcAddress& host : hosts) fleet.sites.push_back(host.site);
+    const auto ask_host = [&](Rpc& client) {
+        FleetAnswer answer;
+        ask(client, answer);
+        return answer;
+    };
+    fleet.replies = ask_all<FleetAnswer>(hosts, ask_host, options.parallel);
+    return fleet;
+}
+
+void add_on_host(Rpc& client, FleetAnswer& answer, const std::vector<AddCall>& calls) {
+    const std::vector<Added> all = add_torrents(client, calls);
+    std::vector<std::string> numbers;
+    std::vector<std::string> refused;
+    for (const Added& one : all) {
+        if (one.refused.empty())
+            numbers.push_back(std::to_string(one.id));
+        else
+            refused.push_back(one.refused);
+    }
+    if (all.size() == 1 && !refused.empty()) throw Error(ExitCode::kFailed, refused.front(), "");
+    if (!refused.empty())
+        throw Error(
+            ExitCode::kFailed,
+            fmt::format("{} of {} could not be added", refused.size(), count_of(all.size(), "torrent")),
+            fmt::format("{}", fmt::join(refused, "; ")));
+    std::map<std::int64_t, TorrentRow> rows;
+    for (const TorrentRow& row : find_torrents(client, numbers)) rows.emplace(row.id, row);
+    answer.result = "was there already";
+    for (const Added& one : all) {
+        if (!one.duplicate) answer.result = "added";
+        answer.results.emplace_back(one.duplicate ? "was there already" : "added");
+        answer.rows.push_back(rows.at(one.id));
+    }
+}
+
+/// @param without_rows  the result of a host that has none of the torrents
+void change_on_host(Rpc& client, FleetAnswer& answer, const TorrentChange& change, const char* without_rows) {
+    change_torrents(client, answer.rows, change);
+    answer.result = answer.rows.empty() ? without_rows : change.result;
+    answer.results.assign(answer.rows.size(), change.result);
+}
+
+}  // namespace
+
+FleetReplies fleet_list(const FleetHosts& hosts, const std::vector<std::string>& torrents) {
+    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
+        try {
+            answer.rows = find_torrents(client, torrents);
+        } catch (const UnknownTorrent&) {
+            answer.result = "not there";  // an answer to "who has it?"
+        }
+    });
+}
+
+FleetReplies fleet_status(const FleetHosts& hosts, const std::vector<std::string>& torrents) {
+    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
+        answer.rows = find_torrents(client, torrents);
+        if (torrents.empty()) answer.state.emplace(daemon_state(client));
+    });
+}
+
+FleetReplies fleet_add(const FleetHosts& hosts, const std::vector<AddCall>& calls) {
+    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) { add_on_host(client, answer, calls); });
+}
+
+FleetReplies fleet_remove(const FleetHosts& hosts, const std::vector<std::string>& torrents,
+                          bool delete_content) {
+    Mutex lock;  // over the two below, which the hosts' threads set
+    bool found = false;
+    std::optional<Error> unknown;
+    FleetReplies fleet = ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
+        for (const std::string& word : torrents) {
+            try {
+                for (const TorrentRow& row : find_torrents(client, {word})) {
+                    const auto same = [&](const TorrentRow& one) { return one.id == row.id; };
+                    if (std::none_of(answer.rows.begin(), answer.rows.end(), same))
+                        answer.rows.push_back(row);
+                }
+            } catch (const UnknownTorrent& error) {
+                const Lock guard(lock);
+                unknown = error;
+            }
+        }
+        if (!answer.rows.empty()) {
+            const Lock guard(lock);
+            found = true;
+        }
+        change_on_host(client, answer, removal(delete_content), "not there");
+    });
+    if (!found && unknown) {
+        for (auto& reply : fleet.replies)
+            if (!reply.error) reply = {reply.host, std::nullopt, unknown};
+    }
+    return fleet;
+}
+
+FleetReplies fleet_change(const FleetHosts& hosts, const std::vector<std::string>& torrents,
+                          const TorrentChange& change) {
+    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
+        answer.rows = find_torrents(client, torrents);
+        change_on_host(client, answer, change, "has none");
+    });
+}
+
+FleetReplies fleet_limit(const FleetHosts& hosts, const std::vector<std::string>& torrents,
+                         const RateLimits& limits) {
+    if (!torrents.empty()) return fleet_change(hosts, torrents, torrent_limits(limits));
+    const nlohmann::json arguments = session_limits(limits);
+    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
+        client.call("session-set", arguments);
+        answer.result = "limited";
+    });
+}
+
+}  // namespace shoal::remote

@@ -1,0 +1,132 @@
+#include "client/remote/fleet_hosts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "common/net/ip_address.hpp"
+#include "common/text/nearest.hpp"
+#include "common/text/parse_json.hpp"
+
+namespace shoal::remote {
+namespace {
+
+using nlohmann::json;
+
+using Hosts = std::vector<RpcAddress>;
+
+/// "http://tracker:6969" of its announce URL.
+std::string root_of(const std::string& tracker) {
+    const std::string url = tracker.find("://") == std::string::npos ? "http://" + tracker : tracker;
+    if (!fetch::is_http(url))
+        throw Error(ExitCode::kUsage, "--tracker " + tracker, "the tracker's API is asked by HTTP",
+                    "write it like http://tracker:6969/announce");
+    return url.substr(0, url.find('/', url.find("://") + 3));
+}
+
+/// Every entry of `list` of the pages of one path.
+template <typename Take>
+void read_pages(const std::string& path, const char* list, std::chrono::milliseconds patience,
+                const Take& take) {
+    constexpr std::size_t kMost = 256u << 20;
+    json next = 0;
+    while (!next.is_null()) {
+        fetch::HttpRequest request;
+        request.url = fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>());
+        request.route = fetch::Route::kTrackerApi;
+        request.timeout = patience;
+        const json page = parse_json(fetch::get_text(request, kMost));
+        for (const json& one : page.at(list)) take(one);
+        next = page.at("next");
+    }
+}
+
+Hosts tracked_hosts(const FleetHosts& options) {
+    const RpcAddress local = daemons_of(options.rpc).front();  // for its credentials
+    const std::string torrents = root_of(options.tracker) + "/api/v1/torrents";
+    std::map<std::string, std::string> sites;
+    try {
+        std::vector<std::string> hashes;
+        read_pages(torrents, "torrents", options.patience,
+                   [&](const json& one) { hashes.push_back(one.at("info_hash").get<std::string>()); });
+        for (const std::string& hash : hashes) {
+            read_pages(torrents + "/" + hash, "peers", options.patience, [&](const json& peer) {
+                const json& site = peer.at("site");
+                sites[peer.at("host").get<std::string>()] = site.is_null() ? "" : site.get<std::string>();
+            });
+        }
+    } catch (const json::exception&) {
+        throw Error(ExitCode::kFailed, torrents, "does not answer as shoal-tracker does",
+                    "name the hosts with --rpc @FILE where the tracker is another program");
+    }
+    std::vector<RpcAddress> hosts;
+    for (const auto& [host, site] : sites) {
+        const auto address = IpAddress::parse(host);
+        hosts.push_back(parse_rpc_address(address ? Endpoint{*address, options.rpc_port}.to_string()
+                                                  : fmt::format("{}:{}", host, options.rpc_port)));
+        hosts.back().site = site;
+        hosts.back().credentials = local.credentials;
+        hosts.back().token = local.token;
+    }
+    return hosts;
+}
+
+/// Is it the host that `text` means: by the whole address, or without the port?
+bool is_host(const RpcAddress& host, const std::string& text) {
+    if (host.name == text || host.url == parse_rpc_address(text).url) return true;
+    const auto colon = host.name.rfind(':');
+    const std::string bare = host.name.substr(0, colon);
+    return colon != std::string::npos && (bare == text || bare == "[" + text + "]");
+}
+
+void keep_sites(Hosts& hosts, const std::vector<std::string>& sites) {
+    std::set<std::string> known;
+    for (const RpcAddress& host : hosts)
+        if (!host.site.empty()) known.insert(host.site);
+    for (const std::string& site : sites) {
+        if (known.count(site) > 0) continue;
+        const std::vector<std::string> names(known.begin(), known.end());
+        const auto meant = nearest(site, names);
+        throw Error(ExitCode::kNoPeer, "--site " + site, "no host is there",
+                    meant ? fmt::format("did you mean '{}'?", *meant)
+                    : names.empty()
+                        ? "the tracker learns sites by its --site, a file has them behind the addresses"
+                        : fmt::format("the sites are {}", fmt::join(names, ", ")));
+    }
+    std::erase_if(hosts, [&](const RpcAddress& host) {
+        return std::find(sites.begin(), sites.end(), host.site) == sites.end();
+    });
+}
+
+}  // namespace
+
+std::vector<RpcAddress> chosen_hosts(const FleetHosts& options) {
+    if (options.rpc.addresses.empty() == options.tracker.empty()) {
+        const bool both = !options.tracker.empty();
+        throw Error(ExitCode::kUsage, "fleet",
+                    both ? "--rpc and --tracker both say which hosts" : "which hosts?",
+                    both ? "give one of them; SHOAL_RPC in the environment counts as --rpc"
+                         : "name them with --rpc @FILE, or with --tracker URL those that the tracker knows");
+    }
+    if (options.patience.count() <= 0)
+        throw Error(ExitCode::kUsage, "--host-timeout", "no host could answer in no time",
+                    "write it like 30s");
+    Hosts hosts = options.tracker.empty() ? daemons_of(options.rpc) : tracked_hosts(options);
+    if (!options.sites.empty()) keep_sites(hosts, options.sites);
+    const auto left_out = [&](const RpcAddress& host) {
+        return std::any_of(options.except.begin(), options.except.end(),
+                           [&](const std::string& text) { return is_host(host, text); });
+    };
+    std::erase_if(hosts, left_out);
+    if (hosts.empty())
+        throw Error(ExitCode::kNoPeer, "fleet", "no host is left to ask",
+                    options.tracker.empty() ? "--except names all of them"
+                                            : "the tracker knows none, or --except names all");
+    for (RpcAddress& host : hosts) host.patience = options.patience;
+    return hosts;
+}
+
+}  // namespace shoal::remote

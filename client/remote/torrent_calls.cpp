@@ -1,0 +1,143 @@
+#include "client/remote/torrent_calls.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+#include "client/remote/torrent_match.hpp"
+
+namespace shoal::remote {
+namespace {
+
+using nlohmann::json;
+
+bool is_number(const std::string& text) {
+    return !text.empty() && text.size() < 19 &&
+           std::all_of(text.begin(), text.end(), [](unsigned char c) { return std::isdigit(c) != 0; });
+}
+
+Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
+    static const json fields =
+        json::parse(R"(["id", "name", "hashString", "downloadDir", "status", "isFinished",
+        "percentDone", "recheckProgress", "sizeWhenDone", "leftUntilDone", "downloadedEver", "uploadedEver",
+        "rateDownload", "rateUpload", "downloadLimit", "downloadLimited", "uploadLimit", "uploadLimited",
+        "peersConnected", "eta", "uploadRatio", "error", "errorString", "labels", "addedDate",
+        "bandwidthPriority"])");
+    json arguments{{"fields", fields}};
+    if (slow)
+        for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) arguments["fields"].push_back(ours);
+    if (!ids.is_null()) arguments["ids"] = ids;
+    return read_rows(client.call("torrent-get", arguments).dump());
+}
+
+json ids_of(const Rows& rows) {
+    json ids = json::array();
+    for (const TorrentRow& row : rows) ids.push_back(row.id);
+    return ids;
+}
+
+/// A hybrid torrent's v2 hash stands in no row, but its daemon knows it: the number instead.
+std::string known_hash(Rpc& client, const std::string& torrent) {
+    if (!is_info_hash(torrent)) return torrent;
+    const json found =
+        client.call("torrent-get", {{"ids", json::array({torrent})}, {"fields", json::array({"id"})}});
+    const json& torrents = found.at("torrents");
+    return torrents.empty() ? torrent : torrents.at(0).at("id").dump();
+}
+
+Rows matching(Rpc& client, std::vector<std::string> torrents) {
+    if (std::all_of(torrents.begin(), torrents.end(), is_number)) {
+        json ids = json::array();
+        for (const std::string& torrent : torrents) ids.push_back(std::stoll(torrent));
+        const Rows rows = fetch_rows(client, ids, false);
+        const auto is_there = [&](const std::string& torrent) {
+            return std::any_of(rows.begin(), rows.end(),
+                               [&](const TorrentRow& row) { return std::to_string(row.id) == torrent; });
+        };
+        if (std::all_of(torrents.begin(), torrents.end(), is_there)) return rows;
+    }
+    for (std::string& torrent : torrents) torrent = known_hash(client, torrent);
+    return match_torrents(fetch_rows(client, nullptr, false), torrents);
+}
+
+/// The protocol counts in kB/s: rounded up, so that a small limit does not become a stop.
+void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* limit, const char* limited) {
+    if (!rate) return;
+    arguments[limited] = *rate > 0;
+    if (*rate > 0) arguments[limit] = (*rate + 999) / 1000;
+}
+
+void require_a_change(const RateLimits& limits) {
+    if (!limits.down && !limits.up)
+        throw Error(ExitCode::kUsage, "limit", "nothing to change",
+                    "pass --down or --up, or both; 'unlimited' lifts a limit");
+}
+
+}  // namespace
+
+Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow) {
+    const bool all = torrents.empty() || std::find(torrents.begin(), torrents.end(), "all") != torrents.end();
+    if (all) return fetch_rows(client, nullptr, slow);
+    Rows rows = matching(client, torrents);
+    return slow ? fetch_rows(client, ids_of(rows), true) : rows;
+}
+
+Rows all_rows(const Replies<Rows>& replies) {
+    Rows all;
+    for (const auto& [host, rows] : replies.answers)
+        for (const TorrentRow& row : rows) all.emplace_back(row).host = host;
+    return all;
+}
+
+json daemon_state(Rpc& client) {
+    const json session = client.call("session-get", {{"fields", {"version", "download-dir", "config-dir"}}});
+    const json stats = client.call("session-stats", json::object());
+    const json space = client.call("free-space", {{"path", session.at("download-dir")}});
+    const json& total = stats.at("cumulative-stats");
+    return {{"version", session.at("version")},
+            {"download_folder", session.at("download-dir")},
+            {"state_folder", session.at("config-dir")},
+            {"free_bytes", space.at("size-bytes")},
+            {"torrents", stats.at("torrentCount")},
+            {"paused", stats.at("pausedTorrentCount")},
+            {"active", stats.at("activeTorrentCount")},
+            {"rate_down", stats.at("downloadSpeed")},
+            {"rate_up", stats.at("uploadSpeed")},
+            {"downloaded", total.at("downloadedBytes")},
+            {"uploaded", total.at("uploadedBytes")},
+            {"seconds_up", stats.at("current-stats").at("secondsActive")}};
+}
+
+void change_torrents(Rpc& client, const Rows& rows, const TorrentChange& change) {
+    if (rows.empty()) return;
+    json arguments = change.arguments;
+    arguments["ids"] = ids_of(rows);
+    client.call(change.method, arguments);
+}
+
+TorrentChange verification() {
+    return {"torrent-verify", "checking"};
+}
+
+TorrentChange removal(bool delete_content) {
+    if (!delete_content) return {"torrent-remove", "removed"};
+    return {"torrent-remove", "deleted", {{"delete-local-data", true}}};
+}
+
+TorrentChange torrent_limits(const RateLimits& limits, std::optional<int> priority) {
+    if (!priority) require_a_change(limits);
+    json arguments = json::object();
+    if (priority) arguments["bandwidthPriority"] = *priority;
+    put(arguments, limits.down, "downloadLimit", "downloadLimited");
+    put(arguments, limits.up, "uploadLimit", "uploadLimited");
+    return {"torrent-set", limits.down || limits.up ? "limited" : "changed", arguments};
+}
+
+json session_limits(const RateLimits& limits) {
+    require_a_change(limits);
+    json arguments = json::object();
+    put(arguments, limits.down, "speed-limit-down", "speed-limit-down-enabled");
+    put(arguments, limits.up, "speed-limit-up", "speed-limit-up-enabled");
+    return arguments;
+}
+
+}  // namespace shoal::remote

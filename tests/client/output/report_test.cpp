@@ -1,0 +1,52 @@
+#include "client/output/report.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+namespace shoal::client {
+namespace {
+
+std::string printed_by(bool as_json, bool quiet, const std::function<void(Report&)>& use) {
+    Report report(as_json, quiet);
+    testing::internal::CaptureStdout();
+    use(report);
+    return testing::internal::GetCapturedStdout();
+}
+
+TEST(Report, PrintsAFinishedDownloadAsTextAsJsonOrNotAtAll) {
+    const auto done = [](Report& report) {
+        report.done({"a", "ff"}, {"/srv/a", 4000, std::chrono::seconds(2), 3000, false});
+    };
+    EXPECT_EQ(printed_by(false, false, done), "/srv/a: 3.91 KiB verified, in 2.0s (1.5 kB/s)\n");
+    EXPECT_EQ(printed_by(true, false, done),
+              R"({"event":"done","name":"a","info_hash":"ff","path":"/srv/a","bytes":4000,)"
+              R"("downloaded":3000,"elapsed":2.0,"rate":1500,"already_complete":false})"
+              "\n");
+    EXPECT_EQ(printed_by(false, true, done), "");
+}
+
+TEST(Report, SaysThatAReleaseWithoutAHeadWaitsForARollout) {
+    const auto offered = [](Report& report) {
+        report.published({"a", "ff"},
+                         {Published::Outcome::kThere, "cam", 7, 4000, std::nullopt, std::nullopt, true});
+    };
+    EXPECT_EQ(printed_by(false, false, offered),
+              "already published: cam release 7\nit waits for 'shoal rollout cam 7', with a key that may\n");
+    EXPECT_EQ(printed_by(true, false, offered),
+              R"({"event":"published_already","name":"a","info_hash":"ff","channel":"cam",)"
+              R"("release":7,"sequence":null,"snapshot":true})"
+              "\n");
+}
+
+TEST(Report, WritesValidJsonForANameThatIsNotUtf8) {
+    const auto failed = [](Report& report) {
+        report.failed({"a\xff", ""}, Error(ExitCode::kMismatch, "x", "y"));
+    };
+    EXPECT_EQ(printed_by(true, true, failed),
+              "{\"event\":\"error\",\"name\":\"a\uFFFD\",\"code\":6,\"message\":\"x: y\"}\n");
+}
+
+}  // namespace
+}  // namespace shoal::client
