@@ -3,6 +3,7 @@
 #include <malloc.h>
 
 #include <CLI/CLI.hpp>
+#include <initializer_list>
 
 #include "client/commands/commands.hpp"
 #include "common/cli/run_cli.hpp"
@@ -20,45 +21,36 @@ void keep_memory_small() {
 #endif
 }
 
+/// Adds commands under one heading of the help.
+void add_group(CLI::App& app, const char* heading, std::initializer_list<void (*)(CLI::App&)> setups) {
+    for (const auto setup : setups) {
+        setup(app);
+        app.get_subcommands({}).back()->group(heading);
+    }
+}
+
+void setup_program(CLI::App& app) {
+    app.require_subcommand(1);
+    add_group(app, "Transfer files", {setup_get, setup_share, setup_seed});
+    add_group(app, "Run and control daemons",
+              {setup_daemon, setup_add, setup_list, setup_status, setup_top, setup_pause, setup_resume,
+               setup_remove, setup_verify, setup_limit, setup_fleet});
+    add_group(app, "Publish and follow releases",
+              {setup_publish, setup_follow, setup_unfollow, setup_rollout, setup_rollback, setup_channel,
+               setup_key});
+    add_group(app, "Other tools", {setup_doctor, setup_dht_node});
+    app.footer(
+        "Examples:\n"
+        "  shoal share model.bin --tracker http://tracker:6969/announce\n"
+        "  shoal get model.bin.torrent -o /srv/models");
+}
+
 }  // namespace
 
 int run_app(int argc, char** argv) {
     keep_memory_small();
     return run_cli(argc, argv, "shoal",
-                   "Put a large file on a thousand machines in about the time of one copy",
-                   [](CLI::App& app) {
-                       app.require_subcommand(1);
-                       setup_get(app);
-                       setup_seed(app);
-                       setup_share(app);
-                       setup_dht_node(app);
-                       setup_daemon(app);
-                       setup_doctor(app);
-                       setup_add(app);
-                       setup_list(app);
-                       setup_status(app);
-                       setup_pause(app);
-                       setup_resume(app);
-                       setup_verify(app);
-                       setup_remove(app);
-                       setup_limit(app);
-                       setup_top(app);
-                       setup_fleet(app);
-                       setup_key(app);
-                       setup_channel(app);
-                       setup_publish(app);
-                       setup_follow(app);
-                       setup_unfollow(app);
-                       setup_rollback(app);
-                       setup_rollout(app);
-                       // A line for both, so that the help fits a screen.
-                       for (const char* name : {"pause", "resume"})
-                           app.get_subcommand(name)->group("Make the daemon stop torrents, or start them");
-                       app.footer(
-                           "Examples:\n"
-                           "  shoal share model.bin --tracker http://tracker:6969/announce\n"
-                           "  shoal get model.bin.torrent -o /srv/models");
-                   });
+                   "Put a large file on a thousand machines in about the time of one copy", setup_program);
 }
 
 }  // namespace shoal::client

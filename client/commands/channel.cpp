@@ -116,24 +116,89 @@ void run_channel(const ChannelOptions& options) {
     run_root_action(options);
 }
 
+std::vector<ActionHelp> channel_actions() {
+    const char* const file =
+        "The channel file, or the channel's name if its file is in the current directory";
+    return {{"create",
+             "Create a channel file, or its next version",
+             "NAME",
+             "The channel's name, such as camera/latest",
+             {"--root", "--publisher", "--tracker", "--keep", "--expires", "--after", "--output", "--json"},
+             {"--threshold", "--head", "--root-expires", "--former-root"},
+             "shoal channel create a/b --root r.key --publisher p.pub -t http://t:1/announce"},
+            {"sign",
+             "Add a root key's signature to a channel file",
+             "CHANNEL",
+             file,
+             {"--root", "--json"},
+             {},
+             "shoal channel sign camera/latest --root second.key"},
+            {"show",
+             "Verify and print a channel file",
+             "CHANNEL",
+             file,
+             {"--json"},
+             {},
+             "shoal channel show camera-latest.channel"},
+            {"register",
+             "Send a channel file to its trackers",
+             "CHANNEL",
+             file,
+             {"--token-file", "--json"},
+             {},
+             "shoal channel register camera/latest --token-file admin.token"},
+            {"latest",
+             "Verify and show the current release",
+             "CHANNEL",
+             file,
+             {"--output", "--state", "--json"},
+             {},
+             "shoal channel latest camera/latest -o release.torrent"},
+            {"status",
+             "Show the releases and how many hosts use each",
+             "CHANNEL",
+             file,
+             {"--token-file", "--json"},
+             {},
+             "shoal channel status camera/latest"},
+            {"hosts",
+             "List the hosts that follow a channel",
+             "CHANNEL",
+             file,
+             {"--token-file", "--json"},
+             {},
+             "shoal channel hosts camera/latest --json"},
+            {"log",
+             "Show a channel's history",
+             "CHANNEL",
+             file,
+             {"--token-file", "--json"},
+             {},
+             "shoal channel log camera/latest"},
+            {"export",
+             "Write the current release to a bundle for offline hosts",
+             "CHANNEL",
+             file,
+             {"--output", "--token-file", "--json"},
+             {},
+             "shoal channel export camera/latest -o /mnt/usb/camera.bundle"},
+            {"import",
+             "Load a bundle into the daemon",
+             "BUNDLE",
+             "The file that 'export' wrote, or its http(s) URL",
+             {"--content", "--rpc", "--json"},
+             {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file"},
+             "shoal channel import /mnt/usb/camera.bundle --content /mnt/usb/today"}};
+}
+
 }  // namespace
 
 void setup_channel(CLI::App& app) {
     auto [command, options] =
         add_command(app, "channel", "Make a channel, of which machines follow the releases", run_channel);
-    command
-        .add_option(
-            "ACTION", options.action,
-            "What to do; 'create' writes the channel's file, 'sign' adds a root key's signature to it, "
-            "'show' "
-            "checks and prints one, "
-            "'register' gives it to its trackers, 'latest' asks them for the current release, 'status' for "
-            "who has which one, 'hosts' for each machine, 'log' for what was done; 'export' writes its "
-            "current release as a file for machines without a network, 'import' gives that to the daemon "
-            "there")
-        ->required()
-        ->check(CLI::IsMember(
-            {"create", "sign", "show", "register", "latest", "status", "hosts", "log", "export", "import"}));
+    std::vector<std::string> names;
+    for (const ActionHelp& action : channel_actions()) names.push_back(action.name);
+    add_actions(command, options.action, channel_actions())->check(CLI::IsMember(names));
     command
         .add_option(
             "NAME", options.root.name,
@@ -176,12 +241,10 @@ void setup_channel(CLI::App& app) {
     add_value(command, "--content", options.content, "PATH",
               "With 'import': the release's content on the daemon's machine, say on a disk that came along");
     add_rpc_options(command, options.rpc, options.json);
-    show_in_help(command, {"--root", "--publisher", "--tracker", "--keep", "--expires", "--json"});
-    command.group(kChannelCommands);
     command.footer(
         "Examples:\n"
         "  shoal channel create a/b --root r.key --publisher p.pub -t http://t:1/announce\n"
-        "  shoal channel show cam-1.channel");
+        "  shoal channel status camera/latest");
 }
 
 }  // namespace shoal::client

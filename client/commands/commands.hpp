@@ -7,9 +7,6 @@ class App;
 /// Each function adds one command, with its options and its callback, to the program.
 namespace shoal::client {
 
-/// What the commands around channels share in the program's --help.
-inline constexpr const char* kChannelCommands = "Publish releases";
-
 void setup_add(CLI::App& app);
 void setup_channel(CLI::App& app);
 void setup_daemon(CLI::App& app);

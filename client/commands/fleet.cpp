@@ -93,20 +93,70 @@ void add_fleet_host_options(CLI::App& command, remote::FleetHosts& hosts) {
     add_duration(command, "--host-timeout", hosts.patience, "How long a host may take for all of it");
 }
 
+std::vector<ActionHelp> fleet_actions() {
+    const char* const torrent = "A name, label, info-hash or hash prefix, or 'all'";
+    std::vector<ActionHelp> actions{
+        {"list",
+         "List the torrents of all hosts together",
+         "[TORRENT]",
+         torrent,
+         {},
+         {},
+         "shoal fleet list --rpc @hosts.txt"},
+        {"status",
+         "Show the status of each host, or of torrents on each host",
+         "[TORRENT]",
+         torrent,
+         {},
+         {},
+         "shoal fleet status --rpc @hosts.txt\nshoal fleet status model.bin -t http://tracker:6969/announce "
+         "--site hall-1"},
+        {"add",
+         "Add torrents on every host",
+         "[TORRENT]",
+         "A .torrent file, a directory of them, an http(s) URL or a magnet link",
+         {"--dir", "--label", "--paused", "--force"},
+         {"--from-list", "--sort", "--priority", "--files", "--reuse", "--keep-old"},
+         "shoal fleet add model.torrent --rpc @hosts.txt --label nightly"},
+        {"remove",
+         "Remove torrents from every host",
+         "TORRENT",
+         torrent,
+         {"--delete-content"},
+         {},
+         "shoal fleet remove nightly --delete-content --rpc @hosts.txt"},
+        {"verify",
+         "Recheck the content of torrents on every host",
+         "TORRENT",
+         torrent,
+         {},
+         {},
+         "shoal fleet verify model.bin --rpc @hosts.txt"},
+        {"limit",
+         "Set rate limits of torrents, or of each whole daemon",
+         "[TORRENT]",
+         torrent,
+         {"--down", "--up"},
+         {},
+         "shoal fleet limit --up 200MB/s --rpc @hosts.txt"}};
+    for (ActionHelp& action : actions) {
+        action.options.insert(action.options.end(), {"--rpc", "--tracker", "--site", "--except", "--json"});
+        action.more_options.insert(action.more_options.end(),
+                                   {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file", "--rpc-port",
+                                    "--parallel", "--host-timeout"});
+    }
+    return actions;
+}
+
 }  // namespace
 
 void setup_fleet(CLI::App& app) {
     auto [command, options] =
         add_command(app, "fleet", "Look at many daemons, or change them, all at once", run_fleet);
     options.command = &command;
-    const std::vector<std::string> actions{"list", "status", "add", "remove", "verify", "limit"};
-    command
-        .add_option(
-            "ACTION", options.action,
-            "list, status, add, remove, verify or limit; list shows the torrents of all hosts together, "
-            "status a line a host, or a torrent on each host; the others do on every host what the "
-            "commands of these names do")
-        ->required()
+    std::vector<std::string> actions;
+    for (const ActionHelp& action : fleet_actions()) actions.push_back(action.name);
+    add_actions(command, options.action, fleet_actions())
         ->type_name(fmt::format("{{{}}}", fmt::join(actions, ",")))
         ->check(known_word("action", actions));
     command.add_option("TORRENT", options.torrents,
@@ -124,8 +174,6 @@ void setup_fleet(CLI::App& app) {
         ->group("For remove");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);
-    show_in_help(command,
-                 {"--rpc", "--tracker", "--site", "--except", "--parallel", "--host-timeout", "--json"});
     command.footer(
         "Examples:\n  shoal fleet add model.torrent --rpc @hosts.txt --label nightly\n"
         "  shoal fleet status model.bin -t http://tracker:6969/announce --site hall-1");

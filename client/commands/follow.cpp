@@ -75,7 +75,6 @@ void setup_follow(CLI::App& app) {
               "A word by which 'shoal rollout' may choose this machine, again for another one");
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
-    command.group(kChannelCommands);
     command.footer(
         "Examples:\n  shoal follow camera-latest.channel --to /srv/camera\n"
         "  shoal follow cam.channel --to /srv/cam --on-switch 'systemctl reload cam'");
@@ -85,7 +84,6 @@ void setup_unfollow(CLI::App& app) {
     auto [command, options] = add_command(app, "unfollow", "Have the daemon leave a channel", run_unfollow);
     command.add_option("CHANNEL", options.channel, "Its name or file")->required();
     add_rpc_options(command, options.rpc, options.json);
-    command.group(kChannelCommands);
     command.footer(
         "Examples:\n  shoal unfollow camera/latest\n  shoal unfollow camera/latest --rpc @hosts.txt");
 }

@@ -36,7 +36,6 @@ void setup_key(CLI::App& app) {
         .add_option("NAME", options.name, "The files' names without their ends; it may begin with a folder")
         ->required();
     command.add_flag("--json", options.json, "Print one JSON document");
-    command.group(kChannelCommands);
     command.footer(
         "Keys are files of minisign's form: 'minisign -V' verifies what they sign.\n"
         "Examples:\n  shoal key new root\n  shoal key new /etc/shoal/camera");

@@ -109,7 +109,6 @@ void setup_publish(CLI::App& app) {
         "we until all followers have it");
     show_in_help(command, {"--key", "--exclude", "--note", "--staged", "--seed-for", "--listen", "--limit-up",
                            "--json", "--quiet"});
-    command.group(kChannelCommands);
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/today --key camera.key --note 'new lens'");
@@ -135,7 +134,6 @@ void setup_rollout(CLI::App& app) {
     add_duration(command, "--deadline", options.deadline, "Give up after this, and name who is missing");
     command.add_flag("--json", options.json, "Print one JSON object a line");
     show_in_help(command, {"--key", "--waves", "--staged", "--soak", "--stop-at", "--deadline", "--json"});
-    command.group(kChannelCommands);
     command.footer(
         "Exit code 7: stopped by failures; 8: the deadline has passed.\n"
         "Examples:\n"
@@ -151,7 +149,6 @@ void setup_rollback(CLI::App& app) {
               "Which one; without it: the one before the current one");
     command.add_flag("--json", options.json, "Print one JSON document");
     show_in_help(command, {"--key", "--release", "--json"});
-    command.group(kChannelCommands);
     command.footer(
         "Followers keep older releases: they switch at once, without a download.\n"
         "Examples:\n"

@@ -73,6 +73,7 @@ std::string names_of(const OptionDoc& option, bool every) {
 struct Row {
     std::string names;
     std::string help;
+    std::string heading{};  ///< of the group that begins with this row
 };
 
 /// Two columns; names that are too long get a line of their own.
@@ -83,6 +84,7 @@ std::string rows_text(const std::vector<Row>& rows) {
     const std::size_t help_at = kMargin + width + kMargin;
     std::string text;
     for (const Row& row : rows) {
+        if (!row.heading.empty()) text += (text.empty() ? "" : "\n") + row.heading + ":\n";
         std::string line = std::string(kMargin, ' ') + row.names;
         if (row.names.size() > width && !row.help.empty()) {
             text += line + "\n";
@@ -119,27 +121,18 @@ std::string usage(const CommandDoc& command) {
     return text + "\n";
 }
 
-/// @param grouped  also those of a group
-std::vector<Row> command_rows(const CommandDoc& command, bool grouped) {
+/// In the order in which they were added, with a heading where the group changes.
+std::vector<Row> command_rows(const CommandDoc& command) {
     std::vector<Row> rows;
+    std::string group;
     for (const CommandDoc& one : command.commands) {
-        if (!grouped && !one.group.empty()) continue;
         std::vector<std::string> names{one.name};
         names.insert(names.end(), one.aliases.begin(), one.aliases.end());
-        rows.push_back({fmt::format("{}", fmt::join(names, ", ")), one.description});
+        rows.push_back({fmt::format("{}", fmt::join(names, ", ")), one.description,
+                        one.group == group ? "" : one.group});
+        group = one.group;
     }
     return rows;
-}
-
-/// "What they are for: one, another", a line a group.
-std::string group_lines(const CommandDoc& command) {
-    std::map<std::string, std::vector<std::string>> groups;
-    for (const CommandDoc& one : command.commands)
-        if (!one.group.empty()) groups[one.group].push_back(one.name);
-    std::string text;
-    for (const auto& [group, names] : groups)
-        text += fmt::format("  {}: {}\n", group, fmt::join(names, ", "));
-    return text;
 }
 
 std::string paragraph(const std::string& text) {
@@ -168,30 +161,81 @@ std::string examples(const CommandDoc& command) {
     return text;
 }
 
-/// The pages, and which options the short ones explain.
-class Pages final : public CLI::Formatter {
-  public:
-    void show(const CLI::App* command, std::vector<std::string> options) {
-        shown_[command] = std::move(options);
-    }
-    std::string make_help(const CLI::App* app, std::string, CLI::AppFormatMode mode) const override {
-        const CLI::App* program = app;
-        while (program->get_parent() != nullptr) program = program->get_parent();
-        const CommandDoc doc = describe(*app, program->get_name());
-        if (mode == CLI::AppFormatMode::All) return full_help(doc);
-        const auto shown = shown_.find(app);
-        return short_help(doc, shown == shown_.end() ? std::vector<std::string>() : shown->second);
-    }
-
-  private:
-    std::map<const CLI::App*, std::vector<std::string>> shown_;
-};
-
 bool names_option(const std::vector<std::string>& names, const OptionDoc& option) {
     return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
         return std::find(option.names.begin(), option.names.end(), name) != option.names.end();
     });
 }
+
+std::string first_long_name(const OptionDoc& option) {
+    const auto is_long = [](const std::string& name) { return name.starts_with("--"); };
+    const auto found = std::find_if(option.names.begin(), option.names.end(), is_long);
+    return found == option.names.end() ? option.names.front() : *found;
+}
+
+/// The --help of a program with commands, or of a command with actions.
+/// @param word  what the rows are: "COMMAND" or "ACTION"
+std::string overview(const CommandDoc& command, const std::vector<Row>& rows, const char* word) {
+    std::vector<std::string> options;
+    for (const OptionDoc& option : command.options)
+        if (!is_of_every_command(option)) options.push_back(first_long_name(option));
+    const std::string hint =
+        fmt::format("'{} help {}{}' explains one. Options: {}", command.program,
+                    command.name.empty() ? "" : command.name + " ", word, fmt::join(options, ", "));
+    return usage(command) + paragraph(command.description) + "\n" + rows_text(rows) + "\n" + paragraph(hint) +
+           examples(command);
+}
+
+/// The command, reduced to what concerns one of its actions.
+CommandDoc action_doc(CommandDoc command, const ActionHelp& action) {
+    command.name += " " + action.name;
+    command.description = action.description;
+    command.footer = "Examples:";
+    std::istringstream lines(action.examples);
+    for (std::string line; std::getline(lines, line);) command.footer += "\n  " + line;
+    command.positionals.erase(command.positionals.begin());
+    OptionDoc& argument = command.positionals.at(0);
+    argument.required = !action.argument.starts_with('[');
+    argument.names = {argument.required ? action.argument
+                                        : action.argument.substr(1, action.argument.size() - 2)};
+    argument.help = action.argument_help;
+    std::erase_if(command.options, [&](const OptionDoc& option) {
+        return !is_of_every_command(option) && !names_option(action.options, option) &&
+               !names_option(action.more_options, option);
+    });
+    return command;
+}
+
+/// The pages, and which options the short ones explain.
+class Pages final : public CLI::Formatter {
+  public:
+    struct Page {
+        std::vector<std::string> shown;
+        std::vector<ActionHelp> actions;
+    };
+
+    Page& page_of(const CLI::App& command) { return pages_[&command]; }
+
+    std::string make_help(const CLI::App* app, std::string, CLI::AppFormatMode mode) const override {
+        const CLI::App* program = app;
+        while (program->get_parent() != nullptr) program = program->get_parent();
+        const CommandDoc doc = describe(*app, program->get_name());
+        const bool full = mode == CLI::AppFormatMode::All;
+        const Page page = pages_.contains(app) ? pages_.at(app) : Page();
+        std::vector<Row> rows;
+        for (const ActionHelp& action : page.actions) {
+            if (app->get_option("ACTION")->results() == std::vector{action.name})
+                return full ? full_help(action_doc(doc, action))
+                            : short_help(action_doc(doc, action), action.options);
+            rows.push_back({action.name, action.description});
+        }
+        if (full) return full_help(doc);
+        return rows.empty() ? short_help(doc, page.shown) : overview(doc, rows, "ACTION");
+    }
+
+  private:
+    std::map<const CLI::App*, Page> pages_;
+};
 
 std::vector<std::string> long_names(const CLI::App& app) {
     std::vector<std::string> names;
@@ -227,32 +271,33 @@ void use_help_pages(CLI::App& app) {
 
 void show_in_help(CLI::App& command, std::vector<std::string> options) {
     if (const auto pages = std::dynamic_pointer_cast<Pages>(command.get_formatter()))
-        pages->show(&command, std::move(options));
+        pages->page_of(command).shown = std::move(options);
+}
+
+CLI::Option* add_actions(CLI::App& command, std::string& chosen, std::vector<ActionHelp> actions) {
+    std::string help = "One of these actions.";
+    for (const ActionHelp& action : actions)
+        help += fmt::format("\n{}: {}.", action.name, action.description);
+    if (const auto pages = std::dynamic_pointer_cast<Pages>(command.get_formatter()))
+        pages->page_of(command).actions = std::move(actions);
+    return command.add_option("ACTION", chosen, help)->required();
 }
 
 std::string short_help(const CommandDoc& command, const std::vector<std::string>& shown) {
+    if (!command.commands.empty()) return overview(command, command_rows(command), "COMMAND");
     std::string text = usage(command) + paragraph(command.description) + "\n";
     std::vector<Row> rows = argument_rows(command, false);
     std::vector<std::string> others;
     for (const OptionDoc& option : command.options) {
         if (is_of_every_command(option)) continue;
-        if (!command.commands.empty() || (!shown.empty() && !names_option(shown, option))) {
-            for (const std::string& name : option.names)
-                if (name.starts_with("--")) {
-                    others.push_back(name);
-                    break;
-                }
+        if (!shown.empty() && !names_option(shown, option)) {
+            others.push_back(first_long_name(option));
         } else {
             rows.push_back({names_of(option, false), with_default(brief(option.help), option)});
         }
     }
-    const std::vector<Row> commands = command_rows(command, false);
-    rows.insert(rows.end(), commands.begin(), commands.end());
-    text += rows_text(rows) + group_lines(command);
-    if (!command.commands.empty())
-        text += paragraph(fmt::format("'{} help COMMAND' explains one. Options of all: {}", command.program,
-                                      fmt::join(others, ", ")));
-    else if (!others.empty())
+    text += rows_text(rows);
+    if (!others.empty())
         text += paragraph(fmt::format("Also, explained by --help-all: {}", fmt::join(others, ", ")));
     return text + examples(command);
 }
@@ -260,7 +305,9 @@ std::string short_help(const CommandDoc& command, const std::vector<std::string>
 std::string full_help(const CommandDoc& command) {
     std::string text = usage(command) + paragraph(command.description);
     if (!command.positionals.empty()) text += "\n" + rows_text(argument_rows(command, true));
-    if (!command.commands.empty()) text += "\nCommands:\n" + rows_text(command_rows(command, true));
+    if (!command.commands.empty())
+        text += (command.commands.front().group.empty() ? "\nCommands:\n" : "\n") +
+                rows_text(command_rows(command));
     std::vector<std::string> groups;
     for (const OptionDoc& option : command.options)
         if (std::find(groups.begin(), groups.end(), option.group) == groups.end())
@@ -275,11 +322,12 @@ std::string full_help(const CommandDoc& command) {
         text += fmt::format("\n{}:\n", group.empty() ? "Options" : group) + rows_text(rows);
     }
     if (command.commands.empty() && !command.options.empty()) {
-        text += "\n" + paragraph(fmt::format(
-                           "Every option can be a key of the --config file (TOML, section [{}]) or a "
-                           "variable: --an-option is {}.",
-                           command.name.empty() ? "none" : command.name,
-                           environment_name(command.program, command.name, "an-option")));
+        const std::string name = command.name.substr(0, command.name.find(' '));  // without the action
+        text +=
+            "\n" + paragraph(fmt::format(
+                       "Every option can be a key of the --config file (TOML, section [{}]) or a "
+                       "variable: --an-option is {}.",
+                       name.empty() ? "none" : name, environment_name(command.program, name, "an-option")));
     }
     return text + notes_and_examples(command);
 }

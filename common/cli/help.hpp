@@ -5,6 +5,10 @@
 
 #include "common/cli/command_doc.hpp"
 
+namespace CLI {
+class Option;
+}
+
 /// --help that fits a screen, --help-all that explains everything, and what to say to a slip of the finger.
 namespace shoal {
 
@@ -18,6 +22,22 @@ void use_help_pages(CLI::App& app);
 /// Names the options, as "--output", that --help of `command` explains, beside its arguments; it only lists
 /// the others. Without this it explains all of them.
 void show_in_help(CLI::App& command, std::vector<std::string> options);
+
+/// The help of one action of a command, such as `channel create`.
+struct ActionHelp {
+    std::string name;
+    std::string description;
+    std::string argument;  ///< the name of the argument after the action, in brackets if it is optional
+    std::string argument_help;
+    std::vector<std::string> options;       ///< those that --help explains
+    std::vector<std::string> more_options;  ///< the others that apply to it
+    std::string examples;                   ///< one command line each
+};
+
+/// Adds the required argument ACTION, which must be the command's first. The command's --help then lists the
+/// actions, and each has pages of its own. Options belong to the command, so they may also come before the
+/// action. The caller validates `chosen`.
+CLI::Option* add_actions(CLI::App& command, std::string& chosen, std::vector<ActionHelp> actions);
 
 /// The page of --help. @param shown  as show_in_help takes them; empty: all
 std::string short_help(const CommandDoc& command, const std::vector<std::string>& shown);

@@ -12,6 +12,9 @@ from shoal_testing.tools import program
 
 PROGRAMS = ("shoal", "shoal-tracker", "torrentgen")
 COLUMNS, LINES = 80, 24
+COMMAND_LIST_LINES = 40  # of 'shoal --help', which has a line for each command
+ACTIONS = {"channel": ["create", "sign", "show", "register", "latest", "status", "hosts", "log", "export", "import"],
+           "fleet": ["list", "status", "add", "remove", "verify", "limit"]}
 
 
 def commands_of(name):
@@ -37,11 +40,42 @@ class Help(unittest.TestCase):
                 shown = shoal(*words, "--help")
                 self.assertEqual((shown.returncode, shown.stderr), (0, ""))
                 lines = shown.stdout.splitlines()
-                self.assertLessEqual(len(lines), LINES, shown.stdout)
+                self.assertLessEqual(len(lines), COMMAND_LIST_LINES if words == ["shoal"] else LINES, shown.stdout)
                 self.assertLessEqual(max(map(len, lines)), COLUMNS, shown.stdout)
                 self.assertEqual(lines[-3], "Examples:", shown.stdout)
                 for example in lines[-2:]:
                     self.assertIn(" ".join(words), example)
+
+    def test_lists_each_command_on_its_own_line_under_a_heading(self):
+        shown = shoal("shoal", "--help").stdout
+        self.assertEqual(re.findall(r"^  ([a-z-]+)(?:, \w+)?  +[A-Z]", shown, re.M), commands_of("shoal"))
+        self.assertRegex(shown, r"\nTransfer files:\n  get ")
+        self.assertRegex(shown, r"\n\nPublish and follow releases:\n  publish ")
+
+    def test_each_action_has_a_page_with_an_example(self):
+        def options(*words):
+            return set(re.findall(r"^ +(?:-., )?(--[a-z-]+)", shoal("shoal", *words, "--help-all").stdout, re.M))
+
+        for command, actions in ACTIONS.items():
+            self.assertEqual(re.findall(r"^  ([a-z]+)  +[A-Z]", shoal("shoal", command, "--help").stdout, re.M), actions)
+            self.assertEqual(set().union(*(options(command, action) for action in actions)), options(command))
+            for action in actions:
+                with self.subTest(f"{command} {action}"):
+                    shown = shoal("shoal", command, action, "--help").stdout
+                    self.assertTrue(shown.startswith(f"Usage: shoal {command} {action} [OPTION]... "), shown)
+                    self.assertIn(f"\nExamples:\n  shoal {command} {action} ", shown)
+                    self.assertLessEqual(len(shown.splitlines()), LINES, shown)
+                    self.assertLessEqual(max(map(len, shown.splitlines())), COLUMNS, shown)
+                    self.assertEqual(shoal("shoal", "help", command, action).stdout, shown)
+        self.assertEqual(options("channel", "sign"), {"--help", "--help-all", "--root", "--json"})
+
+    def test_options_may_come_before_the_action(self):
+        with tempfile.TemporaryDirectory() as folder:
+            self.assertEqual(shoal("shoal", "key", "new", f"{folder}/k").returncode, 0)
+            done = shoal("shoal", "channel", "--root", f"{folder}/k.key", "--publisher", f"{folder}/k.pub", "-t", "http://t:1/announce",
+                         "-o", f"{folder}/a.channel", "--json", "create", "a/b")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn('"name": "a/b"', done.stdout)
 
     def test_has_no_names_of_types(self):
         for words in pages():
