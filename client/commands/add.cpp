@@ -67,10 +67,10 @@ void run_add(const AddCommand& options) {
 }  // namespace
 
 void setup_add(CLI::App& app) {
-    auto [command, options] = add_command(app, "add", "Give the daemon torrents", run_add);
+    auto [command, options] = add_command(app, "add", "Add torrents to the daemon", run_add);
     command.add_option("TORRENT", options.torrents,
-                       "A .torrent file of this machine or a folder of them, an http(s) URL that the daemon "
-                       "fetches, or a magnet link");
+                       "A .torrent file, URL or magnet link; also a directory of .torrent files. Files are "
+                       "read on this host, and the daemon fetches URLs");
     add_torrent_list_options(command, options.list);
     add_torrent_options(command, options.add);
     add_rpc_options(command, options.rpc, options.json);

@@ -195,51 +195,52 @@ std::vector<ActionHelp> channel_actions() {
 
 void setup_channel(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "channel", "Make a channel, of which machines follow the releases", run_channel);
+        add_command(app, "channel", "Create, register and inspect channels of releases", run_channel);
     std::vector<std::string> names;
     for (const ActionHelp& action : channel_actions()) names.push_back(action.name);
     add_actions(command, options.action, channel_actions())->check(CLI::IsMember(names));
     command
-        .add_option(
-            "NAME", options.root.name,
-            "The channel, like camera/latest; for all but 'create' its file will do; for 'import' what "
-            "'export' has written")
+        .add_option("NAME", options.root.name,
+                    "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
+                    "'import' takes a bundle")
         ->required();
-    add_value(
-        command, "--root", options.root.roots, "FILE",
-        "A secret root key, again for another one; it signs. Of who signs later, by 'sign', the public key");
-    add_value(command, "--threshold", options.root.threshold, "NUMBER", "How many root keys must sign a root")
+    add_value(command, "--root", options.root.roots, "FILE",
+              "Secret root key that signs the channel file; repeatable. With 'create', pass the public key "
+              "of a signer who will run 'sign' later");
+    add_value(command, "--threshold", options.root.threshold, "NUMBER",
+              "Number of root keys that must sign the channel file")
         ->default_str("1");
     add_value(command, "--publisher", options.root.publishers, "FILE",
-              "The public key of who may publish, again for another one");
+              "Public key that may publish releases; repeatable");
     add_value(command, "--head", options.root.heads, "FILE",
-              "The public key of who rolls out and back, again for another one. Publishers then only sign "
-              "releases, unless they are named here too");
+              "Public key that may roll out and roll back; repeatable. Publishers can then only sign "
+              "releases, unless they are also listed here");
     add_value(command, "-t,--tracker,--announce", options.root.trackers, "URL",
-              "Where followers ask for the newest release; an announce URL");
+              "Announce URL of a tracker for the channel; repeatable");
     add_value(command, "--keep", options.root.keep, "NUMBER",
-              "How many releases a follower keeps, the current one included")
+              "Number of releases that a follower keeps; this includes the current one")
         ->default_str("3");
     add_duration(command, "--expires", options.root.expires,
-                 "How long followers believe a release without a new word")
+                 "Validity period of a release; publishing it again renews it")
         ->default_str("7d");
-    add_duration(command, "--root-expires", options.root.root_expires, "How long the channel's file is good");
+    add_duration(command, "--root-expires", options.root.root_expires, "Validity period of the channel file");
     add_value(command, "--after", options.root.after, "FILE",
-              "The channel's file that this one follows; keys may change. --threshold, --keep and "
-              "--expires stay as they are there");
+              "Create the next version of this channel file; keys may change. --threshold, --keep and "
+              "--expires default to its values");
     add_value(command, "--former-root", options.root.former_roots, "FILE",
-              "With --after: a root key that loses its role; it signs once more. Its public key where it "
-              "does so later");
+              "With --after, a root key that is being removed, which must sign once more; repeatable. Pass "
+              "its public key to sign later");
     add_value(command, "-o,--output", options.root.output, "FILE",
-              "Where to write what 'create' makes; without it: NAME.channel here. With "
-              "'latest': where to write the release's torrent; with 'export': the file");
+              "Output file; 'create' writes the channel file (default: NAME.channel), 'latest' the release's "
+              "torrent, and 'export' the bundle (default: NAME.bundle)");
     add_value(command, "--state", options.state, "FILE",
-              "With 'latest': which heads were seen; without it: beside the channel's file");
+              "File in which 'latest' records what it has seen; default: beside the channel file");
     add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
-              "A token of the trackers, for owner and group only: the admin's for 'register', and one "
-              "that may read for 'status', 'hosts' and 'log', where they ask for it");
+              "Read a tracker token from this file; only its owner and group may have access. 'register' "
+              "needs an admin token; the other actions need a read token if the tracker requires one");
     add_value(command, "--content", options.content, "PATH",
-              "With 'import': the release's content on the daemon's machine, say on a disk that came along");
+              "Local copy of the release, for 'import'; the path is on the daemon's host, such as a "
+              "removable disk");
     add_rpc_options(command, options.rpc, options.json);
     command.footer(
         "Examples:\n"

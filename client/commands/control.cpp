@@ -73,39 +73,39 @@ void run_limit(const LimitOptions& options) {
 }  // namespace
 
 void setup_pause(CLI::App& app) {
-    add_change(app, "pause", "Make the daemon stop torrents", {"torrent-stop", "paused"})
+    add_change(app, "pause", "Pause torrents", {"torrent-stop", "paused"})
         .alias("stop")
         ->footer("Examples:\n  shoal pause 3\n  shoal pause nightly --rpc node1 --rpc node2");
 }
 
 void setup_resume(CLI::App& app) {
-    add_change(app, "resume", "Make the daemon start torrents", {"torrent-start", "resumed"})
+    add_change(app, "resume", "Resume paused torrents", {"torrent-start", "resumed"})
         .alias("start")
         ->footer("Examples:\n  shoal resume all\n  shoal resume model.bin");
 }
 
 void setup_verify(CLI::App& app) {
-    add_change(app, "verify", "Make the daemon hash the content again", remote::verification())
+    add_change(app, "verify", "Recheck the content of torrents against their hashes", remote::verification())
         .footer("Examples:\n  shoal verify 3 7\n  shoal verify model.bin");
 }
 
 void setup_remove(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "remove", "Make the daemon forget torrents; their content stays", run_remove);
+        add_command(app, "remove", "Remove torrents from the daemon, keeping their content", run_remove);
     command.alias("rm");
     add_torrent_arguments(command, options.torrents, true);
-    command.add_flag("--delete-content", options.delete_content, "Delete the content too");
+    command.add_flag("--delete-content", options.delete_content, "Also delete the content");
     add_rpc_options(command, options.rpc, options.json);
     command.footer("Examples:\n  shoal remove 3 --delete-content\n  shoal remove 5f3a09 --rpc @hosts.txt");
 }
 
 void setup_limit(CLI::App& app) {
-    auto [command, options] = add_command(
-        app, "limit", "Limit the rates of torrents or the daemon, say which come first", run_limit);
+    auto [command, options] =
+        add_command(app, "limit", "Set rate limits of torrents or the daemon, or a priority", run_limit);
     command
         .add_option("TORRENT", options.torrents,
-                    "Its number in 'shoal list', info-hash or the hash's beginning, name, or label, or 'all' "
-                    "for each alone; none: the daemon's own limits")
+                    "ID, name, label, info-hash or hash prefix, or 'all'; each torrent gets the limits "
+                    "separately. Without a torrent, the limits apply to the whole daemon")
         ->type_name(kDaemonsTorrent);
     add_limit_options(command, options.limits);
     add_priority_option(command, options.priority);

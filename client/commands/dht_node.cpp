@@ -23,14 +23,14 @@ void run_dht_node(const CommonOptions& options) {
 
 void setup_dht_node(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "dht-node", "Be a node of a private DHT that others bootstrap from", run_dht_node);
+        add_command(app, "dht-node", "Run a bootstrap node for a private DHT", run_dht_node);
     add_endpoints(
         command, "--listen", options.profile.listen,
-        "Address and UDP port, again for another one. Without it: all addresses, port 6881 or a free one");
+        "Address and UDP port to listen on; repeatable. Default: all addresses, and port 6881 or a free one");
     add_value(command, "--dht-bootstrap,--dht-node", options.profile.dht_bootstrap, "HOST:PORT",
-              "Another node to join, again for another one");
-    command.add_flag("--json", options.json, "Print one JSON object a line on standard output");
-    command.add_flag("-q,--quiet", options.quiet, "Say only what went wrong");
+              "Another DHT node to join; repeatable");
+    command.add_flag("--json", options.json, "Print events as JSON, one per line");
+    command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
     command.footer(
         "Examples:\n  shoal dht-node --listen 10.0.0.1:6881\n"
         "  shoal dht-node --listen 10.0.0.2:6881 --dht-bootstrap 10.0.0.1:6881");

@@ -42,17 +42,17 @@ void run_doctor(const DoctorCommand& options) {
 
 void setup_doctor(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "doctor", "Check machine, trackers, web seeds and DHT, say what to do", run_doctor);
+        add_command(app, "doctor", "Check this host, trackers, web seeds and DHT nodes", run_doctor);
     command.add_option("TORRENT", options.torrent,
-                       "Ask its trackers, web seeds and nodes, and look for room for it: a .torrent file, a "
-                       "URL, or a magnet link");
+                       "A .torrent file, URL or magnet link; its trackers, web seeds and DHT nodes are "
+                       "checked, and so is the free space that it needs");
     add_value(command, "--tracker,--announce", options.trackers, "URL",
-              "Ask this tracker too, again for another one");
+              "Also check this tracker; repeatable");
     add_value(command, "--dht-bootstrap,--dht-node", options.dht_nodes, "HOST:PORT",
-              "Ask this DHT node too, again for another one");
+              "Also check this DHT node; repeatable");
     add_endpoints(command, "--listen", options.listen,
-                  "Where peers are to be accepted, again for another one; default: all addresses, port 6881");
-    add_value(command, "--to", options.target, "DIR", "The folder to download into")
+                  "Peer address and port to check; repeatable; default: all addresses, port 6881");
+    add_value(command, "--to", options.target, "DIR", "Download directory to check")
         ->check(not_empty())
         ->default_str(".");
     command
@@ -61,14 +61,14 @@ void setup_doctor(CLI::App& app) {
             [&network = options.network](const std::string& name) {
                 network = parse_network(name).value_or(network);
             },
-            "The network that a download would run on: some URLs are not asked on the internet")
+            "Network profile of the download; internet forbids some URLs")
         ->check(CLI::IsMember({"fleet", "wan", "internet"}))
         ->default_str("fleet");
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command,
                  {"--tracker", "--dht-bootstrap", "--listen", "--to", "--profile", "--rpc", "--json"});
     command.footer(
-        "Ends with 0 where nothing failed (warnings do not count), 1 where something did.\n"
+        "The exit code is 1 if a check failed, and otherwise 0, even with warnings.\n"
         "Examples:\n  shoal doctor model.torrent --to /srv/models\n"
         "  shoal doctor --tracker http://tracker:6969/announce --listen :6881");
 }

@@ -75,22 +75,23 @@ void add_fleet_host_options(CLI::App& command, remote::FleetHosts& hosts) {
     const OptionGroup group(command, "Hosts");
     command.get_option("--rpc")
         ->description(
-            "The hosts: @FILE with one a line, its site behind it, or HOST:PORT, unix:PATH, a URL; "
-            "again or with commas for more")
+            "Addresses of the daemons; repeatable, or separated by commas. Each is HOST:PORT, unix:PATH, a "
+            "URL, or @FILE with one address per line, optionally followed by its site")
         ->type_name("HOST")
         ->default_str("")
         ->group("Hosts");
     add_value(command, "-t,--tracker,--announce", hosts.tracker, "URL",
-              "The hosts that this tracker knows, by its announce URL; instead of --rpc");
-    add_value(command, "--rpc-port", hosts.rpc_port, "PORT", "Of the daemons on the tracker's hosts")
+              "Use the hosts that this tracker knows; pass its announce URL instead of --rpc");
+    add_value(command, "--rpc-port", hosts.rpc_port, "PORT", "RPC port of the hosts that the tracker lists")
         ->check(CLI::Range(1, 65535))
         ->capture_default_str();
-    add_value(command, "--site", hosts.sites, "NAME", "Only hosts of this site, again for another one");
-    add_value(command, "--except", hosts.except, "HOST", "Not this host, again for another one");
-    add_value(command, "--parallel", hosts.parallel, "NUMBER", "How many hosts are asked at a time")
+    add_value(command, "--site", hosts.sites, "NAME", "Use only the hosts of this site; repeatable");
+    add_value(command, "--except", hosts.except, "HOST", "Skip this host; repeatable");
+    add_value(command, "--parallel", hosts.parallel, "NUMBER",
+              "Maximum number of hosts that are contacted at a time")
         ->check(CLI::Range(1, 1024))
         ->capture_default_str();
-    add_duration(command, "--host-timeout", hosts.patience, "How long a host may take for all of it");
+    add_duration(command, "--host-timeout", hosts.patience, "Timeout for all requests to one host");
 }
 
 std::vector<ActionHelp> fleet_actions() {
@@ -151,8 +152,7 @@ std::vector<ActionHelp> fleet_actions() {
 }  // namespace
 
 void setup_fleet(CLI::App& app) {
-    auto [command, options] =
-        add_command(app, "fleet", "Look at many daemons, or change them, all at once", run_fleet);
+    auto [command, options] = add_command(app, "fleet", "Query or change many daemons at once", run_fleet);
     options.command = &command;
     std::vector<std::string> actions;
     for (const ActionHelp& action : fleet_actions()) actions.push_back(action.name);
@@ -160,9 +160,8 @@ void setup_fleet(CLI::App& app) {
         ->type_name(fmt::format("{{{}}}", fmt::join(actions, ",")))
         ->check(known_word("action", actions));
     command.add_option("TORRENT", options.torrents,
-                       "Name, info-hash, the hash's beginning, label, or 'all'; for add a .torrent file, a "
-                       "folder of them, a URL or a "
-                       "magnet link");
+                       "A name, label, info-hash or hash prefix, or 'all'; for add, a .torrent file, a "
+                       "directory of them, a URL or a magnet link");
     add_rpc_options(command, options.hosts.rpc, options.json);
     add_fleet_host_options(command, options.hosts);
     {
@@ -170,7 +169,7 @@ void setup_fleet(CLI::App& app) {
         add_torrent_list_options(command, options.list);
         add_torrent_options(command, options.add);
     }
-    command.add_flag("--delete-content", options.delete_content, "Delete the content too")
+    command.add_flag("--delete-content", options.delete_content, "Also delete the content")
         ->group("For remove");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);

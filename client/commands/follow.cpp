@@ -52,27 +52,28 @@ void run_unfollow(const FollowCommand& options) {
 }  // namespace
 
 void setup_follow(CLI::App& app) {
-    auto [command, options] = add_command(
-        app, "follow", "Have the daemon keep up with a channel; alone: show what it follows", run_follow);
-    command.add_option("CHANNEL", options.channel,
-                       "The channel's file, or its name where NAME.channel is here");
+    auto [command, options] =
+        add_command(app, "follow", "Follow a channel's releases, or list the followed channels", run_follow);
+    command.add_option(
+        "CHANNEL", options.channel,
+        "The channel file, or the channel's name; a name works if NAME.channel is in the current directory");
     add_value(command, "--to", options.to, "DIR",
-              "The folder for its releases; the link 'current' in it leads to the newest one");
+              "Directory for the releases; its entry 'current' is the active release");
     command
         .add_option("--place", options.place,
-                    "What 'current' is: a link, or a folder that is exchanged for the next one, for programs "
-                    "that follow no links")
+                    "How 'current' is switched; link replaces a symbolic link, and exchange swaps "
+                    "directories, for programs that do not follow links")
         ->check(CLI::IsMember({"link", "exchange"}))
         ->capture_default_str();
     add_value(command, "--check", options.check, "CMD",
-              "Program that says by its exit code whether a release is good, before the switch; the "
-              "release is in SHOAL_HOOK_PATH; arguments may follow, there is no shell");
+              "Program that must accept a release before the switch; exit code 0 accepts it. The release is "
+              "in SHOAL_HOOK_PATH. It may have arguments, and runs without a shell");
     add_value(command, "--on-switch", options.on_switch, "CMD",
-              "Program to run after the switch; where it fails, the release before comes back");
+              "Program to run after the switch; if it fails, the previous release is restored");
     add_duration(command, "--hook-timeout", options.hook_timeout,
-                 "Kill a program that runs longer, which is a failure");
+                 "Kill a program that runs longer than this, and count it as failed");
     add_value(command, "--label", options.labels, "WORD",
-              "A word by which 'shoal rollout' may choose this machine, again for another one");
+              "Label by which a rollout can select this host; repeatable");
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
     command.footer(
@@ -81,8 +82,9 @@ void setup_follow(CLI::App& app) {
 }
 
 void setup_unfollow(CLI::App& app) {
-    auto [command, options] = add_command(app, "unfollow", "Have the daemon leave a channel", run_unfollow);
-    command.add_option("CHANNEL", options.channel, "Its name or file")->required();
+    auto [command, options] =
+        add_command(app, "unfollow", "Stop following a channel, keeping its releases", run_unfollow);
+    command.add_option("CHANNEL", options.channel, "The channel's name or file")->required();
     add_rpc_options(command, options.rpc, options.json);
     command.footer(
         "Examples:\n  shoal unfollow camera/latest\n  shoal unfollow camera/latest --rpc @hosts.txt");

@@ -41,49 +41,44 @@ void run_get(const GetOptions& options) {
 }  // namespace
 
 void setup_get(CLI::App& app) {
-    auto [command, options] = add_command(app, "get", "Download, verify and put into place", run_get);
+    auto [command, options] = add_command(app, "get", "Download and verify torrents", run_get);
     DownloadOptions& download = options.queue.download;
     command.add_option("TORRENT", options.queue.torrents,
-                       "A .torrent file or a folder of them, - for standard input, an http(s) URL of one, "
-                       "or a magnet link; several are "
-                       "downloaded side by side");
+                       "A .torrent file, URL or magnet link; also a directory of .torrent files, or - for "
+                       "standard input. Several torrents are downloaded in parallel");
     add_torrent_list_options(command, options.list);
-    add_value(command, "--parallel", options.queue.parallel, "N",
-              "How many download at a time, where there are more")
+    add_value(command, "--parallel", options.queue.parallel, "N", "Maximum number of simultaneous downloads")
         ->check(CLI::Range(1u, 100'000u))
         ->capture_default_str();
-    add_value(command, "-o,--output", download.target, "DIR", "The folder to download into")
+    add_value(command, "-o,--output", download.target, "DIR", "Download directory")
         ->check(not_empty())
         ->default_str(".");
     add_value(command, "--files", download.files, "GLOB",
-              "Download only files that this matches, again for more: '*.json', 'train/*'");
-    add_value(command, "--tracker,--announce", download.trackers, "URL",
-              "Ask this tracker too, again for another one");
-    add_duration(
-        command, "--seed-for", download.goals.seed_for,
-        "Seed this long when done, 0 not at all. Without it: while others still need it, at most as long "
-        "as the download took, or 10s");
+              "Download only the files that match; repeatable. Examples: '*.json', 'train/*'");
+    add_value(command, "--tracker,--announce", download.trackers, "URL", "Also use this tracker; repeatable");
+    add_duration(command, "--seed-for", download.goals.seed_for,
+                 "Seed for this long after the download; 0 exits at once. By default it seeds while peers "
+                 "need data, for at most the download's duration or 10s, whichever is longer");
     add_value(command, "--seed-ratio", download.goals.ratio, "NUMBER",
-              "Seed until this many times the content was sent")
+              "Seed until the uploaded data is this multiple of the content's size")
         ->check(not_negative());
     add_value(command, "--until-peers-done", download.goals.peers_done, "NUMBER",
-              "Seed until this many other peers have everything")
+              "Seed until this many other peers are complete")
         ->check(not_negative());
     add_duration(command, "--timeout", download.timeout,
-                 "Give up after this long without progress (exit code 4)");
+                 "Fail after this long without progress (exit code 4)");
     add_value(command, "--on-done", options.queue.on_done, "COMMAND",
-              "Run this shell command when it is in its place; once for each; SHOAL_HOOK_PATH, _NAME, "
-              "_HASH, _DIR, "
-              "_SIZE, _DOWNLOADED and _SECONDS are in its environment");
+              "Run this shell command after each download; its environment has SHOAL_HOOK_PATH, _NAME, "
+              "_HASH, _DIR, _SIZE, _DOWNLOADED and _SECONDS");
     add_value(command, "--reuse", download.reuse, "PATH",
-              "An older version of the content: only what changed is downloaded, and it stays as it is");
-    command.add_flag("-f,--force", download.force, "Replace other content of the same name");
+              "Reuse data from this older version; only the changes are downloaded, and the older version is "
+              "not modified");
+    command.add_flag("-f,--force", download.force, "Replace existing content of the same name");
     command.add_flag("--keep-old", download.keep_old,
-                     "Replace it, and leave the old content beside it as NAME.old");
-    command.add_flag(
-        "--sync", download.sync,
-        "Wait until the content is safe on the disk before it gets its name: a power cut then never leaves "
-        "a name with other bytes");
+                     "Like --force, but keep the replaced content as NAME.old");
+    command.add_flag("--sync", download.sync,
+                     "Flush the content to disk before it gets its final name, so that a power failure "
+                     "cannot leave incomplete content under that name");
     add_common_options(command, options.common);
     show_in_help(command, {"--output", "--files", "--tracker", "--peer", "--listen", "--seed-for",
                            "--timeout", "--on-done", "--reuse", "--force", "--json"});

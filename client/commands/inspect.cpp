@@ -80,8 +80,7 @@ void run_top(const TopOptions& options) {
 
 void add_sort_option(CLI::App& command, std::string& order) {
     command
-        .add_option("--sort", order,
-                    fmt::format("What comes first: {}", fmt::join(remote::order_words(), ", ")))
+        .add_option("--sort", order, fmt::format("Sort order: {}", fmt::join(remote::order_words(), ", ")))
         ->type_name("WORD")
         ->check(known_word("order", remote::order_words()))
         ->capture_default_str();
@@ -90,21 +89,22 @@ void add_sort_option(CLI::App& command, std::string& order) {
 }  // namespace
 
 void setup_list(CLI::App& app) {
-    auto [command, options] = add_command(app, "list", "Show the daemon's torrents, one a line", run_list);
+    auto [command, options] = add_command(app, "list", "List the daemon's torrents", run_list);
     command.alias("ls");
     add_torrent_arguments(command, options.torrents, false);
     add_value(command, "--label", options.filter.labels, "WORD",
-              "Only what has this label, again for another one");
+              "Show only torrents with this label; repeatable");
     command
         .add_option("--state", options.filter.states,
-                    fmt::format("Only what is in this state, again for another one: {}",
+                    fmt::format("Show only torrents in this state; repeatable. The states are {}",
                                 fmt::join(remote::state_words(), ", ")))
         ->type_name("STATE")
         ->check(known_word("state", remote::state_words()))
         ->allow_extra_args(false);
     add_sort_option(command, options.order);
-    add_value(command, "--limit", options.most, "N", "So many of them")->check(CLI::PositiveNumber);
-    add_value(command, "--from", options.first, "N", "Begin with this one of them, counted from 1")
+    add_value(command, "--limit", options.most, "N", "Show at most this many torrents")
+        ->check(CLI::PositiveNumber);
+    add_value(command, "--from", options.first, "N", "Start at this row, counted from 1")
         ->check(CLI::PositiveNumber);
     command.add_flag("--for-completion", options.for_completion, "Numbers and names")
         ->configurable(false)
@@ -118,7 +118,7 @@ void setup_list(CLI::App& app) {
 
 void setup_status(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "status", "Show how the daemon is, or all about some of its torrents", run_status);
+        add_command(app, "status", "Show the status of the daemon, or details of torrents", run_status);
     add_torrent_arguments(command, options.torrents, false);
     add_rpc_options(command, options.rpc, options.json);
     command.footer("Examples:\n  shoal status\n  shoal status 3");
@@ -126,14 +126,14 @@ void setup_status(CLI::App& app) {
 
 void setup_top(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "top", "Watch the daemon's torrents; keys: q, n, p, s", run_top);
-    add_duration(command, "--interval", options.interval,
-                 "Between two looks; q ends it, n and p turn the page, s sorts");
-    command.add_flag("--once", options.once, "Print one screen with all torrents, and end");
+        add_command(app, "top", "Show a live view of torrents (keys: q, n, p, s)", run_top);
+    add_duration(command, "--interval", options.interval, "Refresh interval");
+    command.add_flag("--once", options.once, "Print all torrents once and exit");
     add_sort_option(command, options.order);
     add_rpc_options(command, options.rpc, options.json);
     command.remove_option(command.get_option("--json"));  // a screen; 'list --json' is for programs
     command.footer(
+        "Keys: q quits, n and p show the next and previous page, s changes the order.\n"
         "Examples:\n  shoal top --rpc unix:/run/shoal/control.sock\n"
         "  shoal top --once --rpc @hosts.txt");
 }

@@ -27,17 +27,18 @@ void run_key(const KeyOptions& options) {
 }  // namespace
 
 void setup_key(CLI::App& app) {
-    auto [command, options] =
-        add_command(app, "key", "Make the keys that sign a channel's releases", run_key);
-    command.add_option("ACTION", options.action, "What to do; 'new' writes NAME.key and NAME.pub")
+    auto [command, options] = add_command(app, "key", "Create a key pair for signing a channel", run_key);
+    command
+        .add_option("ACTION", options.action, "The only action is 'new', which writes NAME.key and NAME.pub")
         ->required()
         ->check(CLI::IsMember({"new"}));
     command
-        .add_option("NAME", options.name, "The files' names without their ends; it may begin with a folder")
+        .add_option("NAME", options.name,
+                    "Base name of the files, without an extension; it may include a directory")
         ->required();
-    command.add_flag("--json", options.json, "Print one JSON document");
+    command.add_flag("--json", options.json, "Print the result as JSON");
     command.footer(
-        "Keys are files of minisign's form: 'minisign -V' verifies what they sign.\n"
+        "Keys use minisign's format, so 'minisign -V' can verify their signatures.\n"
         "Examples:\n  shoal key new root\n  shoal key new /etc/shoal/camera");
 }
 

@@ -47,23 +47,23 @@ SeedingOptions seeding_options(const CommonOptions& common,
 }
 
 void add_rpc_options(CLI::App& command, remote::RpcTargets& rpc, bool& as_json) {
-    command.add_flag("--json", as_json, "Print one JSON document on standard output");
+    command.add_flag("--json", as_json, "Print the result as JSON");
     const OptionGroup group(command, "Daemon");
-    add_value(
-        command, "--rpc", rpc.addresses, "HOST",
-        "HOST or HOST:PORT of the daemon; also unix:PATH or a URL; several: again, with commas, or @FILE "
-        "with one a line")
+    add_value(command, "--rpc", rpc.addresses, "HOST",
+              "Address of the daemon; HOST, HOST:PORT, unix:PATH or a URL. For several daemons, repeat the "
+              "option, separate them with commas, or pass @FILE with one address per line")
         ->default_str(remote::RpcAddress().name);
     add_value(command, "--rpc-auth", rpc.auth, "USER:PASSWORD",
-              "For the control port; better in the environment (SHOAL_RPC_AUTH, of all commands) or a file");
-    add_value(command, "--rpc-auth-file", rpc.auth_file, "FILE", "A file that holds USER:PASSWORD");
-    add_value(command, "--rpc-token-file", rpc.token_file, "FILE", "A file that holds a token");
+              "Credentials for the daemon; prefer --rpc-auth-file or the variable SHOAL_RPC_AUTH, which "
+              "applies to all commands");
+    add_value(command, "--rpc-auth-file", rpc.auth_file, "FILE", "Read USER:PASSWORD from this file");
+    add_value(command, "--rpc-token-file", rpc.token_file, "FILE", "Read a bearer token from this file");
 }
 
 void add_torrent_arguments(CLI::App& command, std::vector<std::string>& torrents, bool required) {
     command
         .add_option("TORRENT", torrents,
-                    "Its number in 'shoal list', info-hash or the hash's beginning, name, or label; or 'all'")
+                    "ID, name, label, info-hash or hash prefix, or 'all'; 'shoal list' shows the IDs")
         ->type_name(kDaemonsTorrent)
         ->required(required);
 }
@@ -88,40 +88,37 @@ void add_priority_option(CLI::App& command, std::optional<int>& priority) {
                 const auto& words = remote::priority_words();
                 priority = static_cast<int>(std::find(words.begin(), words.end(), word) - words.begin()) - 1;
             },
-            "high, normal or low: of torrents that wait for their turn, the highest begin first")
+            "Queue priority (high, normal or low); queued torrents with a higher priority start first")
         ->type_name("WORD")
         ->check(known_word("priority", remote::priority_words()));
 }
 
 void add_limit_options(CLI::App& command, remote::RateLimits& limits) {
-    add_rate_argument(command, "--down", limits.down,
-                      "Receive at most this much; 'unlimited' lifts the limit");
-    add_rate_argument(command, "--up", limits.up, "Send at most this much");
+    add_rate_argument(command, "--down", limits.down, "Download rate limit; 'unlimited' removes it");
+    add_rate_argument(command, "--up", limits.up, "Upload rate limit; 'unlimited' removes it");
 }
 
 void add_torrent_options(CLI::App& command, remote::AddOptions& options) {
-    add_value(command, "--dir", options.folder, "DIR", "Where the content goes, on the daemon's machine");
-    command.add_flag("--paused", options.paused, "Wait for 'shoal resume'");
+    add_value(command, "--dir", options.folder, "DIR", "Download directory on the daemon's host");
+    command.add_flag("--paused", options.paused, "Add without starting; 'shoal resume' starts it");
     add_priority_option(command, options.priority);
-    add_value(command, "--label", options.labels, "WORD", "A word to find it by, again for another one");
+    add_value(command, "--label", options.labels, "WORD", "Attach this label; repeatable");
     add_value(command, "--files", options.files, "GLOB",
-              "Download only files that this matches, again for more: '*.json', 'train/*'");
+              "Download only the files that match; repeatable. Examples: '*.json', 'train/*'");
     add_value(command, "--reuse", options.reuse, "PATH",
-              "An older version, on the daemon's machine; only what changed is "
-              "downloaded, and it stays as it is");
-    command.add_flag(
-        "-f,--force", options.force,
-        "Replace other content of the same name; once the download is verified, and without --reuse "
-        "that is where it starts");
+              "Reuse data from this older version; it must be on the daemon's host, and is not modified");
+    command.add_flag("-f,--force", options.force,
+                     "Replace existing content of the same name; this happens after the download is "
+                     "verified. Without --reuse, unchanged data is taken from the existing content");
     command.add_flag("--keep-old", options.keep_old,
-                     "Replace it, and leave the old content beside it as NAME.old");
+                     "Like --force, but keep the replaced content as NAME.old");
 }
 
 void add_torrent_list_options(CLI::App& command, TorrentListOptions& options) {
     add_value(command, "--from-list", options.from_list, "FILE",
-              "Also what this file names, one a line; - is standard input");
+              "Read more torrents from this file; one per line, and - is standard input");
     add_value(command, "--sort", options.order, "WORD",
-              "What comes first of several: given (as named), size (the largest)")
+              "Order in which torrents start; given is as listed, size is largest first")
         ->check(CLI::IsMember({"given", "size"}))
         ->capture_default_str();
 }

@@ -76,37 +76,37 @@ void run_rollback(const RollbackOptions& options) {
 
 void add_publisher_options(CLI::App& command, PublisherOptions& options) {
     command
-        .add_option("CHANNEL", options.channel, "The channel's file, or its name where NAME.channel is here")
+        .add_option("CHANNEL", options.channel,
+                    "The channel file, or the channel's name; a name works if NAME.channel is in the current "
+                    "directory")
         ->required();
     add_value(command, "-k,--key", options.keys, "FILE",
-              "The secret key of a publisher; again for another one, where releases and heads have keys "
-              "of their own")
+              "Secret key to sign with; repeat it if releases and rollouts have separate keys")
         ->required();
     add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
-              "A token of the trackers: a publisher's, or the admin's. A manifest of more than 1 MiB needs "
-              "one, and trackers may ask for it");
+              "Read a publisher or admin token for the trackers from this file; a manifest larger than 1 MiB "
+              "needs one, and trackers may always require one");
 }
 
 }  // namespace
 
 void setup_publish(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "publish", "Make content a channel's current release, and serve it", run_publish);
+        add_command(app, "publish", "Publish a file or directory as a channel's next release", run_publish);
     add_common_options(command, options.common);
     // A release is no SSL torrent: here the key is the publisher's.
     for (const char* name : {"--cert", "--key"}) command.remove_option(command.get_option(name));
     add_publisher_options(command, options.publisher);
-    command.add_option("PATH", options.create.content, "The file or folder to publish")->required();
+    command.add_option("PATH", options.create.content, "The file or directory to publish")->required();
     add_tree_options(command, options.tree, true);
-    add_value(command, "--note", options.note, "TEXT", "A line for people");
+    add_value(command, "--note", options.note, "TEXT", "One-line description of the release");
     command.add_flag("--staged", options.staged,
-                     "Followers fetch it, and wait with the switch for 'shoal rollout'");
+                     "Let followers download it without switching; 'shoal rollout' switches them");
     command.add_flag("--no-daemon", options.no_daemon,
-                     "Serve it from here, though this machine has a daemon");
-    add_duration(
-        command, "--seed-for", options.seeding.seed_for,
-        "Serve it from here, and stop after this long; without it the daemon of this machine does, or "
-        "we until all followers have it");
+                     "Seed from this process even if a local daemon is running");
+    add_duration(command, "--seed-for", options.seeding.seed_for,
+                 "Seed from this process for this long; by default the local daemon seeds, or without one "
+                 "this process does until all followers have the release");
     show_in_help(command, {"--key", "--exclude", "--note", "--staged", "--seed-for", "--listen", "--limit-up",
                            "--json", "--quiet"});
     command.footer(
@@ -116,26 +116,26 @@ void setup_publish(CLI::App& app) {
 
 void setup_rollout(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "rollout", "Have a channel's followers switch to a release in waves", run_rollout);
+        add_command(app, "rollout", "Switch a channel's followers to a release in waves", run_rollout);
     add_publisher_options(command, options.publisher);
-    command.add_option("RELEASE", options.release, "Its number; 'shoal publish --staged' has told it")
+    command.add_option("RELEASE", options.release, "The release number; 'shoal publish --staged' prints it")
         ->required();
     add_value(command, "--waves", options.waves, "LIST",
-              "Who switches first: labels and shares of the hosts, each wave with those before it")
+              "Waves, as labels and percentages of hosts; each wave includes the earlier ones")
         ->capture_default_str();
     command
         .add_flag("--staged", options.staged,
-                  "Only have all followers fetch it, and wait for that: none switches before the next call")
+                  "Only wait until all followers have downloaded it; none switches yet")
         ->excludes("--waves");
-    add_duration(command, "--soak", options.soak, "Wait so long after each wave, and look for failures");
+    add_duration(command, "--soak", options.soak, "Time to watch for failures after each wave");
     add_value(command, "--stop-at", options.stop_at, "HOSTS",
-              "Where more hosts of a wave than this fail, all go back: 1% of them, or a number")
+              "Roll back if more hosts of a wave fail; a number, or a percentage such as 1%")
         ->capture_default_str();
-    add_duration(command, "--deadline", options.deadline, "Give up after this, and name who is missing");
-    command.add_flag("--json", options.json, "Print one JSON object a line");
+    add_duration(command, "--deadline", options.deadline, "Fail after this long and list missing hosts");
+    command.add_flag("--json", options.json, "Print events as JSON, one per line");
     show_in_help(command, {"--key", "--waves", "--staged", "--soak", "--stop-at", "--deadline", "--json"});
     command.footer(
-        "Exit code 7: stopped by failures; 8: the deadline has passed.\n"
+        "The exit code is 7 if failed hosts stopped it, and 8 if the deadline passed.\n"
         "Examples:\n"
         "  shoal rollout camera/latest 43 --key camera.key --waves label=canary,10%,100%\n"
         "  shoal rollout camera/latest 43 --key camera.key --soak 10m --stop-at 2");
@@ -143,14 +143,14 @@ void setup_rollout(CLI::App& app) {
 
 void setup_rollback(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "rollback", "Make an older release a channel's current one again", run_rollback);
+        add_command(app, "rollback", "Return a channel to an earlier release", run_rollback);
     add_publisher_options(command, options.publisher);
     add_value(command, "--release", options.release, "NUMBER",
-              "Which one; without it: the one before the current one");
-    command.add_flag("--json", options.json, "Print one JSON document");
+              "Release to return to; default: the previous one");
+    command.add_flag("--json", options.json, "Print the result as JSON");
     show_in_help(command, {"--key", "--release", "--json"});
     command.footer(
-        "Followers keep older releases: they switch at once, without a download.\n"
+        "Followers that still have the release switch without a download.\n"
         "Examples:\n"
         "  shoal rollback camera/latest --key camera.key\n"
         "  shoal rollback camera/latest --release 41 --key camera.key");

@@ -23,14 +23,13 @@ void run_seed(const SeedOptions& options) {
 }  // namespace
 
 void setup_seed(CLI::App& app) {
-    auto [command, options] = add_command(app, "seed", "Verify content and serve it", run_seed);
-    command
-        .add_option("TORRENT", options.torrent,
-                    "A .torrent file, - for standard input, or an http(s) URL of one")
+    auto [command, options] =
+        add_command(app, "seed", "Verify existing content against a torrent and seed it", run_seed);
+    command.add_option("TORRENT", options.torrent, "A .torrent file or its http(s) URL; - is standard input")
         ->required();
-    command.add_option("PATH", options.content, "The content, or the folder that it is in")->required();
+    command.add_option("PATH", options.content, "The content, or the directory that contains it")->required();
     add_duration(command, "--seed-for", options.seed_for,
-                 "Stop after this long; without it: when interrupted");
+                 "Stop seeding after this long; by default it seeds until it is interrupted");
     add_common_options(command, options.common);
     show_in_help(command, {"--seed-for", "--listen", "--peer", "--limit-up", "--rack", "--json", "--quiet"});
     command.footer(

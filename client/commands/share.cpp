@@ -45,28 +45,28 @@ void run_share(const ShareCommand& options) {
 
 void setup_share(CLI::App& app) {
     auto [command, options] =
-        add_command(app, "share", "Make a torrent of a file or folder and serve it", run_share);
+        add_command(app, "share", "Create a torrent of a file or directory and seed it", run_share);
     command
         .add_option("PATH", options.share.create.content,
-                    "The file or folder to share; also http(s)://... or s3://BUCKET/KEY, which is "
-                    "downloaded into this folder and becomes a web seed")
+                    "The file or directory to share; an http(s):// or s3://BUCKET/KEY URL is downloaded into "
+                    "the current directory and becomes a web seed")
         ->required();
     add_value(command, "-t,--tracker,--announce", options.trackers, "URL",
-              "The tracker where the others find this machine, again for another one");
+              "Announce URL of a tracker; repeatable");
     add_value(command, "-w,--web-seed", options.share.create.web_seeds, "URL",
-              "A URL that has the same content (BEP 19)");
-    add_value(command, "-o,--output", options.share.torrent, "TORRENT",
-              "Where to write the torrent, with --each a folder; without it: NAME.torrent or "
-              "NAME.torrents here");
+              "URL that serves the same content (BEP 19); repeatable");
+    add_value(
+        command, "-o,--output", options.share.torrent, "TORRENT",
+        "Where to write the torrent; default: NAME.torrent, or with --each the directory NAME.torrents");
     command.add_flag("--each", options.each,
-                     "A torrent for each file and each folder in PATH; what did not change since the last "
-                     "time is not read again");
+                     "Create one torrent for each entry of PATH; entries that have not changed since the "
+                     "last run are not hashed again");
     add_tree_options(command, options.tree, true);
-    add_size(command, "--piece-size", options.share.create.piece_size, "Without it: 5MiB");
+    add_size(command, "--piece-size", options.share.create.piece_size, "Piece size; default: 5MiB");
     add_s3_options(command, options.s3);
     add_duration(command, "--seed-for", options.seed_for,
-                 "Stop after this long; without it: when interrupted");
-    command.add_flag("-f,--force", options.share.force, "Replace another torrent of the same name");
+                 "Stop seeding after this long; by default it seeds until it is interrupted");
+    command.add_flag("-f,--force", options.share.force, "Overwrite an existing torrent file");
     add_common_options(command, options.common);
     show_in_help(command, {"--tracker", "--web-seed", "--output", "--each", "--piece-size", "--seed-for",
                            "--force", "--listen", "--limit-up", "--json", "--quiet"});
