@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "client/channels/tracker_json.hpp"
@@ -73,20 +73,16 @@ std::string ChannelTrackers::ask(const std::string& what) const {
 ChannelTrackers::History ChannelTrackers::history() const {
     History history;
     std::int64_t last_sequence = -1;
-    std::map<std::pair<std::int64_t, channel::Sha256>, Kept> all;
+    std::set<std::pair<std::int64_t, channel::Sha256>> all;
     const auto take = [&](const nlohmann::json& status) {
         const std::int64_t sequence = status.value("sequence", std::int64_t{0});
         history.sequence = std::max(history.sequence, sequence);
         std::optional<channel::ReleaseName> last;
         for (const auto& one : status.at("releases")) {
-            Kept kept;
-            kept.name.number = one.value("number", std::int64_t{0});
-            if (!read_hex(one.value("digest", std::string()), kept.name.digest)) continue;
-            kept.size = one.value("size", std::int64_t{0});
-            kept.note = one.value("note", std::string());
-            kept.published_at = one.value("published_at", std::int64_t{0});
-            all.insert_or_assign({kept.name.number, kept.name.digest}, kept);
-            if (kept.published_at != 0) last = kept.name;
+            channel::ReleaseName name{one.value("number", std::int64_t{0})};
+            if (!read_hex(one.value("digest", std::string()), name.digest)) continue;
+            all.emplace(name.number, name.digest);
+            if (one.value("published_at", std::int64_t{0}) != 0) last = name;  // 0: it waits for a rollout
         }
         if (last && sequence > last_sequence) {
             last_sequence = sequence;
@@ -97,7 +93,7 @@ ChannelTrackers::History ChannelTrackers::history() const {
         const std::string status = tracker.ask(root_.name, "status");
         read_tracker_json(tracker.url(), [&] { take(parse_json(status)); });
     });
-    for (auto& [key, kept] : all) history.releases.push_back(std::move(kept));
+    for (const auto& [number, digest] : all) history.releases.push_back({number, digest});
     return history;
 }
 

@@ -17,19 +17,11 @@ namespace shoal::client {
 /// Throws Error as ChannelTracker, and kNoPeer where none can be reached.
 class ChannelTrackers {
   public:
-    /// A release that the trackers keep.
-    struct Kept {
-        channel::ReleaseName name;
-        std::int64_t size = 0;
-        std::string note;
-        std::int64_t published_at = 0;  ///< seconds since 1970; 0: it waits for a rollout
-    };
-
     /// What the trackers know also where a new root has taken the current release away.
     struct History {
-        std::int64_t sequence = 0;                 ///< the highest that was seen
-        std::optional<channel::ReleaseName> last;  ///< the one that was named last
-        std::vector<Kept> releases;                ///< by number
+        std::int64_t sequence = 0;                   ///< the highest that was seen
+        std::optional<channel::ReleaseName> last;    ///< the one that was named last
+        std::vector<channel::ReleaseName> releases;  ///< that they keep, by number
     };
 
     /// @param warn  gets a line for people
@@ -46,8 +38,6 @@ class ChannelTrackers {
     /// The publication with the highest sequence; none: the channel is empty.
     [[nodiscard]] std::optional<channel::Publication> current() const;
     [[nodiscard]] History history() const;
-    /// By number.
-    [[nodiscard]] std::vector<Kept> releases() const { return history().releases; }
     /// The `.channel` files before the root that is known, the oldest first, as far back as a tracker has
     /// them. Nobody has verified them.
     [[nodiscard]] std::vector<std::string> earlier_roots() const;

@@ -42,8 +42,8 @@ Next next_release(const PublishOptions& options, const Publisher& publisher,
     try {
         const ChannelTrackers::History history = publisher.history();
         // After a rollback the current one is not the newest.
-        for (const ChannelTrackers::Kept& kept : history.releases)
-            release.number = std::max(release.number, kept.name.number + 1);
+        for (const channel::ReleaseName& kept : history.releases)
+            release.number = std::max(release.number, kept.number + 1);
         if (!current) {
             next.sequence = history.sequence + 1;
             before = history.last;
@@ -130,9 +130,9 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
     if (is_current(current, manifest))
         return result_of(Outcome::kThere, current->said.release->release, current->said.head.head.sequence);
     // Where an earlier run was killed after it.
-    const std::vector<ChannelTrackers::Kept> kept = publisher.history().releases;
+    const std::vector<channel::ReleaseName> kept = publisher.history().releases;
     if (!kept.empty()) {
-        const channel::Package newest = publisher.trackers().package(kept.back().name);
+        const channel::Package newest = publisher.trackers().package(kept.back());
         if (channel::manifest_problem(newest.release.release, manifest).empty())
             return result_of(Outcome::kThere, newest.release.release, std::nullopt);
     }

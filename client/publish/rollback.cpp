@@ -34,9 +34,9 @@ channel::ReleaseName choose(std::optional<std::int64_t> number, const std::optio
         throw Error(ExitCode::kUsage, "release " + newest, "is the first one: nothing is before it",
                     "name another one with --release");
     std::string there;
-    for (const ChannelTrackers::Kept& kept : history.releases) {
-        if (number ? kept.name.number == *number : kept.name.digest == digest) return kept.name;
-        there += fmt::format("{}{}", there.empty() ? "" : ", ", kept.name.number);
+    for (const channel::ReleaseName& kept : history.releases) {
+        if (number ? kept.number == *number : kept.digest == digest) return kept;
+        there += fmt::format("{}{}", there.empty() ? "" : ", ", kept.number);
     }
     throw Error(ExitCode::kUsage,
                 number ? fmt::format("release {}", *number) : "the release before " + newest,

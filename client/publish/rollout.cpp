@@ -72,8 +72,8 @@ class Rollout {
                 ExitCode::kUsage, name_, "has no current release",
                 "publish one with 'shoal publish --staged'; where a new root took it away, name what all "
                 "others are to have with 'shoal rollback' first");
-        for (const ChannelTrackers::Kept& kept : history.releases)
-            if (kept.name.number == options_.release) release_ = kept.name;
+        for (const channel::ReleaseName& kept : history.releases)
+            if (kept.number == options_.release) release_ = kept;
         if (release_.number != options_.release || release_.digest == channel::Sha256{})
             throw Error(ExitCode::kUsage, fmt::format("release {}", options_.release),
                         "is not at the trackers", "'shoal channel status' lists those that are");

@@ -44,7 +44,7 @@ class RolloutTest : public testing::Test, public ChannelControl {
         return CurrentHead{{{head_}, std::nullopt}};
     }
     [[nodiscard]] ChannelTrackers::History history() const override {
-        return {head_.sequence, release_name(2), {{release_name(1), 0, "", 1}, {release_name(2), 0, "", 1}}};
+        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}};
     }
     [[nodiscard]] std::int64_t current_sequence() const override { return head_.sequence + foreign_heads_; }
     [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
