@@ -1,11 +1,13 @@
 """The machine that measures: what it is, and what it and the programs on it use, read from outside."""
 
+import collections
 import contextlib
 import os
 import pathlib
 import platform
 import sys
 import time
+from collections.abc import Iterable
 
 BUSY = 0.70  # busier than this and the machine, not the programs, may have set the pace
 _BUSY_BEFORE = 0.10
@@ -32,25 +34,27 @@ def look_before(seconds=0.5):
 
 
 class Processors:
-    """How busy the machine is, from /proc/stat: everything on it counts, whosever it is."""
+    """How busy the machine is, from /proc/stat: everything on it counts, whosever it is, except the processes in `idle_pids`."""
 
-    def __init__(self):
+    def __init__(self, idle_pids: Iterable[int] = ()) -> None:
+        self._idle_pids = list(idle_pids)
         self._last = self._read()
 
     def busy(self):
         """Share of all cores' time since the last call that was not idle, 0 to 1, and its core-seconds. The network's own work in the
         kernel is in it, which belongs to no process."""
         now = self._read()
-        total = sum(now) - sum(self._last)
-        idle = now[3] + now[4] - self._last[3] - self._last[4]
+        total = now[0] - self._last[0]
+        idle = min(now[1] - self._last[1], total)
         self._last = now
         return ((total - idle) / total if total else 0.0), (total - idle) / _TICK
 
-    @staticmethod
-    def _read():
+    def _read(self) -> tuple[float, float]:
+        """All ticks, and the idle ones."""
         with open("/proc/stat", encoding="ascii") as file:
             # user nice system idle iowait irq softirq steal; guest time is in user already
-            return [int(word) for word in file.readline().split()[1:9]]
+            ticks = [int(word) for word in file.readline().split()[1:9]]
+        return sum(ticks), ticks[3] + ticks[4] + _TICK * sum(map(processor_seconds, self._idle_pids))
 
 
 def processor_seconds(pid, children=False):
@@ -65,6 +69,35 @@ def thread_seconds(pid):
         with contextlib.suppress(OSError):  # it ended meanwhile
             found[int(folder.name)] = _processor_seconds(folder / "stat")
     return found
+
+
+class ThreadTimes:
+    """The processor seconds of each thread of some processes from now on. A thread that ends counts until the last `sample` that saw it."""
+
+    def __init__(self, pids: Iterable[int]) -> None:
+        self._pids = list(pids)
+        self._latest: dict[int, tuple[str, float]] = {}
+        self.sample()
+        self._before = {thread: seconds for thread, (_, seconds) in self._latest.items()}
+
+    def sample(self) -> None:
+        for pid in self._pids:
+            with contextlib.suppress(OSError):  # it ended
+                self._latest.update(thread_seconds(pid))
+
+    def busiest(self) -> tuple[str, float]:
+        """The name and the seconds of the thread that used most."""
+        return max(self._used(), key=lambda thread: thread[1], default=("", 0.0))
+
+    def by_name(self) -> dict[str, float]:
+        """The sum of the threads of each name."""
+        total: dict[str, float] = collections.defaultdict(float)
+        for name, seconds in self._used():
+            total[name] += seconds
+        return total
+
+    def _used(self) -> list[tuple[str, float]]:
+        return [(name, seconds - self._before.get(thread, 0)) for thread, (name, seconds) in self._latest.items()]
 
 
 def _processor_seconds(stat, children=False):

@@ -5,6 +5,7 @@ import contextlib
 import inspect
 import os
 import pathlib
+import shlex
 import tempfile
 
 from . import REPOSITORY, plot, units
@@ -73,6 +74,11 @@ def add_shared(parser, rounds=None, size=None, dir=False, picture=None):
     add("json", metavar="FILE", help="write every figure")
     if picture is not None:
         add("plot", metavar="STEM", help=f"draw {picture}: STEM.svg and STEM.png")
+
+
+def add_shoal_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--shoal-options", type=checked(shlex.split), metavar="OPTIONS", default=[],
+                        help="for shoal's `seed` and `get`, written with '=': --shoal-options='--encryption required'")
 
 
 def parser(file, text, **shared):

@@ -8,6 +8,11 @@ def draw(cells):
     return "\n".join([_line(cells[0], widths), _rule(widths), *(_line(line, widths) for line in cells[1:])])
 
 
+def largest_first(values: dict[str, float]) -> str:
+    """A cell such as `network 1.30, writer 0.52`, without the values below 0.01."""
+    return ", ".join(f"{name} {values[name]:.2f}" for name in sorted(values, key=values.__getitem__, reverse=True) if values[name] >= 0.01)
+
+
 class Growing:
     """Prints each row as soon as it is there. A column is as wide as its head, which may end in spaces."""
 

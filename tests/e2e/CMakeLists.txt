@@ -3,15 +3,17 @@ shoal_program_tests(e2e ${files})
 
 # They look at what the whole machine has left over, or change its settings for a while: one at a time.
 get_property(tests DIRECTORY PROPERTY TESTS)
-list(FILTER tests INCLUDE REGEX "test_(fanout|transfer|clients_bench)\\.")
+list(FILTER tests INCLUDE REGEX "test_(fanout|slow_cpu|transfer|clients_bench)\\.")
 set_tests_properties(${tests} PROPERTIES RESOURCE_LOCK fanout)
 
-# Waits in every way that the slowed time must reach. No sanitizer: it runs with that library loaded first.
-add_executable(time_scale_probe bench/time_scale_probe.cpp)
-target_link_libraries(time_scale_probe PRIVATE shoal_warnings)
-target_compile_options(time_scale_probe PRIVATE -fno-sanitize=all)
-target_link_options(time_scale_probe PRIVATE -fno-sanitize=all)
-set_target_properties(time_scale_probe PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+# They wait and work in the ways that slowed clocks and threads must reach. No sanitizer: they run with those libraries loaded first.
+foreach(probe time_scale_probe slow_cpu_probe)
+  add_executable(${probe} bench/${probe}.cpp)
+  target_link_libraries(${probe} PRIVATE shoal_warnings)
+  target_compile_options(${probe} PRIVATE -fno-sanitize=all)
+  target_link_options(${probe} PRIVATE -fno-sanitize=all)
+  set_target_properties(${probe} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+endforeach()
 
 foreach(library no_locks reflinks other_libtorrent)
   add_library(${library} MODULE client/${library}.cpp)

@@ -1,10 +1,11 @@
 """The command line of a measurement: text -> Conditions and what else is asked for."""
 
 import argparse
+import dataclasses
 import re
 
 from harness import units
-from harness.options import add_shared, checked, names, whole
+from harness.options import add_shared, add_shoal_options, checked, names, whole
 from harness.strategies import STRATEGIES
 from harness.testbed.conditions import Churn, Conditions
 from shoal_testing.clients import CLIENTS
@@ -59,6 +60,7 @@ def _leaves(text):
 def add_link_options(parser, rate, size, piece_size):
     """What `run` and `strategies` share, with their defaults."""
     add_shared(parser, rounds=1, size=size, dir=True, picture="the completion curves")
+    add_shoal_options(parser)
     group = parser.add_argument_group("links and content")
     group.add_argument("--rate", type=checked(units.rate), metavar="RATE", default=rate,
                        help=f"of every link, both ways ({units.show_rate(rate)})")
@@ -66,6 +68,7 @@ def add_link_options(parser, rate, size, piece_size):
     group.add_argument("--piece-size", type=checked(units.size), metavar="SIZE", default=piece_size, help=f"({units.show_size(piece_size)})")
     group.add_argument("--mirrors", type=checked(whole), metavar="N", default=10, help="servers of `mirrors` and `sharded` (%(default)s)")
     group.add_argument("--congestion", metavar="NAME", default="cubic", help="TCP's congestion control (%(default)s)")
+    group.add_argument("--mtu", type=int, metavar="BYTES", default=Conditions.mtu, help="of every link (%(default)s)")
     group.add_argument("--burst", type=checked(units.size), metavar="SIZE",
                        help="token bucket of each link (50 ms of it, from 4 to 128 KiB)")
     group.add_argument("--queue", type=checked(units.size), metavar="SIZE",
@@ -74,6 +77,8 @@ def add_link_options(parser, rate, size, piece_size):
                        help="slow the programs' time: K real seconds look to them like one, and links K times as fast as they "
                             "are. All times that are given (--kill, --join, --delay, --limit) and all in the results are the "
                             "programs'; rates are the links' own (%(default)s)")
+    group.add_argument("--slow-cpu", action="store_true",
+                       help="also slow every thread K times, so that this machine stands for hosts with a core for each thread")
     group = parser.add_argument_group("running")
     group.add_argument("--limit", type=checked(units.duration), metavar="DUR",
                        help="give a race up after this long (6 times what arithmetic says, and 120 real seconds)")
@@ -114,9 +119,7 @@ def run_parser():
 
 def conditions_from(parser, options, **fixed):
     """Conditions; ends with the parser's usage message where they contradict each other."""
-    fields = ("hosts", "rate", "origin_rate", "size", "piece_size", "racks", "uplink", "slow", "kill", "join", "mix",
-              "origin_leaves", "origins", "mirrors", "delay", "seed", "congestion", "burst", "queue", "time_scale")
-    given = {name: getattr(options, name) for name in fields if hasattr(options, name)}
+    given = {field.name: getattr(options, field.name) for field in dataclasses.fields(Conditions) if hasattr(options, field.name)}
     made = Conditions(**{**given, **fixed})
     try:
         made.check()

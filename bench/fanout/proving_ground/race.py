@@ -10,9 +10,10 @@ import time
 from harness import machine, units
 from harness.testbed import probes
 from harness.testbed.piece_map import PieceMap, holes, same_bytes
-from harness.testbed.program import Barrier, stop_all
+from harness.testbed.program import Barrier, cores_kept_awake, stop_all
 from harness.testbed.slow_time import Stopwatch
 from harness.testbed.testbed import Testbed
+from harness.testbed.warm_memory import WarmMemory
 
 from . import row
 from .timeline import Timeline
@@ -65,8 +66,12 @@ class Race:
             # In a fleet they have machines of their own. Here each would get a thousandth of a full one.
             for server in self._testbed.started:
                 server.favour()
-            self._run_off()
-            figures = self._sum_up()
+            self._memory = None
+            if self._conditions.is_large:
+                self._memory = stack.enter_context(contextlib.closing(WarmMemory(self._conditions.size * self._conditions.hosts)))
+            with cores_kept_awake(self._folder) if self._conditions.slow_cpu else contextlib.nullcontext([]) as self._idle_pids:
+                self._run_off()
+                figures = self._sum_up()
             stop_all(self._programs.values())
             self._testbed.stop_servers()
             figures["wrong"] = self._verify()
@@ -92,6 +97,7 @@ class Race:
                 self._start(plan, barrier)
             barrier.wait_ready(len(first))
             self._prepare_measuring()
+            testbed.start_slow_cpu()
             self._stopwatch = Stopwatch(self._conditions.time_scale)
             barrier.release(len(first))
             self._watch()
@@ -105,11 +111,13 @@ class Race:
 
     def _prepare_measuring(self):
         self._usage_before = probes.usage_by_host(self._testbed.network)
+        self._threads = {"leechers": machine.ThreadTimes(program.pid for program in self._programs.values()),
+                         "servers": machine.ThreadTimes(program.pid for program in self._servers())}
         self._drops_before = probes.dropped_by_cores()
         self._ports_before = self._last_ports = self._testbed.ports.read()
         self._bench_cpu_before = time.process_time()
-        self._processors = machine.Processors()
-        self._all_processors = machine.Processors()
+        self._processors = machine.Processors(self._idle_pids)
+        self._all_processors = machine.Processors(self._idle_pids)
         self._busy = []
         # In real time: looking costs the machine the same, however slow the programs' time.
         self._period = max(1.0, self._conditions.hosts / 100) / self._conditions.time_scale
@@ -126,6 +134,8 @@ class Race:
                 self._start(self._joins.pop(0))
             while self._deaths and self._deaths[0].dies <= now:
                 self._kill(self._deaths.pop(0))
+            if self._memory:
+                self._memory.free_up_to(self._received(testbed.ports.read()))
             running = self._note_completions()
             open_ones = waited_for - self._completed.keys()
             if not open_ones or now > self._limit:
@@ -174,6 +184,9 @@ class Race:
         ports = self._testbed.ports.read()
         busy, _ = self._processors.busy()
         self._busy.append((now, busy))
+        if self._conditions.is_large:  # too costly for the hundreds of hosts of other runs
+            for threads in self._threads.values():
+                threads.sample()
         rates = {number: ((sent - self._last_ports[number][0]) * 8 / passed,
                           (received - self._last_ports[number][1]) * 8 / passed)
                  for number, (sent, received) in ports.items()}
@@ -223,6 +236,9 @@ class Race:
         numbers = {place.host.number for place in self._testbed.servers}
         return [program for program in self._testbed.started if program.host.number in numbers]
 
+    def _received(self, ports: dict) -> int:
+        return sum(ports[plan.number][1] - self._ports_before[plan.number][1] for plan in self._testbed.plans)
+
     def _copies_sent(self, ports):
         return sum(ports[place.host.number][0] - self._ports_before[place.host.number][0]
                    for place in self._testbed.servers) / self._conditions.size
@@ -240,7 +256,7 @@ class Race:
         figures = {"strategy": self._strategy.name, "time_scale": conditions.time_scale,
                    **row.completion_figures(conditions, testbed.plans, seconds),
                    "formula_s": self._strategy.formula(conditions)}
-        delivered = sum(ports[plan.number][1] - self._ports_before[plan.number][1] for plan in testbed.plans)
+        delivered = self._received(ports)
         gigabytes = max(len(seconds) * conditions.size, 1) / 1e9
         leecher_cpu = self._cpu(usage, [place.host.number for place in testbed.leechers], self._programs.values())
         server_cpu = self._cpu(usage, [place.host.number for place in testbed.servers], self._servers())
@@ -261,6 +277,8 @@ class Race:
                       "bench": bench_cpu},
             "cpu_s_per_gb": (leecher_cpu + server_cpu + tracker_cpu) / gigabytes if seconds else None,
             "machine_cpu_s_per_gb": machine_cpu / gigabytes if seconds else None,
+            "threads": {"leechers": self._thread_costs("leechers", len(testbed.leechers)),
+                        "servers": self._thread_costs("servers", len(testbed.servers))},
             "memory_peak_bytes": row.median([one["peak_bytes"] for one in memory]),
             "memory_pss_bytes": row.median([one["pss_bytes"] for one in memory]),
             "busy_mean": busy, "busy_peak": max((share for _, share in self._busy), default=busy),
@@ -277,6 +295,14 @@ class Race:
         running = sum(usage[number]["cpu_s"] - self._usage_before.get(number, {"cpu_s": 0})["cpu_s"]
                       for number in numbers if number in usage)
         return running + sum(program.cpu_s for program in programs if program.status is not None)
+
+    def _thread_costs(self, role: str, hosts: int) -> dict:
+        """Processor seconds per GB of the file: of the busiest thread on any of these hosts, and of the mean host by thread name."""
+        threads, gigabytes = self._threads[role], self._conditions.size / 1e9
+        threads.sample()
+        name, seconds = threads.busiest()
+        return {"busiest": name, "busiest_s_per_gb": seconds / gigabytes,
+                "s_per_gb": {name: seconds / gigabytes / hosts for name, seconds in sorted(threads.by_name().items())}}
 
     def _failures(self):
         """What those said last that were left behind: the first three of them."""

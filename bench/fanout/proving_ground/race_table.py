@@ -1,7 +1,7 @@
 """The rows as a table that reads on a terminal and in Markdown alike."""
 
 from harness import machine, units
-from harness.table import draw
+from harness.table import draw, largest_first
 
 _HEAD = ["strategy", "hosts", "complete", "slowest", "p50", "p99", "÷ bound", "÷ curl", "arithmetic", "copies sent",
          "until one copy", "CPU s/GB", "MB/host", "busy", "notes"]
@@ -12,11 +12,18 @@ def table(rows, curl_s):
     return draw([_HEAD, *(_cells(row, curl_s) for row in rows)])
 
 
+def thread_table(rows: list[dict]) -> str:
+    """Processor seconds per GB of the file. Files of earlier versions have none."""
+    return draw([["strategy", "role", "busiest thread, s/GB", "s/GB of a host by thread name"],
+                 *([row["strategy"], role, f"{costs['busiest']} {costs['busiest_s_per_gb']:.2f}", largest_first(costs["s_per_gb"])]
+                   for row in rows for role, costs in row.get("threads", {}).items())])
+
+
 def legend(conditions, curl_s):
     measured = f"; one curl of it alone took {units.show_seconds(curl_s)}" if curl_s else ""
     racks = f", {conditions.racks} racks" + (f" with uplinks of {units.show_rate(conditions.uplink)}"
                                             if conditions.uplink else "") if conditions.racks else ""
-    slow = (f"time slowed {conditions.time_scale} times: the programs see links of "
+    slow = (f"time{' and threads' if conditions.slow_cpu else ''} slowed {conditions.time_scale} times: the programs see links of "
             f"{units.show_rate(conditions.seen_rate(conditions.rate))}, and all times are theirs; "
             if conditions.time_scale > 1 else "")
     return (f"{conditions.hosts} hosts, links of {units.show_rate(conditions.rate)} both ways{racks}, a file of "

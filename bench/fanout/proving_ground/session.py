@@ -126,6 +126,8 @@ def show(rows, conditions, curl_s):
     """Prints the table of one fleet."""
     print(race_table.legend(conditions, curl_s) + "\n")
     print(race_table.table(rows, curl_s) + "\n", flush=True)
+    if conditions.is_large:
+        print(race_table.thread_table(rows) + "\n", flush=True)
     for race in rows:
         for failure in race["failures"]:
             print(f"{race['strategy']}: {failure}", file=sys.stderr)

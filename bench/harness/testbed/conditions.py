@@ -56,6 +56,9 @@ class Conditions:
     burst: int | None = None        # bytes of the token bucket; None: 50 ms of the link, within 4 to 128 KiB
     queue: int | None = None        # bytes a switch's port queues; None: 100 ms of the link, at least 48 KiB
     time_scale: int = 1             # real seconds that one of the programs' lasts
+    slow_cpu: bool = False          # every thread is slowed by the time scale too
+    mtu: int = 1500
+    shoal_options: list = dataclasses.field(default_factory=list)  # further arguments of shoal's `seed` and `get`
 
     def check(self):
         """Raises ValueError where the conditions contradict each other."""
@@ -77,6 +80,10 @@ class Conditions:
             raise ValueError("a piece must be a multiple of 16 KiB")
         if self.time_scale < 1:
             raise ValueError("time can be slowed, not hurried: the time scale is at least 1")
+        if self.slow_cpu and self.time_scale == 1:
+            raise ValueError("--slow-cpu slows threads by the time scale: add --time-scale")
+        if not 576 <= self.mtu <= 65535:
+            raise ValueError("the MTU must be between 576 and 65535")
 
     def plans(self):
         """The leechers, the same for the same seed."""
@@ -107,6 +114,11 @@ class Conditions:
     @property
     def server_rate(self):
         return self.origin_rate or self.rate
+
+    @property
+    def is_large(self) -> bool:
+        """Whether the cost of the bytes outweighs that of the programs' start."""
+        return self.size >= 256 << 20
 
     def seen_rate(self, rate):
         """What a link of that rate looks like to the programs."""
@@ -146,7 +158,7 @@ class Conditions:
     def _tbf(self, rate, queue):
         # The bucket lets `burst` bytes pass at once: too small and the kernel cuts every segment up, too large and it is a
         # gift; 50 ms is the compromise.
-        burst = self.burst or min(max(rate // 8 // 20, 4 << 10), 128 << 10)
+        burst = self.burst or min(max(rate // 8 // 20, 4 << 10, 2 * self.mtu), 128 << 10)
         return f"tbf rate {rate}bit burst {burst}b limit {queue}b"
 
     def as_json(self):

@@ -10,6 +10,7 @@ import signal
 import struct
 import time
 import traceback
+from collections.abc import Iterator
 
 from shoal_testing import namespaces
 
@@ -65,7 +66,7 @@ class Barrier:
 
 
 class Program:
-    """One program in one host, its output in `log`, in a process group of its own; it dies with the bench. `environment`:
+    """One program in one host (None: in none), its output in `log`, in a process group of its own; it dies with the bench. `environment`:
     what it finds there besides what the bench has."""
 
     def __init__(self, host, args, log, folder, barrier=None, environment=None):
@@ -92,7 +93,8 @@ class Program:
             # Python ignores SIGPIPE, and what is ignored stays so over exec.
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGPIPE):
                 signal.signal(number, signal.SIG_DFL)
-            namespaces.enter(self.host.namespace)
+            if self.host:
+                namespaces.enter(self.host.namespace)
             os.chdir(folder)
             out = os.open(self.log, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644)
             os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
@@ -139,6 +141,21 @@ class Program:
         self.ended = time.time()
         self.status = os.waitstatus_to_exitcode(status)
         self.cpu_s = usage.ru_utime + usage.ru_stime
+
+
+@contextlib.contextmanager
+def cores_kept_awake(folder: pathlib.Path) -> Iterator[list[int]]:
+    """Runs a loop on each core that yields to any other work; gives their process ids. Slowed threads sleep most of the time, and work
+    costs more on a core that was halted, above all in a virtual machine."""
+    loops = []
+    try:
+        for core in os.sched_getaffinity(0):
+            loops.append(Program(None, ["/bin/sh", "-c", "while :; do :; done"], os.devnull, folder))
+            os.sched_setaffinity(loops[-1].pid, {core})
+            os.sched_setscheduler(loops[-1].pid, os.SCHED_IDLE, os.sched_param(0))
+        yield [loop.pid for loop in loops]
+    finally:
+        stop_all(loops)
 
 
 def stop_all(programs, patience=10):

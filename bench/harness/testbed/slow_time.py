@@ -6,20 +6,25 @@ import time
 
 from ..command import Failure
 
-_LIBRARY = "libtime_scale.so"
 
-
-def environment(scale):
-    """What the programs of one race find in their environment: their clocks agree, and start at the time of day. Nothing at
-    a scale of 1."""
+def environment(scale: int, slow_cpu_start: pathlib.Path | None = None) -> dict[str, str]:
+    """What the programs of one race find in their environment: their clocks agree, and start at the time of day. Their threads are
+    slowed too once the file `slow_cpu_start` exists. Nothing at a scale of 1."""
     if scale == 1:
         return {}
-    library = pathlib.Path(os.environ["SHOAL_BIN"]) / _LIBRARY
+    variables = {"TIME_SCALE": str(scale), "TIME_SCALE_ORIGIN": str(int(time.time()))}
+    libraries = [_library("time_scale")]
+    if slow_cpu_start:
+        variables["SLOW_CPU_START"] = str(slow_cpu_start)
+        libraries.append(_library("slow_cpu"))  # second, so that it reads the real clocks
+    return {**variables, "LD_PRELOAD": " ".join([*libraries, *os.environ.get("LD_PRELOAD", "").split()])}
+
+
+def _library(target: str) -> str:
+    library = pathlib.Path(os.environ["SHOAL_BIN"]) / f"lib{target}.so"
     if not library.exists():
-        raise Failure(f"{library} is not there: build it (cmake --build --preset release --target time_scale), or name "
-                             "its folder with --bin")
-    return {"LD_PRELOAD": " ".join(filter(None, [str(library), os.environ.get("LD_PRELOAD")])),
-            "TIME_SCALE": str(scale), "TIME_SCALE_ORIGIN": str(int(time.time()))}
+        raise Failure(f"{library} is not there: build it (cmake --build --preset release --target {target}), or name its folder with --bin")
+    return str(library)
 
 
 class Stopwatch:

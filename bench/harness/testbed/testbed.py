@@ -7,7 +7,7 @@ import socket
 import time
 
 from shoal_testing import clients, namespaces
-from shoal_testing.clients.place import Place
+from shoal_testing.clients.place import Choices, Place
 from shoal_testing.network import Network
 from shoal_testing.tools import program
 
@@ -30,11 +30,12 @@ class Testbed:
         self.started = []  # servers and tracker, as Programs
         self._folder = pathlib.Path(folder)
         self._tracker_kind = tracker
-        self._environment = slow_time.environment(conditions.time_scale)
+        self._slow_cpu_start = self._folder / "slow-cpu"
+        self._environment = slow_time.environment(conditions.time_scale, self._slow_cpu_start if conditions.slow_cpu else None)
         servers = strategy.servers(conditions)
         tracker_hosts = 1 if strategy.is_swarm else 0
         racks = [plan.rack for plan in self.plans] + [None] * (servers + tracker_hosts)
-        self.network = Network(len(racks), prefix=guard.PREFIX, racks=racks, silent=True)
+        self.network = Network(len(racks), prefix=guard.PREFIX, racks=racks, silent=True, mtu=conditions.mtu)
         hosts = self.network.hosts
         count = len(self.plans)
         self._tracker_host = hosts[-1] if tracker_hosts else None
@@ -43,7 +44,8 @@ class Testbed:
         self.servers = [self._place("server", host, self.source) for host in hosts[count:count + servers]]
 
     def _place(self, kind, host, source=None):
-        return Place(host, self._folder / f"{kind}-{host.number:04}", self.source.name, self._torrent, source)
+        return Place(host, self._folder / f"{kind}-{host.number:04}", self.source.name, self._torrent, source,
+                     Choices(shoal_options=tuple(self.conditions.shoal_options)))
 
     def __enter__(self):
         self._stack = contextlib.ExitStack()
@@ -69,6 +71,10 @@ class Testbed:
         if conditions.uplink:
             self.network.shape_uplinks(conditions.switch_port(conditions.uplink))
         self.network.use_congestion_control(conditions.congestion)
+
+    def start_slow_cpu(self) -> None:
+        """From now on the programs' threads are slowed, if the conditions ask for that."""
+        self._slow_cpu_start.touch()
 
     def program(self, place, args, barrier=None):
         """A program in that place, in the time of this race."""

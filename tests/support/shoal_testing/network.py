@@ -45,7 +45,7 @@ class Network:
     `silent` is for hundreds of hosts: IPv4 only, and the switch answers ARP itself from a fixed table and floods nothing,
     because a broadcast to 1,000 ports is 1,000 packets, and every new pair of peers would send one."""
 
-    def __init__(self, count, prefix="shoal", racks=None, silent=False):
+    def __init__(self, count, prefix="shoal", racks=None, silent=False, mtu=1500):
         if os.geteuid() != 0:
             raise AssertionError("network namespaces need root: run this as root")
         self._ip = tool("ip")
@@ -56,6 +56,7 @@ class Network:
         self.hosts = [Host(f"{stem}-{n}", n, racks[n]) for n in range(count)]
         self.racks = sorted({rack for rack in racks if rack is not None})
         self._silent = silent
+        self._mtu = mtu
         ports = [racks.count(rack) for rack in self.racks] + [racks.count(None) + len(self.racks)]
         if max(ports) > _MAX_PORTS:
             raise AssertionError(f"{max(ports)} ports on one bridge, which holds {_MAX_PORTS}: use racks")
@@ -125,8 +126,8 @@ class Network:
         self._run_batch([self._ip, "-batch", "-"], [f"netns add {host.namespace}" for host in self.hosts],
                         preexec_fn=lambda: namespaces.enter(self.switch))
         self._batch(
-            [f"link add {host.port} netns {self.switch} type veth peer name eth0 address {host.mac}"
-             f" netns {host.namespace}" for host in self.hosts])
+            [f"link add {host.port} netns {self.switch} mtu {self._mtu} type veth peer name eth0 address {host.mac}"
+             f" netns {host.namespace} mtu {self._mtu}" for host in self.hosts])
         bridge_of = {None: "bridge0", **{rack: f"rack{rack}" for rack in self.racks}}
         ports = [(host.port, bridge_of[host.rack]) for host in self.hosts]
         for rack in self.racks:
@@ -136,7 +137,7 @@ class Network:
             [f"link add {bridge} address 02:77:ff:00:00:{n:02x} type bridge mcast_snooping 0"
              for n, bridge in enumerate(bridge_of.values())]
             + [f"link set {bridge} up" for bridge in bridge_of.values()]
-            + [f"link add rack{rack}up type veth peer name rack{rack}down" for rack in self.racks]
+            + [f"link add rack{rack}up mtu {self._mtu} type veth peer name rack{rack}down mtu {self._mtu}" for rack in self.racks]
             + [line for port, bridge in ports for line in (f"link set {port} master {bridge}", f"link set {port} up")],
             self.switch)
         if self._silent:

@@ -13,6 +13,7 @@ class Choices:
     """What a user sets at a client beyond its defaults."""
     encrypted: bool = False                             # it speaks to no peer in plain
     files: dict = dataclasses.field(default_factory=dict)  # whether each is wanted, by its path, in the torrent's order; all where empty
+    shoal_options: tuple = ()                           # further arguments of shoal's `seed` and `get`
 
 
 @dataclasses.dataclass

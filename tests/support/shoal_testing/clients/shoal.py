@@ -26,7 +26,7 @@ class Shoal(Client):
 
     def _options(self, place):
         encryption = ["--encryption", "required"] if place.choices.encrypted else []
-        return ["--no-dht", "--no-lsd", "--json", *self._profile, *encryption]
+        return ["--no-dht", "--no-lsd", "--json", *self._profile, *encryption, *place.choices.shoal_options]
 
     def done_at(self, place):
         # It moves the content into place when all of it is verified, and the move sets the change time.
