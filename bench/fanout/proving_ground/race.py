@@ -72,8 +72,10 @@ class Race:
             with cores_kept_awake(self._folder) if self._conditions.slow_cpu else contextlib.nullcontext([]) as self._idle_pids:
                 self._run_off()
                 figures = self._sum_up()
-            stop_all(self._programs.values())
-            self._testbed.stop_servers()
+            # With slowed threads an orderly end would take as long as a short race.
+            patience = 0.5 if self._conditions.slow_cpu else 10
+            stop_all(self._programs.values(), patience)
+            stop_all(self._testbed.started, patience)
             figures["wrong"] = self._verify()
         if self._keep:
             (self._keep / "row.json").write_text(json.dumps(figures, indent=1) + "\n", encoding="utf-8")

@@ -8,11 +8,11 @@ import sys
 
 from harness import plot, results
 from harness.command import say
+from harness.content import random_file
 from harness.guard import Guard
 from harness.strategies import STRATEGIES
 from harness.testbed.conditions import Conditions
 from harness.testbed.testbed import SERVE_S
-from shoal_testing.content import large_file
 
 from . import curves, race_table, row
 from .race import Race, default_limit
@@ -57,7 +57,7 @@ class Session:
         """The merged rows of all strategies in this fleet, and the seconds of one curl or None."""
         source = self.folder / f"content-{conditions.size}.bin"
         if not source.exists():
-            large_file(source, conditions.size)
+            random_file(source, conditions.size)
         curl_s = None
         if not self._options.no_curl:
             alone = self._race(_alone(conditions), "leader", source, keep=None)
