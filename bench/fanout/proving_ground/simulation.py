@@ -29,7 +29,8 @@ _PASSED_ON = (("connections", "N", "of a leecher"), ("slots", "N", "peers a host
               ("window", "N", "pieces an origin hands out at once"), ("mtu", "BYTES", "9000 with jumbo frames"),
               ("latency", "TIME", "one way"), ("start-spread", "TIME", "within which all hosts start"),
               ("tracker-rate", "N", "announces that the tracker answers a second"), ("queue", "SIZE", "of each link"),
-              ("hash-rate", "RATE", "at which a host checks one piece"))
+              ("hash-rate", "RATE", "at which a host checks one piece"), ("network-threads", "N", "of a host"),
+              ("receive-cost", "S", "seconds per GB of a network thread"), ("send-cost", "S", "the same for sending"))
 
 
 def parser():

@@ -133,6 +133,12 @@ void set_up_links(CLI::App& app, Options& options) {
         ->capture_default_str()
         ->check(CLI::Range(576U, 65'535U));
     shoal::add_rate(app, "--hash-rate", options.hash_rate, "At which a host checks one piece");
+    app.add_option("--receive-cost", s.receive_cost, "Seconds per GB of a network thread; 0: no limit")
+        ->check(CLI::NonNegativeNumber);
+    app.add_option("--send-cost", s.send_cost, "The same for sending")->check(CLI::NonNegativeNumber);
+    app.add_option("--network-threads", s.network_threads, "Of a host, each with a swarm for every Nth piece")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 64U));
 }
 
 void set_up_swarm(CLI::App& app, Options& options) {

@@ -21,6 +21,10 @@ struct Scenario {
     std::uint32_t mtu = 1500;
     double hash_rate = 1e9;  ///< of one piece at one host, from its last byte until its HAVE
     double disk = 0.001;     ///< and the disk's part of that
+    /// Processor seconds per GB on a network thread; 0: the thread is no limit.
+    double receive_cost = 0;
+    double send_cost = 0;
+    std::uint32_t network_threads = 1;  ///< each has a swarm of its own, with every Nth piece
 
     std::uint32_t connections = 28;  ///< a leecher's, half of them dialled by itself
     std::uint32_t origin_connections = 60;
@@ -43,6 +47,9 @@ struct Scenario {
     double give_up = 1e5;  ///< simulated seconds
     std::uint64_t seed = 1;
 
+    [[nodiscard]] std::uint32_t pieces() const {
+        return static_cast<std::uint32_t>((size + piece_size - 1) / piece_size);
+    }
     [[nodiscard]] double one_copy_bound() const {
         return static_cast<double>(size) / (origin_rate > 0 && origin_rate < rate ? origin_rate : rate);
     }

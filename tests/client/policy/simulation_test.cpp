@@ -129,6 +129,39 @@ TEST(Simulation, EachHostHasALimitOfPiecesAtOnceWhereItIsAsked) {
     EXPECT_EQ(outcome.finished.size(), 20U);
 }
 
+TEST(Simulation, ANetworkThreadLimitsAHostAndMoreThreadsLiftTheLimit) {
+    Scenario scenario = small_swarm();
+    scenario.size = 5'000'000'000;
+    scenario.piece_size = 5 << 20;
+    scenario.rate = 5e9;
+    scenario.start_spread = 0;
+    scenario.receive_cost = 1;
+    scenario.send_cost = 0.5;
+    const double thread_seconds = 5 * (1 + 0.5 * 19 / 20);
+    const Outcome one = run(scenario);
+    ASSERT_EQ(one.finished.size(), 20U);
+    EXPECT_GT(one.finished.front(), thread_seconds);
+    EXPECT_LT(one.finished.back(), 1.2 * thread_seconds);
+
+    scenario.network_threads = 4;
+    const Outcome four = run(scenario);
+    ASSERT_EQ(four.finished.size(), 20U);
+    EXPECT_GT(four.finished.back(), thread_seconds / 4);
+    EXPECT_LT(four.finished.back(), 1.3 * thread_seconds / 4);
+    EXPECT_EQ(four.announces, one.announces);
+
+    scenario.network_threads = 32;
+    EXPECT_GT(run(scenario).finished.back(), scenario.one_copy_bound()) << "the threads share one link";
+}
+
+TEST(Simulation, UsesNoMoreThreadsThanThereArePieces) {
+    Scenario scenario = small_swarm();
+    scenario.size = 100;
+    const Outcome one = run(scenario);
+    scenario.network_threads = 8;
+    EXPECT_EQ(run(scenario).finished, one.finished);
+}
+
 TEST(Simulation, RefusesWhatCannotBeSimulated) {
     Scenario scenario = small_swarm();
     EXPECT_NO_THROW(check(scenario));
