@@ -18,7 +18,7 @@ tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy pr
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     minisign casync bindfs nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
-bench=(mktorrent wrk)
+bench=(mktorrent udpcast wrk)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)

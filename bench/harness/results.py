@@ -3,6 +3,7 @@
 import datetime
 import json
 import pathlib
+import statistics
 
 from . import machine
 from .command import UsageError
@@ -16,6 +17,18 @@ def begin():
 def stamp():
     """When, and on what."""
     return {"date": datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds"), "machine": machine.describe()}
+
+
+def medians(rows: list[dict]) -> dict:
+    """One row for several rounds: the median of each figure, also within dictionaries, over the rounds that have it."""
+    merged = {}
+    for key in dict.fromkeys(key for row in rows for key in row):
+        values = [row[key] for row in rows if key in row]
+        if isinstance(values[0], dict):
+            merged[key] = medians(values)
+        else:
+            merged[key] = statistics.median(values) if isinstance(values[0], (int, float)) else values[0]
+    return merged
 
 
 def write(file, record):

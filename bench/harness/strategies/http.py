@@ -5,7 +5,7 @@ import shlex
 from shoal_testing.clients.client import first_line
 from shoal_testing.tools import tool
 
-from .strategy import Strategy
+from .strategy import OneServer
 
 # The timeouts: a hundred downloads on one link leave each with so little that nginx's 60 s would end some of them.
 _NGINX = """
@@ -19,7 +19,10 @@ http {{
 """
 
 
-class _Http(Strategy):
+class Leader(OneServer):
+    """Everybody downloads from one server."""
+    name = "leader"
+
     def versions(self):
         return {"nginx": first_line([tool("nginx"), "-v"]), "curl": first_line([tool("curl"), "--version"])}
 
@@ -35,20 +38,6 @@ class _Http(Strategy):
     def _put(self, testbed, place, number):
         place.take_source()
 
-    def done_at(self, place, program, plan):
-        return program.ended if program.status == 0 else None
-
-
-class Leader(_Http):
-    """Everybody downloads from one server."""
-    name = "leader"
-
-    def servers(self, conditions):
-        return 1
-
-    def formula(self, conditions):
-        return conditions.serving_time(1)
-
     def leech(self, testbed, place, plan):
         server = testbed.servers[plan.number % len(testbed.servers)]
         return [tool("curl"), "-sSf", "-o", place.content, f"http://{server.host.address}/{place.name}"]
@@ -61,19 +50,10 @@ class Mirrors(Leader):
     def servers(self, conditions):
         return conditions.mirrors
 
-    def formula(self, conditions):
-        return conditions.serving_time(conditions.mirrors)
 
-
-class Sharded(_Http):
+class Sharded(Mirrors):
     """A part of the file on each of several servers; every host fetches all parts at once and joins them."""
     name = "sharded"
-
-    def servers(self, conditions):
-        return conditions.mirrors
-
-    def formula(self, conditions):
-        return conditions.serving_time(conditions.mirrors)
 
     def _put(self, testbed, place, number):
         size = testbed.conditions.size

@@ -28,3 +28,16 @@ class Strategy:
     def done_at(self, place, program, plan):
         """The time of the day at which the leecher's content was complete, or None."""
         raise NotImplementedError
+
+
+class OneServer(Strategy):
+    """Every host downloads from one server, with a program that ends when it has the content."""
+
+    def servers(self, conditions):
+        return 1
+
+    def formula(self, conditions):
+        return conditions.serving_time(self.servers(conditions))
+
+    def done_at(self, place, program, plan):
+        return program.ended if program.status == 0 else None

@@ -2,31 +2,52 @@
 
 import contextlib
 import dataclasses
+import itertools
 import shutil
 import time
 
+from harness import machine
 from harness.command import Failure
-from harness.machine import Processors
 from harness.testbed.conditions import Conditions
 from harness.testbed.piece_map import same_bytes
 from harness.testbed.program import Barrier, Program, stop_all
 from harness.testbed.testbed import UnshapedTestbed
-
-from .usage import Watch, cpu_seconds
+from harness.testbed.warm_memory import WarmMemory
 
 _LOOK_S = 0.02
-# Of the file, sent by the seed: from here on the transfer runs, and what a program needs to start is over.
+_LOOKS_PER_SAMPLE = 3
+# Received by the leechers: from here on the transfer runs, and what a program needs to start is over.
 _FIRST_BYTES = 256 << 10
-_CHUNK = bytes(1 << 20)
+
+
+class Usage:
+    """What some programs use from now on: processor time, also by thread, and the peak of the largest one's private memory."""
+
+    def __init__(self, programs: list[Program]) -> None:
+        self._programs = programs
+        self._before = self._total()
+        self.threads = machine.ThreadTimes(program.pid for program in programs)
+        self.peak_bytes = 0
+
+    def sample(self) -> None:
+        self.threads.sample()
+        for program in self._programs:
+            with contextlib.suppress(OSError):  # it ended
+                self.peak_bytes = max(self.peak_bytes, machine.memory(program.pid).get("RssAnon", 0))
+
+    def seconds(self) -> float:
+        return self._total() - self._before
+
+    def _total(self) -> float:
+        # A program that ends after the poll stays readable until the next one.
+        return sum(machine.processor_seconds(program.pid, children=True) if program.poll() else program.cpu_s for program in self._programs)
 
 
 @dataclasses.dataclass
 class Trial:
     name: str
     strategy: object
-    size: int
-    piece_size: int
-    leechers: int
+    conditions: Conditions
     folder: object
     source: object
     limit: float
@@ -34,11 +55,10 @@ class Trial:
     def run(self):
         """The figures of the transfer; Failure where it fails."""
         self.folder.mkdir(parents=True)
-        conditions = Conditions(hosts=self.leechers, size=self.size, piece_size=self.piece_size)
         programs = []
         try:
             with contextlib.ExitStack() as stack:
-                testbed = stack.enter_context(UnshapedTestbed(conditions, self.strategy, "shoal", self.folder, self.source))
+                testbed = stack.enter_context(UnshapedTestbed(self.conditions, self.strategy, "shoal", self.folder, self.source))
                 stack.callback(lambda: stop_all(programs))
                 self.strategy.serve(testbed)
                 figures = self._run_off(testbed, programs)
@@ -46,57 +66,48 @@ class Trial:
                 testbed.stop_servers()
                 wrong = [place.host.number for place in testbed.leechers if not same_bytes(place.content, self.source)]
                 if wrong:
-                    raise Failure(f"{self.name}: {len(wrong)} of {self.leechers} have wrong content")
+                    raise Failure(f"{self.name}: {len(wrong)} of {len(programs)} have wrong content")
                 return figures
         finally:
             shutil.rmtree(self.folder, ignore_errors=True)
 
     def _run_off(self, testbed, programs):
         server = next(program for program in testbed.started if program.host is testbed.servers[0].host)
-        barrier = Barrier()
-        try:
+        delivered = self.conditions.size * self.conditions.hosts
+        with contextlib.closing(Barrier()) as barrier, contextlib.closing(WarmMemory(delivered)) as memory:
             for place, plan in zip(testbed.leechers, testbed.plans):
-                programs.append(Program(place.host, self.strategy.leech(testbed, place, plan), place.log, place.folder, barrier))
+                programs.append(testbed.program(place, self.strategy.leech(testbed, place, plan), barrier))
             barrier.wait_ready(len(programs))
-            self._touch_memory()
-            seed_cpu = cpu_seconds(server)
-            processors = Processors()
-            sent = testbed.ports.read()[server.host.number][0]
+            seed, leechers, processors = Usage([server]), Usage(programs), machine.Processors()
             start = time.time()
             barrier.release(len(programs))
-            with Watch([server]) as seed, Watch(programs) as leechers:
-                done, first = self._watch(testbed, programs, server, sent + _FIRST_BYTES, start)
-                leecher_cpu = sum(cpu_seconds(program) for program in programs)
-                seed_cpu = cpu_seconds(server) - seed_cpu
-                _, machine = processors.busy()
-        finally:
-            barrier.close()
-        seconds = max(done.values()) - start
-        moving = max(done.values()) - first
-        gigabytes = self.size * self.leechers / 1e9
-        return {"client": self.name, "leechers": self.leechers, "seconds": seconds, "first_byte_s": first - start,
-                "megabytes_per_s": gigabytes * 1e3 / moving, "cpu_s_per_gb": (seed_cpu + leecher_cpu) / gigabytes,
-                "seed_cpu_s_per_gb": seed_cpu / gigabytes, "leecher_cpu_s_per_gb": leecher_cpu / gigabytes,
-                "machine_cpu_s_per_gb": machine / gigabytes, "leecher_private_bytes": leechers.peak,
-                "seed_private_bytes": seed.peak,
-                "threads_cpu_s_per_gb": {name: used / gigabytes for name, used in leechers.thread_seconds().items()}}
+            first, end = self._watch(testbed, programs, memory, [seed, leechers], start)
+            seed_s, leecher_s, (_, machine_s) = seed.seconds(), leechers.seconds(), processors.busy()
+        gigabytes = delivered / 1e9
+        return {"client": self.name, "leechers": len(programs), "seconds": end - start, "first_byte_s": first - start,
+                "megabytes_per_s": gigabytes * 1e3 / (end - first), "cpu_s_per_gb": (seed_s + leecher_s) / gigabytes,
+                "seed_cpu_s_per_gb": seed_s / gigabytes, "leecher_cpu_s_per_gb": leecher_s / gigabytes,
+                "seed_busiest_s_per_gb": seed.threads.busiest()[1] / gigabytes,
+                "leecher_busiest_s_per_gb": leechers.threads.busiest()[1] * len(programs) / gigabytes,
+                "machine_cpu_s_per_gb": machine_s / gigabytes, "leecher_private_mb": leechers.peak_bytes / 1e6,
+                "seed_private_mb": seed.peak_bytes / 1e6,
+                "threads_cpu_s_per_gb": {name: used / gigabytes for name, used in leechers.threads.by_name().items()}}
 
-    def _touch_memory(self):
-        """A virtual machine's host hands out memory when it is first touched: writing a file was seen to take nine times as
-        long then, whatever the program. So the pages that the copies will need are used once before, for a file that goes
-        again at once."""
-        scratch = self.folder / "scratch"
-        with open(scratch, "wb", buffering=0) as file:
-            for _ in range(0, self.size * self.leechers, len(_CHUNK)):
-                file.write(_CHUNK)
-        scratch.unlink()
-
-    def _watch(self, testbed, programs, server, first_bytes, start):
-        """When each leecher was complete, and when the first bytes had moved; times of the day."""
+    def _watch(self, testbed, programs, memory, usages, start):
+        """When the first bytes had moved, and when the last leecher was complete; times of the day."""
         done = {}
         first = None
-        while len(done) < len(programs):
-            if first is None and testbed.ports.read()[server.host.number][0] >= first_bytes:
+        for look in itertools.count():
+            if look % _LOOKS_PER_SAMPLE == 0 or len(done) == len(programs):
+                for usage in usages:
+                    usage.sample()
+            if len(done) == len(programs):
+                break
+            time.sleep(_LOOK_S)
+            ports = testbed.ports.read()
+            received = sum(ports[plan.number][1] for plan in testbed.plans)
+            memory.free_up_to(received)
+            if first is None and received >= _FIRST_BYTES:
                 first = time.time()
             for place, plan, program in zip(testbed.leechers, testbed.plans, programs):
                 running = program.poll()
@@ -109,5 +120,6 @@ class Trial:
                     raise Failure(f"{self.name} ended with {program.status}:\n{program.output()[-2000:]}")
             if time.time() - start > self.limit:
                 raise Failure(f"{self.name}: {len(done)} of {len(programs)} complete after {self.limit:.0f} s")
-            time.sleep(_LOOK_S)
-        return done, first if first is not None else start
+        end = max(done.values())
+        # A small file can arrive between two looks.
+        return first if first is not None and first < end else start, end

@@ -93,6 +93,11 @@ class Network:
             with namespaces.inside(host.namespace), open("/proc/sys/net/ipv4/tcp_congestion_control", "w", encoding="ascii") as file:
                 file.write(name)
 
+    def flood(self):
+        """Lets a silent switch pass multicast and broadcast to every host."""
+        ports = [host.port for host in self.hosts] + [f"rack{rack}{end}" for rack in self.racks for end in ("up", "down")]
+        self._batch([f"link set {port} type bridge_slave proxy_arp off mcast_flood on bcast_flood on" for port in ports], self.switch)
+
     def unplug(self, host):
         """Pulls the host's cable: nothing in or out from now on, and no goodbye."""
         self._batch([f"link set {host.port} down"], self.switch)

@@ -24,6 +24,8 @@ _DEBIAN_PACKAGES = {
     "transmission-create": "transmission-cli",
     "transmission-remote": "transmission-cli",
     "transmission-show": "transmission-cli",
+    "udp-receiver": "udpcast",
+    "udp-sender": "udpcast",
 }
 
 

@@ -80,10 +80,6 @@ class Daemon:
         """How many torrents are complete, checked and started."""
         raise NotImplementedError
 
-    def verify(self):
-        """Orders it to check all content again."""
-        raise NotImplementedError
-
     def wait_until_seeding(self, count, timeout, look=0.1):
         """`look`: seconds between two questions."""
         deadline = time.monotonic() + timeout
@@ -136,9 +132,6 @@ class _TransmissionRpc(Daemon):
     def seeding(self):
         found = self.call("torrent-get", {"fields": ["status", "leftUntilDone", "errorString"]})["torrents"]
         return sum(1 for torrent in found if torrent["status"] == 6 and torrent["leftUntilDone"] == 0)
-
-    def verify(self):
-        self.call("torrent-verify", {})
 
 
 class ShoalDaemon(_TransmissionRpc):
@@ -212,10 +205,6 @@ class QBittorrentDaemon(Daemon):
     def seeding(self):
         found = json.loads(self._ask("GET", "/api/v2/torrents/info?" + urllib.parse.urlencode({"filter": "completed"})))
         return sum(1 for torrent in found if torrent["state"] in ("stalledUP", "uploading", "forcedUP"))
-
-    def verify(self):
-        self._ask("POST", "/api/v2/torrents/recheck", urllib.parse.urlencode({"hashes": "all"}),
-                  {"Content-Type": "application/x-www-form-urlencoded"})
 
 
 class Aria2Daemon(Daemon):

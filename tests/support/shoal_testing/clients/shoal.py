@@ -7,22 +7,26 @@ _STAY = "24h"
 
 
 class Shoal(Client):
-    """`profile` is what --profile names; None leaves it at its default."""
+    """`profile` is what --profile names; None leaves it at its default. `path` is that of another build's program."""
 
-    def __init__(self, name="shoal", profile=None):
+    def __init__(self, name="shoal", profile=None, path=None):
         self.name = name
+        self._path = path
         self._profile = ["--profile", profile] if profile else []
 
     def version(self):
-        return first_line([program("shoal"), "--version"])
+        return first_line([self._program(), "--version"])
 
     def seed(self, place):
-        return [program("shoal"), "seed", place.torrent, place.source, *self._options(place)]
+        return [self._program(), "seed", place.torrent, place.source, *self._options(place)]
 
     def leech(self, place):
         rack = [] if place.host.rack is None else ["--rack", f"rack-{place.host.rack}"]
         files = [word for path, take in place.choices.files.items() if take for word in ("--files", path)]
-        return [program("shoal"), "get", place.torrent, "-o", place.target, "--seed-for", _STAY, *self._options(place), *rack, *files]
+        return [self._program(), "get", place.torrent, "-o", place.target, "--seed-for", _STAY, *self._options(place), *rack, *files]
+
+    def _program(self):
+        return self._path or program("shoal")
 
     def _options(self, place):
         encryption = ["--encryption", "required"] if place.choices.encrypted else []
