@@ -50,30 +50,20 @@ def names(what, known):
     return checked(parse)
 
 
-# Earlier names of the shared options, which commands in older notes have.
-_EARLIER = {"bin": [("--build", lambda text: os.path.join(text, "bin"))], "json": [("--out", str)], "dir": [("--folder", str)],
-            "rounds": [("--repeat", checked(whole))], "size": [("--size-mib", lambda text: int(text) << 20)]}
-
-
 def add_shared(parser, rounds=None, size=None, dir=False, picture=None):
     """--bin and --json, and of the others those that are given: `rounds` and `size` (in bytes) are their defaults, `picture` is what --plot
     draws, and `dir` may name a folder."""
-    def add(name, **more):
-        parser.add_argument(f"--{name}", **more)
-        for earlier, parse in _EARLIER.get(name, []):
-            parser.add_argument(earlier, dest=name, type=parse, default=argparse.SUPPRESS, help=argparse.SUPPRESS)
-
     if size is not None:
-        add("size", type=checked(units.size), metavar="SIZE", default=size, help=f"of the content ({units.show_size(size)})")
+        parser.add_argument("--size", type=checked(units.size), metavar="SIZE", default=size, help=f"of the content ({units.show_size(size)})")
     if rounds is not None:
-        add("rounds", type=checked(whole), metavar="N", default=rounds, help="measure so many times; tables show medians (%(default)s)")
+        parser.add_argument("--rounds", type=checked(whole), metavar="N", default=rounds, help="measure so many times; tables show medians (%(default)s)")
     if dir:
         place = None if dir is True else dir
-        add("dir", metavar="DIR", default=place, help=f"where the content and its copies are (a new folder below {place or 'TMPDIR'})")
-    add("bin", metavar="DIR", help="the programs to measure (SHOAL_BIN, or build/release/bin)")
-    add("json", metavar="FILE", help="write every figure")
+        parser.add_argument("--dir", metavar="DIR", default=place, help=f"where the content and its copies are (a new folder below {place or 'TMPDIR'})")
+    parser.add_argument("--bin", metavar="DIR", help="the programs to measure (SHOAL_BIN, or build/release/bin)")
+    parser.add_argument("--json", metavar="FILE", help="write every figure")
     if picture is not None:
-        add("plot", metavar="STEM", help=f"draw {picture}: STEM.svg and STEM.png")
+        parser.add_argument("--plot", metavar="STEM", help=f"draw {picture}: STEM.svg and STEM.png")
 
 
 def add_shoal_options(parser: argparse.ArgumentParser) -> None:

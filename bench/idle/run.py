@@ -8,11 +8,9 @@ page cache and the program's own pages on disk count for nobody. A manifest hold
 
 A daemon that was started announces its torrents for a while. Processor time is that of --watch seconds, after --rest seconds. Announces
 come in waves, up to 36 minutes apart: a shorter watch sees a wave or none. After that shoal is asked for a list of all
-torrents, and of the recently active ones.
---parts starts shoal's once more, with the most torrents, and tells whose the memory is (heaptrack)."""
+torrents, and of the recently active ones."""
 
 import contextlib
-import os
 import pathlib
 import statistics
 import sys
@@ -20,14 +18,12 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-import parts  # noqa: E402
 from harness import command, machine, options, results, table  # noqa: E402
 from shoal_testing.clients import local_tracker  # noqa: E402
 from shoal_testing.clients.daemons import DAEMONS  # noqa: E402
 from shoal_testing.content import torrents_of_holes  # noqa: E402
 
 _PATIENCE_S = 600
-_FEWEST_BYTES = 20  # a torrent, of a part that is shown
 
 
 def memory(pid):
@@ -88,26 +84,7 @@ def measure(client, count, asked):
             result["idle_cpu_percent"] = idle_cpu(daemon.pid, asked.watch)
             if client.name == "shoal":
                 result["list_ms"], result["recent_ms"] = list_ms(daemon, {}), list_ms(daemon, {"ids": "recently-active"})
-            if asked.parts and client.name == "shoal" and count == max(asked.torrents):
-                result["parts"] = memory_by_part(daemon, count, folder / "heaptrack")
             return result
-
-
-def memory_by_part(daemon, count, raw):
-    """Bytes a torrent."""
-    daemon.stop()
-    before = dict(os.environ)
-    os.environ.update(parts.environment(raw))
-    try:
-        daemon.start()
-    finally:
-        os.environ.clear()
-        os.environ.update(before)
-    daemon.wait_until_seeding(count, _PATIENCE_S)
-    settle(daemon)
-    daemon.process.process.kill()  # what is in use then is what it needs
-    daemon.process.process.wait()
-    return {part: round(size / count) for part, size in parts.read(raw)}
 
 
 def per_torrent(row, rows, when):
@@ -136,11 +113,8 @@ def main(arguments):
     parser.add_argument("--rest", type=options.checked(options.whole), default=0, metavar="S",
                         help="seconds until processor time is looked at (at once)")
     parser.add_argument("--watch", type=options.checked(options.whole), default=2, metavar="S", help="and for how long (%(default)s)")
-    parser.add_argument("--parts", action="store_true", help="tell whose the memory is")
     parser.add_argument("--client", action="append", choices=list(DAEMONS), help="only this one, again for another one")
     asked = options.parse(parser, arguments)
-    if asked.parts:
-        parts.require()
     record = {**results.begin(), "pieces": asked.pieces, "rows": []}
     print(f"idle complete torrents of {asked.pieces} pieces; MB and KB of private memory (1,000s), seconds\n")
     shown = table.Growing("client      ", "torrents", "MB    ", "KB each", "restarted", "KB each", "add   ", "stop  ", "restart", "% CPU",
@@ -149,10 +123,6 @@ def main(arguments):
         for count in sorted(asked.torrents):
             record["rows"].append(measure(DAEMONS[name], count, asked))
             shown.add(*cells(record["rows"][-1], record["rows"]))
-    for row in record["rows"]:
-        if "parts" in row:
-            large = [(part, str(size)) for part, size in row["parts"].items() if size >= _FEWEST_BYTES]
-            print("\n" + table.draw([["part", "bytes a torrent"], *large]))
     results.write(asked.json, record)
 
 

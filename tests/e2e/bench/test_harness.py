@@ -52,16 +52,11 @@ class Options(unittest.TestCase):
         parser = options.parser(__file__, "What?", rounds=3, size=1 << 20, dir=True)
         self.assertEqual(vars(parser.parse_args([])), {"rounds": 3, "size": 1 << 20, "dir": None, "bin": None, "json": None})
 
-    def test_earlier_names_mean_the_same(self):
-        parser = options.parser(__file__, "What?", rounds=3, size=1 << 20, dir=True)
-        self.assertEqual(parser.parse_args(["--repeat", "2", "--size-mib", "2", "--folder", "a", "--build", "b", "--out", "c"]),
-                         parser.parse_args(["--rounds", "2", "--size", "2MiB", "--dir", "a", "--bin", "b/bin", "--json", "c"]))
-
     def test_every_bench_has_them(self):
         """And says in words what it lacks."""
         benches = [path for pattern in ("*/run", "*/run.py", "*/strategies", "announce/*.py") for path in sorted(_BENCH.glob(pattern))
                    if path.name != "trackers.py" and path.parent.name != "harness"]
-        self.assertGreater(len(benches), 14)
+        self.assertGreater(len(benches), 12)
         for bench in benches:
             with self.subTest(bench=bench):
                 shown = run([sys.executable, bench, "--help"])

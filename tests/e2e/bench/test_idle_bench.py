@@ -2,7 +2,6 @@
 
 import json
 import pathlib
-import shutil
 import sys
 import tempfile
 import unittest
@@ -31,16 +30,6 @@ class Idle(unittest.TestCase):
             self.assertIn(f"| {row['client']:12} | {row['torrents']:<8} |", done.stdout)
         self.assertIsNone(rows[0]["kb_a_torrent"])
         self.assertIsInstance(rows[1]["kb_a_torrent"], float)
-
-    @unittest.skipUnless(shutil.which("heaptrack"), "heaptrack is not installed")
-    def test_whose_the_memory_is(self):
-        with tempfile.TemporaryDirectory(prefix="shoal-idle-test-") as folder:
-            report = pathlib.Path(folder) / "report.json"
-            done = run([sys.executable, BENCH, "--client", "shoal", "--torrents", "20", "--parts", "--dir", folder, "--json", report])
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-            [row] = json.loads(report.read_text())["rows"]
-        self.assertGreater(row["parts"]["daemon::TorrentRegistry::load_one"], 0)
-        self.assertIn("| daemon::TorrentRegistry::load_one ", done.stdout)
 
 
 if __name__ == "__main__":
