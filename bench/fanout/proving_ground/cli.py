@@ -1,12 +1,10 @@
-"""The two commands, bench/fanout/run and bench/fanout/strategies."""
+"""The command bench/fanout/run."""
 
 import argparse
 
 from harness import guard, options, units
-from harness.strategies import STRATEGIES
 
-from .beside import Beside
-from .options import add_link_options, conditions_from, run_parser
+from .options import conditions_from, run_parser
 from .report import report
 from .session import Session, all_well, draw, fleets_of, join, read_record, show
 from .simulation import simulate
@@ -30,12 +28,11 @@ def run(arguments):
         return simulate([argument for argument in arguments if argument != "--simulate"])
     parser = run_parser()
     asked = options.parse(parser, arguments)
-    conditions = conditions_from(parser, asked)
-    with Session(asked, [conditions], asked.strategies) as session:
-        rows, curl_s = session.run(conditions)
-    show(rows, conditions, curl_s)
-    draw(asked.plot, [(f"{conditions.hosts} hosts", rows)], _title(conditions, conditions.hosts))
-    return 0 if all_well(rows) else 1
+    fleets = [conditions_from(parser, asked, hosts=count) for count in asked.hosts]
+    with Session(asked, fleets) as session:
+        for conditions in fleets:
+            session.run(conditions)
+    return 0 if present(session.record(), asked.plot) else 1
 
 
 def together(arguments):
@@ -48,36 +45,6 @@ def together(arguments):
     asked = parser.parse_args(arguments)
     present(join([read_record(file) for file in asked.files]), asked.plot)
     return 0
-
-
-def strategies(arguments):
-    """The user's documents: one server, ten mirrors, sharded over ten, and machines that pass pieces on."""
-    parser = argparse.ArgumentParser(
-        prog="bench/fanout/strategies",
-        description="Measures one server (nginx and curl), mirrors, shards, and swarms of each client against each other on "
-                    "the same links, for several sizes of fleet. One server alone takes hosts x file / link, with the "
-                    "defaults half an hour, but only its own link and next to nothing of the machine: it runs beside the "
-                    "others. Needs root.")
-    parser.add_argument("--hosts", type=options.counts("hosts"), default="10,30,100", metavar="N,N,...", help="sizes of fleet (%(default)s)")
-    parser.add_argument("--strategies", type=options.names("strategy", STRATEGIES), metavar="NAMES",
-                        default="leader,mirrors,sharded,shoal,aria2,transmission,qbittorrent,libtorrent",
-                        help="(%(default)s)")
-    # 100 swarming hosts stay well below what two cores carry at this rate, and the leader's 100 copies end within the hour.
-    add_link_options(parser, rate=1_000_000, size=2 << 20, piece_size=32 << 10)
-    asked = options.parse(parser, arguments)
-    fleets = [conditions_from(parser, asked, hosts=count) for count in asked.hosts]
-    # One server's race is slow and idle; with nothing to run beside it is a race like the others.
-    slow = [name for name in asked.strategies if name == "leader" and len(asked.strategies) > 1]
-    with Session(asked, fleets, [name for name in asked.strategies if name not in slow], beside=slow) as session, \
-            Beside(arguments, session.folder) as beside:
-        for conditions in fleets:
-            for name in slow:
-                beside.race(name, conditions.hosts)
-        for conditions in fleets:
-            session.run(conditions)
-        session.add(beside.results())
-        record = session.record()
-    return 0 if present(record, asked.plot) else 1
 
 
 def present(record, plot):

@@ -5,7 +5,7 @@ import dataclasses
 import re
 
 from harness import units
-from harness.options import add_shared, add_shoal_options, checked, names, whole
+from harness.options import add_shared, add_shoal_options, checked, counts, names, whole
 from harness.strategies import STRATEGIES
 from harness.testbed.conditions import Churn, Conditions
 from shoal_testing.clients import CLIENTS
@@ -57,8 +57,8 @@ def _leaves(text):
     return copies
 
 
-def add_link_options(parser, rate, size, piece_size):
-    """What `run` and `strategies` share, with their defaults."""
+def _add_link_options(parser):
+    rate, size, piece_size = Conditions.rate, Conditions.size, Conditions.piece_size
     add_shared(parser, rounds=1, size=size, dir=True, picture="the completion curves")
     add_shoal_options(parser)
     group = parser.add_argument_group("links and content")
@@ -85,7 +85,6 @@ def add_link_options(parser, rate, size, piece_size):
     group.add_argument("--tracker", choices=["shoal-tracker", "opentracker"], default="shoal-tracker",
                        help="the tracker of all swarms (%(default)s)")
     group.add_argument("--no-curl", action="store_true", help="do not measure one curl alone first")
-    group.add_argument("--beside", action="store_true", help=argparse.SUPPRESS)  # what `strategies` starts beside its other races
     group.add_argument("--keep", metavar="DIR", help="keep each host's log and a time line; read it with `run report DIR`")
 
 
@@ -94,10 +93,10 @@ def run_parser():
         prog="bench/fanout/run", epilog=_EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Brings one file to many hosts, each in a network namespace with a shaped link, and measures how long "
                     "it takes. Needs root.")
-    parser.add_argument("--hosts", type=int, metavar="N", default=10, help="that want the file (%(default)s)")
+    parser.add_argument("--hosts", type=counts("hosts"), metavar="N,N,...", default=[10], help="that want the file; one fleet for each number (10)")
     parser.add_argument("--strategies", type=names("strategy", STRATEGIES), metavar="NAMES", default=["shoal"],
                         help=f"with commas between them: {', '.join(STRATEGIES)} (shoal)")
-    add_link_options(parser, Conditions.rate, Conditions.size, Conditions.piece_size)
+    _add_link_options(parser)
     group = parser.add_argument_group("fleet")
     group.add_argument("--origins", type=checked(whole), metavar="N", default=1, help="seeds at the start (%(default)s)")
     group.add_argument("--racks", type=int, metavar="R", default=0, help="deal the hosts out to this many switches")

@@ -21,16 +21,14 @@ _BUILD_UP_S = 300  # real seconds for one race's network, its servers' start, an
 
 
 class Session:
-    """Context manager. `run` may be called several times in it, for several fleets; it races the strategies in `names`, while
-    those in `beside` race in processes of their own."""
+    """Context manager. `run` may be called several times in it, for several fleets."""
 
-    def __init__(self, options, fleets, names, beside=()):
+    def __init__(self, options, fleets):
         self._options = options
-        self._names = names
         self._versions = {}
-        for name in names:
-            self._versions.update(STRATEGIES[name].versions())
-        strategies = [STRATEGIES[name] for name in (*names, *beside)]
+        strategies = [STRATEGIES[name] for name in options.strategies]
+        for strategy in strategies:
+            self._versions.update(strategy.versions())
         limits = sum(_real_limit(fleet, options.limit or default_limit(fleet, strategy))
                      for fleet in fleets for strategy in strategies) * options.rounds
         curls = 0 if options.no_curl else sum(_real_limit(fleet, default_limit(_alone(fleet), STRATEGIES["leader"]))
@@ -39,12 +37,10 @@ class Session:
         self.folder = self._guard.folder
         self._count = 0
         self._results = []
-        self._others = []
         _raise_file_limit(8 * max(fleet.hosts for fleet in fleets) + 1000)
 
     def __enter__(self):
-        # Beside others it would take them for something else.
-        self._facts = results.stamp() if self._options.beside else results.begin()
+        self._facts = results.begin()
         self._guard.__enter__()
         return self
 
@@ -54,7 +50,7 @@ class Session:
         return self._guard.__exit__(*what)
 
     def run(self, conditions):
-        """The merged rows of all strategies in this fleet, and the seconds of one curl or None."""
+        """Races all strategies in this fleet. They take turns, so that a change in the machine's speed affects all of them."""
         source = self.folder / f"content-{conditions.size}.bin"
         if not source.exists():
             random_file(source, conditions.size)
@@ -64,16 +60,11 @@ class Session:
             curl_s = alone["makespan_s"]
         result = {"conditions": conditions.as_json(), "curl_s": curl_s, "races": []}
         self._results.append(result)
-        merged = []
-        for name in self._names:
-            rows = []
-            for number in range(self._options.rounds):
+        for number in range(self._options.rounds):
+            for name in self._options.strategies:
                 keep = self._options.keep and pathlib.Path(self._options.keep) / (
                     f"{name}-{conditions.hosts}" + (f"-{number + 1}" if self._options.rounds > 1 else ""))
-                rows.append(self._race(conditions, name, source, keep))
-                result["races"].append(rows[-1])
-            merged.append(row.merge(rows))
-        return merged, curl_s
+                result["races"].append(self._race(conditions, name, source, keep))
 
     def _race(self, conditions, name, source, keep):
         self._count += 1
@@ -84,14 +75,9 @@ class Session:
         finally:
             say(None)
 
-    def add(self, files):
-        """The races of other processes, from their JSON."""
-        self._others += [read_record(file) for file in files]
-
     def record(self):
         """All races so far, as --json writes them."""
-        return join([*self._others, {**self._facts, "versions": self._versions, "tracker": self._options.tracker,
-                                     "results": self._results}])
+        return {**self._facts, "versions": self._versions, "tracker": self._options.tracker, "results": self._results}
 
 
 def read_record(file):

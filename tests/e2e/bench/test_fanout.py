@@ -26,10 +26,10 @@ class Fanout(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
 
-    def measure(self, *arguments, command="run"):
+    def measure(self, *arguments):
         """Standard output and the JSON's races of a measurement in which every host got the content."""
         result = self.folder / "result.json"
-        done = run([sys.executable, _BENCH / command, "--dir", self.folder, "--json", result, *arguments])
+        done = run([*_RUN, "--dir", self.folder, "--json", result, *arguments])
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         races = [race for fleet in json.loads(result.read_text())["results"] for race in fleet["races"]]
         for race in races:
@@ -102,9 +102,9 @@ class SmallRun(Fanout):
         # A connection and a request take two round trips before the first byte of an answer arrives.
         self.assertGreater(min(race["completed_s"].values()), 4 * 0.2)
 
-    def test_the_strategies_command_measures_several_fleets(self):
+    def test_one_command_measures_several_fleets(self):
         table, races = self.measure("--hosts", "2,3", "--rate", "20Mbit/s", "--size", "1MiB", "--strategies",
-                                    "leader,mirrors,sharded,aria2", "--mirrors", "2", command="strategies")
+                                    "leader,mirrors,sharded,aria2", "--mirrors", "2")
         self.assertEqual([(race["strategy"], race["hosts"]) for race in races],
                          [(name, hosts) for hosts in (2, 3) for name in ("leader", "mirrors", "sharded", "aria2")])
         self.assertIn("one curl of it alone took", table)
@@ -138,12 +138,12 @@ class NothingStaysBehind(Fanout):
         self.until(lambda: len(self.clients()) >= 11, bench.output)
         return bench
 
-    def clients(self, program="aria2c"):
+    def clients(self):
         found = []
         for pids in namespaces.processes(namespaces.names(self.prefix)).values():
             for pid in pids:
                 try:
-                    found += [pid] if program in os.readlink(f"/proc/{pid}/exe") else []
+                    found += [pid] if "aria2c" in os.readlink(f"/proc/{pid}/exe") else []
                 except OSError:
                     pass
         return found
@@ -182,17 +182,6 @@ class NothingStaysBehind(Fanout):
     def test_after_kill_9(self):
         bench = self.start()
         clients = self.clients()
-        bench.stop(signal.SIGKILL)
-        self.assert_clean(clients)
-
-    def test_after_kill_9_of_a_bench_with_races_beside_it(self):
-        bench = Background([sys.executable, _BENCH / "strategies", "--no-curl", "--hosts", "2", "--rate", "100kbit/s", "--size",
-                            "4MiB", "--strategies", "leader,aria2", "--dir", self.folder], self.folder / "bench.log")
-        self.addCleanup(run, [*_RUN, "sweep"])
-        self.addCleanup(bench.stop, signal.SIGKILL)
-        self.prefix = "fanout-"
-        self.until(lambda: len(self.clients()) >= 3 and len(self.clients("curl")) >= 2, bench.output)
-        clients = self.clients() + self.clients("curl")
         bench.stop(signal.SIGKILL)
         self.assert_clean(clients)
 

@@ -54,7 +54,7 @@ class Options(unittest.TestCase):
 
     def test_every_bench_has_them(self):
         """And says in words what it lacks."""
-        benches = [path for pattern in ("*/run", "*/run.py", "*/strategies", "announce/*.py") for path in sorted(_BENCH.glob(pattern))
+        benches = [path for pattern in ("*/run", "*/run.py", "announce/*.py") for path in sorted(_BENCH.glob(pattern))
                    if path.name != "trackers.py" and path.parent.name != "harness"]
         self.assertGreater(len(benches), 12)
         for bench in benches:
