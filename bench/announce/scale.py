@@ -4,7 +4,6 @@
 Needs the release build with its load: cmake --build --preset release --target shoal-tracker udp_load"""
 
 import pathlib
-import subprocess
 import sys
 import time
 
@@ -20,15 +19,13 @@ def main(arguments):
     parser.add_argument("--swarms", type=options.checked(options.whole), default=1000, help="(%(default)s)")
     parser.add_argument("--peers", type=options.checked(options.whole), default=1_000_000, help="(%(default)s)")
     asked = options.parse(parser, arguments)
-    load = program("udp_load")
+    program("udp_load")
     record = results.begin()
-    with options.folder(asked) as folder:
-        # An interval that a slow machine does not outlive while it lets everybody in.
-        tracker = trackers.shoal_tracker(folder, "--interval", "10m")
+    # An interval that a slow machine does not outlive while it lets everybody in.
+    with options.folder(asked) as folder, trackers.shoal_tracker(folder, "--interval", "10m") as tracker:
         empty = tracker.resident_bytes()
         begin = time.monotonic()
-        subprocess.run([load, str(tracker.port), "0", str(asked.swarms), str(asked.peers)], check=True,
-                       stdout=subprocess.DEVNULL)
+        tracker.load("udp", 0, asked.swarms, asked.peers)
         joined = time.monotonic() - begin
         while tracker.metric("shoal_tracker_store_records_total") < asked.peers:
             if time.monotonic() - begin > 170:
@@ -40,13 +37,12 @@ def main(arguments):
         resident = tracker.resident_bytes()
         tracker.kill()
         file_bytes = sum(path.stat().st_size for path in folder.glob("swarms.db*"))
-        again = trackers.shoal_tracker(folder, "--interval", "10m", port=tracker.port)
-        answer = again.get(f"/announce?info_hash={trackers.escaped(1)}&peer_id=-SC0001-000000000000&port=1&left=1")
-        restart = time.monotonic() - again.started
-        restart_cpu = again.cpu_seconds()
-        restored = again.peers() - 1
-        resident_again = again.resident_bytes()
-        again.stop()
+        with trackers.shoal_tracker(folder, "--interval", "10m", port=tracker.port) as again:
+            answer = again.get(f"/announce?info_hash={trackers.escaped(1)}&peer_id=-SC0001-000000000000&port=1&left=1")
+            restart = time.monotonic() - again.started
+            restart_cpu = again.cpu_seconds()
+            restored = again.peers() - 1
+            resident_again = again.resident_bytes()
     row = {"swarms": asked.swarms, "peers": live, "join_seconds": joined, "written_seconds": written,
            "resident_bytes": resident, "bytes_a_peer": (resident - empty) / live, "file_bytes": file_bytes,
            "restart_seconds": restart, "restart_cpu_seconds": restart_cpu, "restored_peers": restored, "bytes_a_peer_after_restart":

@@ -8,9 +8,7 @@ import http.client
 import os
 import pathlib
 import socket
-import statistics
 import struct
-import subprocess
 import sys
 import threading
 import time
@@ -19,13 +17,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import trackers  # noqa: E402
 from harness import command, machine, options, results  # noqa: E402
-from run import PEERS, load  # noqa: E402
 from shoal_testing.redis import Redis  # noqa: E402
 from shoal_testing.tools import program, tool  # noqa: E402
+from trackers import FIRST_CPU, PEERS, SWARMS  # noqa: E402
 
-SWARMS = 1000
 RATE = 5000  # announces a second while changes are timed
-FIRST_CPU = ("taskset", "-c", "0")
 
 
 def start(folder, redis=None, *more):
@@ -41,48 +37,33 @@ def wait_for_peers(tracker, count, seconds=120):
         time.sleep(0.02)
 
 
-def join(tracker, peers):
-    subprocess.run([program("udp_load"), str(tracker.port), "0", str(SWARMS), str(peers)], check=True,
-                   stdout=subprocess.DEVNULL)
-
-
 def settle(tracker):
     """Lets every peer of both loads join: measured is a fleet that goes on announcing."""
-    join(tracker, PEERS)
+    tracker.load("udp", 0)
     for _ in range(20):
         if tracker.peers() >= 2 * PEERS:
             return
-        load(tracker, "keep", 2)
+        tracker.load("keep", 2)
 
 
 def measure_rates(asked):
     """Announces a second of one tracker alone and of one that shares, in turn, and the processor time of both and of Redis. A
     second tracker that shares would be on another machine, and is not here."""
     found = {}
-    with options.folder(asked) as folder, Redis() as redis:
+    with options.folder(asked) as folder, Redis() as redis, start(folder) as alone, start(folder, redis) as sharing:
         os.sched_setaffinity(redis.process.pid, {1})
-        alone, sharing = start(folder), start(folder, redis)
-        try:
-            settle(alone)
-            settle(sharing)
-            for number in range(asked.rounds):
-                for mode in ("keep", "udp"):
-                    pair = [("alone", alone), ("shared", sharing)]
-                    for name, tracker in pair if number % 2 == 0 else pair[::-1]:
-                        before = machine.processor_seconds(redis.process.pid)
-                        row = load(tracker, mode, asked.seconds)
-                        redis_cpu = machine.processor_seconds(redis.process.pid) - before
-                        row["redis_cpu_us_each"] = redis_cpu * 1e6 / max(1, row["rate"] * asked.seconds)
-                        found.setdefault((mode, name), []).append(row)
-        finally:
-            alone.stop()
-            sharing.stop()
-
-    def median(mode, name, key):
-        return statistics.median(row[key] for row in found[mode, name])
-
-    return {mode: {name: {key: median(mode, name, key) for key in ("rate", "cpu_us_each", "redis_cpu_us_each")}
-                   for name in ("alone", "shared")} for mode in ("keep", "udp")}
+        settle(alone)
+        settle(sharing)
+        pair = [("alone", alone), ("shared", sharing)]
+        for number in range(asked.rounds):
+            for mode in ("keep", "udp"):
+                for name, tracker in pair if number % 2 == 0 else pair[::-1]:
+                    before = machine.processor_seconds(redis.process.pid)
+                    row = tracker.load(mode, asked.seconds)
+                    redis_cpu = machine.processor_seconds(redis.process.pid) - before
+                    row["redis_cpu_us_each"] = redis_cpu * 1e6 / max(1, row["rate"] * asked.seconds)
+                    found.setdefault((mode, name), []).append(row)
+    return {mode: {name: results.medians(found[mode, name]) for name, _ in pair} for mode in ("keep", "udp")}
 
 
 class Announcer(threading.Thread):
@@ -123,8 +104,7 @@ class Announcer(threading.Thread):
 def measure_latency(asked):
     """Milliseconds from the answer to a new peer at one tracker until the other one counts it, under load."""
     took = []
-    with options.folder(asked) as folder, Redis() as redis:
-        one, two = start(folder, redis), start(folder, redis)
+    with options.folder(asked) as folder, Redis() as redis, start(folder, redis) as one, start(folder, redis) as two:
         announcer = Announcer(one.port)
         announcer.start()
         try:
@@ -147,8 +127,6 @@ def measure_latency(asked):
             rate = announcer.sent / (time.monotonic() - begin + 1)
         finally:
             announcer.stop()
-            one.stop()
-            two.stop()
     took.sort()
     return {"announces_per_second": rate, "samples": len(took), "p50_ms": took[len(took) // 2],
             "p99_ms": took[min(len(took) - 1, len(took) * 99 // 100)], "max_ms": took[-1]}
@@ -160,26 +138,19 @@ def number_of(reply, field):
 
 def measure_memory_and_start(asked):
     """Bytes a peer in Redis and in the tracker, and how soon a fresh tracker has them all."""
-    with options.folder(asked) as folder, Redis() as redis:
-        one = start(folder, redis, "--interval", "10m")
-        try:
-            empty = number_of(redis.command("INFO", "memory"), "used_memory"), one.own_bytes()
-            join(one, asked.peers)
-            wait_for_peers(one, asked.peers)
-            while int(redis.command("HLEN", "shoal:peers:" + trackers.info_hash(0).hex())[1:]) < asked.peers // SWARMS:
-                time.sleep(0.05)
-            time.sleep(2)  # the last batch, and what the allocators give back
-            stream = int(redis.command("MEMORY", "USAGE", "shoal:changes", "SAMPLES", "0")[1:])
-            in_redis = number_of(redis.command("INFO", "memory"), "used_memory") - empty[0] - stream
-            in_tracker = one.own_bytes() - empty[1]
-            fresh = start(folder, redis, "--interval", "10m")
-            try:
-                loaded = fresh.peers()  # its first answer
-                ready = time.monotonic() - fresh.started
-            finally:
-                fresh.stop()
-        finally:
-            one.stop()
+    with options.folder(asked) as folder, Redis() as redis, start(folder, redis, "--interval", "10m") as one:
+        empty = number_of(redis.command("INFO", "memory"), "used_memory"), one.own_bytes()
+        one.load("udp", 0, peers=asked.peers)
+        wait_for_peers(one, asked.peers)
+        while int(redis.command("HLEN", "shoal:peers:" + trackers.info_hash(0).hex())[1:]) < asked.peers // SWARMS:
+            time.sleep(0.05)
+        time.sleep(2)  # the last batch, and what the allocators give back
+        stream = int(redis.command("MEMORY", "USAGE", "shoal:changes", "SAMPLES", "0")[1:])
+        in_redis = number_of(redis.command("INFO", "memory"), "used_memory") - empty[0] - stream
+        in_tracker = one.own_bytes() - empty[1]
+        with start(folder, redis, "--interval", "10m") as fresh:
+            loaded = fresh.peers()  # its first answer
+            ready = time.monotonic() - fresh.started
     return {"peers": asked.peers, "redis_bytes_a_peer": in_redis / asked.peers, "stream_mib": stream / 2**20,
             "tracker_bytes_a_peer": in_tracker / asked.peers, "fresh_tracker_seconds": ready, "fresh_tracker_peers": loaded}
 

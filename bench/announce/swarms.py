@@ -14,7 +14,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import trackers  # noqa: E402
 from harness import command, options, results, table  # noqa: E402
-from run import load  # noqa: E402
 
 MODES = {"close": "HTTP", "keep": "HTTP, keep-alive", "udp": "UDP"}
 OVER_HTTP = 5
@@ -32,7 +31,7 @@ def join_over_http(tracker, swarms):
     """wrk runs for a time, not for a number of requests, and each run begins with the same peers."""
     everybody = tracker.peers() + swarms * OVER_HTTP
     for seconds in (1, 3, 10, 30):
-        load(tracker, "keep", seconds, swarms, swarms * OVER_HTTP)
+        tracker.load("keep", seconds, swarms, swarms * OVER_HTTP)
         if tracker.peers() >= everybody:
             return
     raise command.Failure(f"{tracker.peers()} of {everybody} peers have joined")
@@ -49,16 +48,16 @@ def main(arguments):
         running = {}
         for swarms in (1, asked.swarms):
             tracker = running[swarms] = trackers.shoal_tracker(folder, "--threads", "1", "--interval", "10m", database=f"{swarms}.db",
-                                                               prefix=("taskset", "-c", "0"))
-            stack.callback(tracker.stop)
+                                                               prefix=trackers.FIRST_CPU)
+            stack.enter_context(tracker)
             empty = tracker.resident_bytes()
-            load(tracker, "udp", 0, swarms, swarms * asked.peers)
+            tracker.load("udp", 0, swarms, swarms * asked.peers)
             join_over_http(tracker, swarms)
             wait_until_idle(tracker)
         record["bytes_a_peer"] = (tracker.resident_bytes() - empty) / tracker.peers()
         for mode in list(MODES) * asked.rounds:
             for swarms, tracker in running.items():
-                rate = load(tracker, mode, asked.seconds, swarms, swarms * (asked.peers if mode == "udp" else OVER_HTTP))["rate"]
+                rate = tracker.load(mode, asked.seconds, swarms, swarms * (asked.peers if mode == "udp" else OVER_HTTP))["rate"]
                 record["rates"].setdefault(mode, {}).setdefault(swarms, []).append(rate)
                 wait_until_idle(tracker)
     cells = [["announces/s", "one swarm", f"{asked.swarms} swarms", "ratio"]]

@@ -1,5 +1,6 @@
 """The trackers under measurement, and the little that the scripts of this folder need to talk to them."""
 
+import pathlib
 import signal
 import socket
 import subprocess
@@ -9,7 +10,11 @@ from harness import machine
 from harness.command import Failure
 from shoal_testing.clients.trackers import opentracker_command
 from shoal_testing.processes import free_port
-from shoal_testing.tools import program
+from shoal_testing.tools import program, tool
+
+FIRST_CPU = ("taskset", "-c", "0")  # for a tracker; the load has the second
+SWARMS = 1000
+PEERS = 100_000
 
 
 def info_hash(torrent):
@@ -23,18 +28,13 @@ def escaped(torrent):
 
 
 class Server:
-    """A tracker on 127.0.0.1 from its start to stop() or kill(). Ready on return."""
+    """A tracker on 127.0.0.1 from its start to kill() or the end of its `with` block. Ready on return."""
 
     def __init__(self, name, command, cwd, port):
         self.name = name
         self.port = port
-        self.command = command
-        self.cwd = cwd
-        self.start()
-
-    def start(self):
         self.started = time.monotonic()
-        self.process = subprocess.Popen(self.command, cwd=self.cwd, stdout=subprocess.DEVNULL,
+        self.process = subprocess.Popen(command, cwd=cwd, stdout=subprocess.DEVNULL,
                                         stderr=subprocess.DEVNULL, start_new_session=True)
         while time.monotonic() < self.started + 60:
             try:
@@ -46,7 +46,10 @@ class Server:
                 time.sleep(0.01)
         raise Failure(f"{self.name} does not answer on port {self.port}")
 
-    def stop(self):
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
         self.process.send_signal(signal.SIGTERM)
         try:
             self.process.wait(10)
@@ -74,6 +77,22 @@ class Server:
 
     def peers(self):
         return sum(int(self.metric(f'shoal_tracker_peers{{state="{state}"}}')) for state in ("seed", "leecher"))
+
+    def load(self, mode, seconds, torrents=SWARMS, peers=PEERS):
+        """Announces as fast as it answers. `mode`: close, keep or udp. Over UDP and with 0 seconds each peer announces once."""
+        url = f"http://127.0.0.1:{self.port}"
+        if mode == "udp":
+            words = [program("udp_load"), str(self.port), str(seconds), str(torrents), str(peers)]
+        else:
+            words = [tool("wrk"), "-t1", "-c64", f"-d{seconds}s", "-s", pathlib.Path(__file__).with_name("announce.lua"), url, "--", mode,
+                     str(torrents), str(peers)]
+        before = self.cpu_seconds()
+        output = subprocess.run(["taskset", "-c", "1", *words], capture_output=True, text=True, check=True).stdout
+        cpu = self.cpu_seconds() - before
+        fields = next(line for line in output.splitlines() if line.startswith("RESULT")).split()[1:]
+        rate = float(fields[0])
+        p50, p99 = (int(fields[2]), int(fields[3])) if mode == "udp" else (int(fields[1]), int(fields[2]))
+        return {"rate": rate, "p50_us": p50, "p99_us": p99, "cpu_us_each": cpu * 1e6 / max(1, rate * seconds)}
 
     def cpu_seconds(self):
         return machine.processor_seconds(self.process.pid)

@@ -5,7 +5,7 @@ import itertools
 import pathlib
 
 from harness import options, results, units
-from harness.command import UsageError, say
+from harness.command import say
 from harness.guard import Guard
 from harness.options import checked
 from shoal_testing.clients import ALL
@@ -19,7 +19,6 @@ _EXAMPLES = """examples:
   bench/clients/run --rounds 3 --json clients.json      every table; hours
   bench/clients/run --seeds transmission,aria2 --leechers shoal,aria2 --rate unlimited --no-mixed
   bench/clients/run --no-pairs --rounds 3               the mixed swarm alone
-  bench/clients/run table clients.json more.json        the tables of earlier runs, or of one that still runs
 
 Seed, leecher and tracker are network namespaces on one bridge. Every client has its own defaults, but no DHT and no LSD. Seconds
 count from the start of the leecher's program, or from the order to its daemon, until the client itself says that it has
@@ -29,8 +28,6 @@ that takes longer than --timeout is a row of its own. Exit code 1: a client fail
 
 def main(arguments):
     """The exit code: 1 where a client failed."""
-    if arguments[:1] == ["table"]:
-        return _table(arguments[1:])
     return _run(_parse(arguments))
 
 
@@ -88,27 +85,3 @@ def _run(asked):
         say(None)
     print(table.tables(record), flush=True)
     return 1 if any(row["outcome"] == "failed" for row in record["trials"]) else 0
-
-
-def _table(arguments):
-    parser = argparse.ArgumentParser(prog="bench/clients/run table", description="Prints the tables of earlier runs, those of "
-                                     "the same conditions together.")
-    parser.add_argument("files", metavar="FILE", nargs="+", help="what --json wrote")
-    print(table.tables(_join(parser.parse_args(arguments).files)))
-    return 0
-
-
-def _join(files):
-    """Several runs' records as one."""
-    joined = {}
-    for file in files:
-        record = results.read(file, lambda record: (record["trials"], record["versions"], _content(record)))
-        if joined and _content(record) != _content(joined):
-            raise UsageError(f"{file}: another size, piece size or timeout than {files[0]}: print it alone")
-        joined = {**record, "trials": joined.get("trials", []) + record["trials"],
-                  "versions": {**joined.get("versions", {}), **record["versions"]}}
-    return joined
-
-
-def _content(record):
-    return [record[key] for key in ("size", "piece_size", "timeout_s")]

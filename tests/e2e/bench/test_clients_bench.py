@@ -125,7 +125,7 @@ class Program(unittest.TestCase):
         self.assertIn("Seconds, link of 100 Mbit/s, one after the other", done.stdout)
         self.assertEqual(list(self.folder.glob("shoal-clients-*")), [])
         self.assertEqual(len(list((self.folder / "kept").glob("*/*.log"))), 8)
-        self.assertEqual(run([*_RUN, "table", result]).stdout, done.stdout)
+        self.assertEqual(table.tables(record) + "\n", done.stdout)
 
     def test_a_download_that_takes_too_long_is_a_row(self):
         done = run([*_RUN, "--dir", self.folder, "--seeds", "shoal", "--leechers", "shoal", "--size", "4MiB", "--rate", "1Mbit/s",
