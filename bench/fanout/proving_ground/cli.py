@@ -5,18 +5,12 @@ import argparse
 from harness import guard, options, units
 
 from .options import conditions_from, run_parser
-from .report import report
 from .session import Session, all_well, draw, fleets_of, join, read_record, show
 from .simulation import simulate
 
 
 def run(arguments):
     """0 all hosts complete, 1 not all."""
-    if arguments[:1] == ["report"]:
-        parser = argparse.ArgumentParser(prog="bench/fanout/run report", description="Says where the time of kept races went.")
-        parser.add_argument("folder", metavar="DIR", help="what --keep named")
-        print(report(parser.parse_args(arguments[1:]).folder))
-        return 0
     if arguments[:1] == ["table"]:
         return together(arguments[1:])
     if arguments[:1] == ["sweep"]:

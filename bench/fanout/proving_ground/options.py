@@ -17,7 +17,6 @@ examples:
   bench/fanout/run --hosts 100 --rate 1Mbit/s --kill 30@20s-100s --join 30@30s-60s
   bench/fanout/run --hosts 20 --rate 4Mbit/s --size 64MiB --time-scale 31      to the programs: 124 Mbit/s, one copy in 4.3 s
   bench/fanout/run --simulate --help    the same question for fleets of up to 100,000 hosts, in simulated time
-  bench/fanout/run report /tmp/kept     where the time of kept races went
   bench/fanout/run sweep                remove what runs left behind that were killed together with their guard
 """
 
@@ -85,7 +84,7 @@ def _add_link_options(parser):
     group.add_argument("--tracker", choices=["shoal-tracker", "opentracker"], default="shoal-tracker",
                        help="the tracker of all swarms (%(default)s)")
     group.add_argument("--no-curl", action="store_true", help="do not measure one curl alone first")
-    group.add_argument("--keep", metavar="DIR", help="keep each host's log and a time line; read it with `run report DIR`")
+    group.add_argument("--keep", metavar="DIR", help="keep each host's log")
 
 
 def run_parser():

@@ -1,7 +1,6 @@
 """One race: all hosts released together, watched until the last one is complete, verified, and summed up."""
 
 import contextlib
-import json
 import pathlib
 import shutil
 import signal
@@ -16,7 +15,6 @@ from harness.testbed.testbed import Testbed
 from harness.testbed.warm_memory import WarmMemory
 
 from . import row
-from .timeline import Timeline
 
 # How often completion is looked for, a host, in real seconds: at most 2 % of a core. Only curl's times depend on it; the kernel
 # writes down the others' when it happens.
@@ -32,7 +30,7 @@ def default_limit(conditions, strategy):
 
 
 class Race:
-    """`keep`: a folder for the logs and the time line, or None. `say` is called with a line of progress now and then. All
+    """`keep`: a folder for the logs, or None. `say` is called with a line of progress now and then. All
     times that it works with and sums up are the programs'."""
 
     def __init__(self, conditions, strategy, tracker, folder, source, limit=None, keep=None, say=lambda line: None):
@@ -60,8 +58,6 @@ class Race:
             stack.callback(lambda: stop_all(self._programs.values()))
             if self._keep:
                 stack.callback(self._keep_logs)
-                self._timeline = stack.enter_context(contextlib.closing(Timeline(self._keep)))
-                self._connections = stack.enter_context(contextlib.closing(probes.Connections(self._testbed.network)))
             self._strategy.serve(self._testbed)
             # In a fleet they have machines of their own. Here each would get a thousandth of a full one.
             for server in self._testbed.started:
@@ -77,10 +73,6 @@ class Race:
             stop_all(self._programs.values(), patience)
             stop_all(self._testbed.started, patience)
             figures["wrong"] = self._verify()
-        if self._keep:
-            (self._keep / "row.json").write_text(json.dumps(figures, indent=1) + "\n", encoding="utf-8")
-            (self._keep / "conditions.json").write_text(json.dumps(self._conditions.as_json(), indent=1) + "\n",
-                                                        encoding="utf-8")
         shutil.rmtree(self._folder)
         return figures
 
@@ -116,7 +108,7 @@ class Race:
         self._threads = {"leechers": machine.ThreadTimes(program.pid for program in self._programs.values()),
                          "servers": machine.ThreadTimes(program.pid for program in self._servers())}
         self._drops_before = probes.dropped_by_cores()
-        self._ports_before = self._last_ports = self._testbed.ports.read()
+        self._ports_before = self._testbed.ports.read()
         self._bench_cpu_before = time.process_time()
         self._processors = machine.Processors(self._idle_pids)
         self._all_processors = machine.Processors(self._idle_pids)
@@ -179,8 +171,7 @@ class Race:
 
     def _look(self, now):
         """Once a period: ports, processors, pieces."""
-        passed = (now - self._last_look) * self._conditions.time_scale  # really: rates are those of the links
-        if passed < 0.05:
+        if (now - self._last_look) * self._conditions.time_scale < 0.05:
             return
         self._last_look = now
         ports = self._testbed.ports.read()
@@ -189,15 +180,9 @@ class Race:
         if self._conditions.is_large:  # too costly for the hundreds of hosts of other runs
             for threads in self._threads.values():
                 threads.sample()
-        rates = {number: ((sent - self._last_ports[number][0]) * 8 / passed,
-                          (received - self._last_ports[number][1]) * 8 / passed)
-                 for number, (sent, received) in ports.items()}
-        self._last_ports = ports
         copies = self._copies_sent(ports)
-        if self._strategy.is_swarm and (self._one_copy is None or self._keep):
+        if self._strategy.is_swarm and self._one_copy is None:
             self._look_at_pieces()
-        if self._keep:
-            self._write_timeline(now, rates)
         leaves = self._conditions.origin_leaves
         if leaves is not None and self._servers_left_at is None and self._strategy.is_swarm:
             if self._one_copy is not None if leaves == 0 else copies >= leaves:
@@ -218,21 +203,6 @@ class Race:
                 union |= have
         if union == next(iter(self._maps.values())).all and self._one_copy is None:
             self._one_copy = (self._elapsed(), self._copies_sent(self._testbed.ports.read()))
-
-    def _write_timeline(self, now, rates):
-        testbed = self._testbed
-        link = {plan.number: plan.rate for plan in testbed.plans}
-        link.update({place.host.number: self._conditions.server_rate for place in testbed.servers})
-        active = {number for number, program in self._programs.items() if program.status is None or number in self._completed}
-        servers = [place.host.number for place in testbed.servers]
-        if self._servers_left_at is None:
-            active.update(servers)
-        peers = {number: self._connections.peers(number) for number in (*self._programs, *servers)
-                 if number not in self._dead}
-        some = next(iter(self._maps.values()))
-        self._timeline.add(now, rates, link, [plan.number for plan in testbed.plans], servers, active - self._dead,
-                           set(self._completed), {number: pieces.have for number, pieces in self._maps.items()}, peers,
-                           some.all)
 
     def _servers(self):
         numbers = {place.host.number for place in self._testbed.servers}

@@ -1,4 +1,4 @@
-"""What the kernel says of the hosts: processor time, memory, ports, connections. Everything is read from outside the programs."""
+"""What the kernel says of the hosts: processor time, memory, ports. Everything is read from outside the programs."""
 
 from shoal_testing import namespaces
 
@@ -33,36 +33,6 @@ class Ports:
 
     def close(self):
         self._file.close()
-
-
-class Connections:
-    """Who is connected with whom over TCP."""
-
-    def __init__(self, network):
-        # The kernel prints addresses as hexadecimal words in the machine's byte order (little-endian here and on every fleet).
-        self._hosts = {bytes(int(part) for part in reversed(host.address.split("."))).hex().upper(): host.number
-                       for host in network.hosts}
-        self._files = {}
-        for host in network.hosts:
-            with namespaces.inside(host.namespace):
-                self._files[host.number] = open("/proc/thread-self/net/tcp", "rb", buffering=0)
-
-    def peers(self, number):
-        """The numbers of the hosts with which host `number` has an established connection."""
-        file = self._files[number]
-        file.seek(0)
-        found = set()
-        for line in _whole(file).decode("ascii").splitlines()[1:]:
-            words = line.split()
-            if words[3] == "01":
-                peer = self._hosts.get(words[2][:8])
-                if peer is not None:
-                    found.add(peer)
-        return found
-
-    def close(self):
-        for file in self._files.values():
-            file.close()
 
 
 def usage_by_host(network):

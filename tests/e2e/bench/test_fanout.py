@@ -57,10 +57,7 @@ class SmallRun(Fanout):
         self.assertGreater(leader["servers_sent_copies"], 9.9)
         for swarm in (aria2, shoal):
             self.assertGreater(swarm["memory_peak_bytes"], 1 << 20)
-        said = run([*_RUN, "report", kept])
-        self.assertEqual(said.returncode, 0, said.stderr)
-        for words in ("shoal, 10 hosts", "servers: sent", "slowest hosts", "machine:"):
-            self.assertIn(words, said.stdout)
+        self.assertIn('"event":"done"', "".join(log.read_text() for log in kept.glob("shoal-10/host-*.log")))
         again = run([*_RUN, "table", self.folder / "result.json"])
         self.assertEqual((again.returncode, again.stdout.strip()), (0, table.strip()), again.stderr)
 
@@ -71,10 +68,9 @@ class SmallRun(Fanout):
         self.assertIsNotNone(race["late_ratio"])
 
     def test_a_race_in_slowed_time(self):
-        kept = self.folder / "kept"
         table, races = self.measure("--no-curl", "--hosts", "4", "--rate", "8Mbit/s", "--size", "1MiB", "--piece-size", "16KiB",
                                     "--join", "1@500ms", "--mix", "aria2:2", "--time-scale", "4", "--strategies",
-                                    "leader,shoal", "--keep", kept)
+                                    "leader,shoal")
         self.assertIn("time slowed 4 times: the programs see links of 32 Mbit/s", table)
         for race in races:
             self.assertEqual((race["finished"], race["time_scale"]), (4, 4))
@@ -85,9 +81,6 @@ class SmallRun(Fanout):
             self.assertGreater(max(race["completed_s"].values()), 0.5 + race["bound_s"] * 0.9)
         leader = races[0]
         self.assertGreater(leader["makespan_s"], 3 * leader["bound_s"] * 0.9)
-        said = run([*_RUN, "report", kept])
-        self.assertEqual(said.returncode, 0, said.stderr)
-        self.assertIn("time slowed 4 times", said.stdout)
 
     def test_the_origin_leaves_a_mixed_swarm_that_goes_on_without_it(self):
         _, (race,) = self.measure("--no-curl", "--hosts", "6", "--rate", "10Mbit/s", "--size", "4MiB", "--mix", "aria2:2",

@@ -11,7 +11,7 @@ sys.path[:0] = [str(_BENCH), str(_BENCH / "fanout")]
 from harness import units  # noqa: E402
 from harness.testbed.conditions import Churn, Conditions  # noqa: E402
 from harness.testbed.piece_map import PieceMap, holes, same_bytes  # noqa: E402
-from proving_ground import curves, report, row, session, timeline  # noqa: E402
+from proving_ground import curves, row, session  # noqa: E402
 
 MIB = 1 << 20
 
@@ -136,38 +136,6 @@ class Figures(unittest.TestCase):
         merged = row.merge([race(30), race(10), race(20, wrong=[3])])
         self.assertEqual((merged["makespan_s"], merged["spread_s"], merged["wrong"]), (20, [10, 30], [3]))
         self.assertEqual(row.merge([race(None), race(10)])["repeats_finished"], 1)
-
-
-class Explanations(unittest.TestCase):
-    def why(self, received=0, missing=0b111, peers=(1, 2), have=None, spare=(1, 2), complete=False):
-        return timeline.explain(100, received, complete, missing, peers, have or {}, set(spare))
-
-    def test_each_reason_for_an_idle_link(self):
-        self.assertEqual(self.why(complete=True), "done")
-        self.assertEqual(self.why(received=90), "full")
-        self.assertEqual(self.why(peers=()), "alone")
-        self.assertEqual(self.why(peers=(), received=50), "unseen")
-        self.assertEqual(self.why(have={1: 0, 2: 0}), "nothing-new")
-        self.assertEqual(self.why(missing=0b100, have={1: 0b011}), "nothing-new")
-        self.assertEqual(self.why(have={1: 0b1}, spare=(2,)), "peers-busy")
-        self.assertEqual(self.why(have={1: 0b1}), "unused")
-
-    def test_every_reason_has_a_meaning(self):
-        for reason in ("done", "full", "alone", "unseen", "nothing-new", "peers-busy", "unused", "off"):
-            self.assertIn(reason, timeline.MEANING)
-
-
-class Phases(unittest.TestCase):
-    @staticmethod
-    def spent(held, completed):
-        looks = [{"second": second, "pieces": pieces} for second, pieces in enumerate(held, 1)]
-        return report.phases(looks, completed, pieces=20)
-
-    def test_a_hosts_time_is_split_by_what_it_holds(self):
-        self.assertEqual([2, 2, 3, 1.5], self.spent([0, 1, 1, 2, 9, 15, 19, 20], 8.5))
-
-    def test_parts_that_no_look_saw_take_no_time(self):
-        self.assertEqual([1, 0, 0.5, 0], self.spent([5, 20], 1.5))
 
 
 class Disks(unittest.TestCase):
