@@ -28,8 +28,8 @@ class Transcripts(unittest.TestCase):
     def test_daemon(self):
         self.check("docs/daemon.md")
 
-    def test_channels(self):
-        self.check("docs/channels.md")
+    def test_tasks(self):
+        self.check("docs/tasks.md")
 
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}

@@ -43,7 +43,7 @@ SHOWN_FOLDER = "/home/me"
 _LOOK_FOR = 120  # seconds until the words of the document show; where they have changed `update` waits so long
 
 # Commands that only look. They are repeated until they show what the document shows: a reader would look again, too.
-_LOOKS = re.compile(r"^(transmission-remote( -t \d+)? -[li]|shoal (list|status|top --once|channel status)|ls)\b")
+_LOOKS = re.compile(r"^(transmission-remote( -t \d+)? -[li]|shoal (list|status|top --once|channel status|fleet list)|ls)\b")
 
 _TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 _NUMBER = r"\d+(?:\.\d+)?"

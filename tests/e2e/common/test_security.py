@@ -59,7 +59,7 @@ _UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
 _TRACKER_CODE, _CLIENT_CODE, _SESSION = "tracker/web/api.cpp", "client/daemon/control_server.cpp", "client/session/session_settings.cpp"
 _REPORT = "tracker/web/host_report.cpp"
 
-# Where each figure of "What a stranger can make grow" comes from: an option's default, or a constant of a source.
+# Where each figure of "Resource limits" comes from: an option's default, or a constant of a source.
 _LIMITS = {
     "HTTP connections": "--max-connections",
     "request line and headers": "--max-header-size",
@@ -69,25 +69,25 @@ _LIMITS = {
     "swarms": "--max-swarms",
     "peers of all swarms": "--max-total-peers",
     "addresses whose requests are counted": ("tracker/access/rate_limiter.hpp", "kBuckets"),
-    "events that wait for a listener": ("common/http/connection.cpp", "kMostFrames"),
+    "queued events of a subscriber": ("common/http/connection.cpp", "kMostFrames"),
     "hosts that report, of all channels": ("tracker/channels/host_table.hpp", "most"),
     "bytes of a host's id": (_REPORT, "kMostHost"),
     "bytes of a host's name": (_REPORT, "kMostName"),
     "bytes of a host's reason": (_REPORT, "kMostWhy"),
     "labels of a host": ("channel/wave.hpp", "kMostLabels"),
     "entries in a channel's log": ("tracker/channels/channel_log.hpp", "kMost"),
-    "changes of channels that wait for Redis": ("tracker/channels/channel_feed.cpp", "kMostWaiting"),
+    "channel changes queued for Redis": ("tracker/channels/channel_feed.cpp", "kMostWaiting"),
     "connections of all torrents": "--max-peers",
     "connections of one torrent in the daemon": "--max-peers-per-torrent",
     "known peers of a torrent": (_SESSION, "max_peerlist_size"),
-    "requests of a peer that wait": ("client/session/interop/request_limits.hpp", "kTakenFromOthers"),
+    "queued requests of a peer": ("client/session/interop/request_limits.hpp", "kTakenFromOthers"),
     "received, not yet written to the disk": (_SESSION, "max_queued_disk_bytes"),
     "metadata of a magnet link": (_SESSION, "max_metadata_size"),
     "DHT: torrents": (_SESSION, "dht_max_torrents"),
     "DHT: peers of a torrent": (_SESSION, "dht_max_peers"),
     "DHT: other items": (_SESSION, "dht_max_dht_items"),
     "connections to the control port": (_CLIENT_CODE, "kMaxConnections"),
-    "body of a request that is not let in": (_CLIENT_CODE, "kMaxBodyOfStrangers"),
+    "body of an unauthenticated request": (_CLIENT_CODE, "kMaxBodyOfStrangers"),
     "characters of a value in the log": ("common/base/log.cpp", "kMost"),
 }
 
@@ -113,7 +113,7 @@ class Limits(unittest.TestCase):
     def test_the_figures_are_the_programs(self):
         help_of = {name: " ".join(run([program(name.split()[0]), *name.split()[1:], "--help-all"]).stdout.split())
                    for name in ("shoal-tracker", "shoal daemon")}
-        rows = table("What a stranger can make grow")
+        rows = table("Resource limits")
         self.assertEqual([row[1] for row in rows], list(_LIMITS))
         for name, what, most, beyond in rows:
             with self.subTest(what):
@@ -132,7 +132,7 @@ class Channels(ChannelCase):
         self.channel()
 
     def test_a_report_is_no_larger_than_told(self):
-        most = {row[1]: amount(row[2]) for row in table("What a stranger can make grow")}
+        most = {row[1]: amount(row[2]) for row in table("Resource limits")}
         report = {"host": "1", "name": "", "state": "waiting", "why": "", "labels": [], "current": 0, "newest": 0, "sequence": 0}
         for what, field, one in (("bytes of a host's id", "host", "x"), ("bytes of a host's name", "name", "x"),
                                  ("bytes of a host's reason", "why", "x"), ("labels of a host", "labels", ["x"])):
@@ -190,11 +190,11 @@ class Defaults(unittest.TestCase):
         return process, folder
 
     def check_sockets(self, name, process):
-        rows = {row[0]: row[1:] for row in table("What listens")}
+        rows = {row[0]: row[1:] for row in table("Listening ports")}
         self.assertEqual(sockets(process.process.pid), rows[name], name)
 
     def check_files(self, found):
-        told = [row[1:] for row in table("What is written") if row[1] != "nothing"]
+        told = [row[1:] for row in table("Files written") if row[1] != "nothing"]
         self.assertEqual(sorted(told), sorted(found))
 
     def test_sockets_and_files(self):
