@@ -7,8 +7,6 @@
 namespace shoal::hashing {
 namespace {
 
-#define SHOAL_INLINE inline __attribute__((always_inline))
-
 struct Words8 {
     __m256i v;
 

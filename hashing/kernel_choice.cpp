@@ -7,33 +7,35 @@
 namespace shoal::hashing {
 namespace {
 
+/// Bytes per second in one short trial.
 double measure(const LaneKernel& kernel) {
     using Clock = std::chrono::steady_clock;
-    constexpr std::size_t kLaneBytes = 1024;
-    constexpr int kTrials = 4;  // the best one counts: the others met an interrupt, or a clock not yet raised
-    constexpr auto kTrial = std::chrono::microseconds(200);
-    std::vector<std::byte> data(kLaneBytes * kernel.lanes);
+    constexpr std::size_t kLaneBytes = 2048;
+    constexpr auto kTrial = std::chrono::microseconds(25);
+    alignas(64) const std::array<std::byte, kLaneBytes> data{};
     std::array<const std::byte*, kMaxLanes> pointers{};
-    for (unsigned lane = 0; lane < kernel.lanes; ++lane) pointers[lane] = data.data() + lane * kLaneBytes;
+    pointers.fill(data.data());
     alignas(64) std::array<std::uint32_t, 8 * kMaxLanes> states{};
-    double best = 0;
-    for (int trial = 0; trial < kTrials; ++trial) {
-        std::size_t bytes = 0;
-        const auto start = Clock::now();
-        Clock::duration elapsed{};
-        do {
-            kernel.compress(states.data(), pointers.data(), kLaneBytes / kCompressBytes);
-            bytes += data.size();
-            elapsed = Clock::now() - start;
-        } while (elapsed < kTrial);
-        best = std::max(best, static_cast<double>(bytes) / std::chrono::duration<double>(elapsed).count());
-    }
-    return best;
+    std::size_t bytes = 0;
+    const auto start = Clock::now();
+    Clock::duration elapsed{};
+    do {
+        kernel.compress(states.data(), pointers.data(), kLaneBytes / kCompressBytes);
+        bytes += kLaneBytes * kernel.lanes;
+        elapsed = Clock::now() - start;
+    } while (elapsed < kTrial);
+    return static_cast<double>(bytes) / std::chrono::duration<double>(elapsed).count();
 }
 
+/// The kernels take turns, so that a change of the clock rate or of the load affects all of them. The best
+/// trial counts: the others met an interrupt, or vector units that were not yet powered.
 KernelChoice measure_all(Algorithm algorithm) {
+    constexpr int kTrials = 6;
     std::vector<KernelChoice::Measured> kernels;
-    for (const LaneKernel& kernel : usable_kernels(algorithm)) kernels.push_back({kernel, measure(kernel)});
+    for (const LaneKernel& kernel : usable_kernels(algorithm)) kernels.push_back({kernel});
+    for (int trial = 0; trial < kTrials; ++trial) {
+        for (auto& [kernel, rate] : kernels) rate = std::max(rate, measure(kernel));
+    }
     return KernelChoice(std::move(kernels));
 }
 
@@ -50,9 +52,12 @@ const LaneKernel& KernelChoice::best(std::size_t messages) const {
 }
 
 const KernelChoice& KernelChoice::measured(Algorithm algorithm) {
-    static const KernelChoice sha1 = measure_all(Algorithm::kSha1);
-    static const KernelChoice sha256 = measure_all(Algorithm::kSha256);
-    return algorithm == Algorithm::kSha1 ? sha1 : sha256;
+    if (algorithm == Algorithm::kSha1) {
+        static const KernelChoice sha1 = measure_all(algorithm);
+        return sha1;
+    }
+    static const KernelChoice sha256 = measure_all(algorithm);
+    return sha256;
 }
 
 }  // namespace shoal::hashing

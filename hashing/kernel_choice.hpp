@@ -23,8 +23,8 @@ class KernelChoice {
     [[nodiscard]] const LaneKernel& best(std::size_t messages) const;
     [[nodiscard]] std::span<const Measured> kernels() const { return kernels_; }
 
-    /// Runs every usable kernel for about a millisecond, once a process. Whether sixteen AVX-512 lanes, eight
-    /// AVX2 lanes or the SHA instructions are fastest depends on the processor's model and not on its flags.
+    /// Runs every usable kernel of this algorithm for 0.15 ms, once per process. Whether AVX-512, AVX2 or the
+    /// SHA instructions are fastest depends on the processor's model and not on its flags.
     static const KernelChoice& measured(Algorithm algorithm);
 
   private:

@@ -1,8 +1,11 @@
+// EVP cannot start from a chaining state, which is what a lane kernel is handed; these functions can.
+#define OPENSSL_SUPPRESS_DEPRECATED
 #include "hashing/lane_kernel.hpp"
 
-#include <vector>
+#include <openssl/sha.h>
 
-#include "hashing/openssl_kernel.hpp"
+#include <algorithm>
+#include <vector>
 
 #ifdef SHOAL_X86_KERNELS
 #include <cpuid.h>
@@ -12,6 +15,30 @@
 
 namespace shoal::hashing {
 namespace {
+
+void compress_sha1_openssl(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
+    SHA_CTX context{};
+    SHA1_Init(&context);
+    context.h0 = states[0];
+    context.h1 = states[1];
+    context.h2 = states[2];
+    context.h3 = states[3];
+    context.h4 = states[4];
+    SHA1_Update(&context, data[0], blocks * kCompressBytes);
+    states[0] = context.h0;
+    states[1] = context.h1;
+    states[2] = context.h2;
+    states[3] = context.h3;
+    states[4] = context.h4;
+}
+
+void compress_sha256_openssl(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
+    SHA256_CTX context{};
+    SHA256_Init(&context);
+    std::copy_n(states, 8, context.h);
+    SHA256_Update(&context, data[0], blocks * kCompressBytes);
+    std::copy_n(context.h, 8, states);
+}
 
 #ifdef SHOAL_X86_KERNELS
 /// __builtin_cpu_supports knows no "sha" in g++ 12 and clang 14.
@@ -27,13 +54,13 @@ bool has_sha_instructions() {
 #endif
 
 std::vector<LaneKernel> detect(Algorithm algorithm) {
-    std::vector<LaneKernel> kernels{openssl_kernel(algorithm)};
-#ifdef SHOAL_X86_KERNELS
     const bool sha1 = algorithm == Algorithm::kSha1;
+    std::vector<LaneKernel> kernels{
+        {"openssl", algorithm, 1, sha1 ? compress_sha1_openssl : compress_sha256_openssl}};
+#ifdef SHOAL_X86_KERNELS
     if (has_sha_instructions()) {
-        kernels.push_back({"sha-ni", algorithm, 2, sha1 ? compress_sha1_ni2 : compress_sha256_ni2});
-        if (sha1) kernels.push_back({"sha-ni", algorithm, 5, compress_sha1_ni5});
-        if (!sha1) kernels.push_back({"sha-ni", algorithm, 4, compress_sha256_ni4});
+        kernels.push_back({"sha-ni", algorithm, 2, sha1 ? compress_sha1_ni<2> : compress_sha256_ni<2>});
+        kernels.push_back({"sha-ni", algorithm, 4, sha1 ? compress_sha1_ni<4> : compress_sha256_ni<4>});
     }
     // These also ask whether the operating system saves the wide registers.
     if (__builtin_cpu_supports("avx2")) {

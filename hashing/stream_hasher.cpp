@@ -81,9 +81,7 @@ class Ring {
 class StreamHasher {
   public:
     explicit StreamHasher(const HashOptions& options)
-        : options_(options),
-          sha1_(KernelChoice::measured(Algorithm::kSha1).best(1)),
-          sha256_(KernelChoice::measured(Algorithm::kSha256)) {
+        : options_(options), sha1_(KernelChoice::measured(Algorithm::kSha1).best(1)) {
         sha1_.start(1);
     }
 
@@ -112,6 +110,10 @@ class StreamHasher {
     }
 
   private:
+    static const LaneKernel& sha256_kernel(std::size_t messages) {
+        return KernelChoice::measured(Algorithm::kSha256).best(messages);
+    }
+
     void add_blocks(const std::byte* data, std::size_t bytes) {
         messages_.clear();
         for (std::size_t at = 0; at < bytes; at += kBlockBytes) {
@@ -119,7 +121,7 @@ class StreamHasher {
         }
         const std::size_t before = leaves_.size();
         leaves_.resize(before + messages_.size());
-        hash_messages(sha256_.best(messages_.size()), messages_, leaves_[before].data());
+        hash_messages(sha256_kernel(messages_.size()), messages_, leaves_[before].data());
     }
 
     void end_piece(std::size_t tree_width) {
@@ -130,7 +132,7 @@ class StreamHasher {
             sha1_.start(1);
         }
         if (options_.sha256) {
-            result_.sha256.push_back(merkle_root(sha256_.best(kMaxLanes), leaves_, tree_width, {}));
+            result_.sha256.push_back(merkle_root(sha256_kernel(kMaxLanes), leaves_, tree_width, {}));
             leaves_.clear();
         }
         tail_.clear();
@@ -140,7 +142,6 @@ class StreamHasher {
 
     const HashOptions& options_;
     LaneHasher sha1_;
-    const KernelChoice& sha256_;
     std::size_t in_piece_ = 0;
     std::size_t piece_ = 0;
     std::vector<std::byte> tail_;  // less than 64 bytes, only ever at the end of the stream
@@ -148,10 +149,6 @@ class StreamHasher {
     std::vector<Message> messages_;
     PieceHashes result_;
 };
-
-Error interrupted() {
-    return {ExitCode::kInterrupted, "hashing", "interrupted", "nothing was written"};
-}
 
 /// Fills the chunk, or what is left of the stream.
 /// @return false at the end
@@ -161,7 +158,7 @@ bool fill(Chunk& chunk, int fd, const std::string& name, const std::function<boo
     while (chunk.bytes < kChunkBytes) {
         pollfd entry{fd, POLLIN, 0};
         const int ready = ::poll(&entry, 1, kReportEvery);
-        if (!go_on()) throw interrupted();
+        if (!go_on()) throw Error(ExitCode::kInterrupted, "hashing", "interrupted", "nothing was written");
         if (ready == 0 || (ready < 0 && errno == EINTR)) continue;
         const ssize_t n = ::read(fd, chunk.memory.get() + chunk.bytes, kChunkBytes - chunk.bytes);
         if (n < 0 && errno == EINTR) continue;

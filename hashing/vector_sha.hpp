@@ -141,6 +141,4 @@ SHOAL_INLINE void transpose16(R* r) {
     }
 }
 
-#undef SHOAL_INLINE
-
 }  // namespace shoal::hashing

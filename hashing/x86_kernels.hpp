@@ -8,10 +8,10 @@
 /// that the linker keeps for everybody.
 namespace shoal::hashing {
 
-void compress_sha1_ni2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
-void compress_sha1_ni5(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
-void compress_sha256_ni2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
-void compress_sha256_ni4(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
+template <std::size_t kLanes>
+void compress_sha1_ni(std::uint32_t* words, const std::byte* const* data, std::size_t blocks);
+template <std::size_t kLanes>
+void compress_sha256_ni(std::uint32_t* words, const std::byte* const* data, std::size_t blocks);
 void compress_sha1_avx2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
 void compress_sha256_avx2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
 void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
