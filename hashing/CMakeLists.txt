@@ -1,4 +1,5 @@
 add_library(shoal_hashing STATIC
+  bus_error.cpp
   content.cpp
   hash_job.cpp
   hash_worker.cpp

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "hashing/bus_error.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -96,8 +98,23 @@ bool ContentReader::read_from_file(std::byte* out, std::size_t size, std::uint64
     return size == 0;
 }
 
-// mmap would save at most a tenth of the processor time, and a file that is truncated while it is mapped
-// would end the program with SIGBUS instead of an error that names the file.
+bool ContentReader::use_mapped(std::size_t size, const std::function<void(const std::byte*)>& use) {
+    const ContentFile& file = content_->files()[file_];
+    const std::uint64_t offset = position_ - content_->offset(file_);
+    if (file.pad || size > file.size - offset || policy_.cold) return false;
+    if (open_file_ != file_ && open_file(file_) != 0) return false;
+    std::byte last{};  // read to find out whether the range is in the page cache
+    if (read_some(&last, 1, offset + size - 1) != 1 || policy_.cold) return false;
+    const std::size_t skip = offset % static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+    void* const mapping =
+        ::mmap(nullptr, skip + size, PROT_READ, MAP_SHARED, fd_, static_cast<off_t>(offset - skip));
+    if (mapping == MAP_FAILED) return false;
+    const bool complete = run_until_bus_error([&] { use(static_cast<const std::byte*>(mapping) + skip); });
+    ::munmap(mapping, skip + size);
+    // The rest of the page in which a truncated file ends reads as zeros and raises no signal.
+    return complete && read_some(&last, 1, offset + size - 1) == 1;
+}
+
 ssize_t ContentReader::read_some(std::byte* out, std::size_t size, std::uint64_t offset) {
     if (!policy_.cold.load(std::memory_order_relaxed)) {
         iovec part{out, size};

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,9 @@ class ContentReader {
     /// Fills `size` bytes from here on; past the end there is nothing to read.
     /// @return false where a byte was not there to read (only with kMark)
     bool read(std::byte* out, std::size_t size);
+    /// Passes the `size` bytes after a seek() to `use` without copying them; see run_until_bus_error.
+    /// @return false if they are not cached bytes of one file, or were truncated: read() them instead
+    bool use_mapped(std::size_t size, const std::function<void(const std::byte*)>& use);
     /// Asks the kernel to have the next `size` bytes in memory soon, and moves past them. Waits for nothing
     /// but a full device queue; errors are left for read() to find.
     void prefetch(std::uint64_t size);

@@ -17,7 +17,7 @@ namespace {
 bool is_larger_than_half_of_memory(std::uint64_t bytes) {
     const long pages = ::sysconf(_SC_PHYS_PAGES);
     const long page = ::sysconf(_SC_PAGESIZE);
-    return pages > 0 && page > 0 && bytes / 2 > 0 &&
+    return pages > 0 && page > 0 &&
            bytes > static_cast<std::uint64_t>(pages) / 2 * static_cast<std::uint64_t>(page);
 }
 

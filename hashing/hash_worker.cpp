@@ -15,13 +15,13 @@ static_assert(kStepBytes >= kMaxLanes * kBlockBytes, "a step is at least one blo
 
 }  // namespace
 
-HashWorker::HashWorker(HashJob& job)
-    : job_(job),
-      sha1_(job.options().sha1_kernels ? *job.options().sha1_kernels
-                                       : KernelChoice::measured(Algorithm::kSha1)),
-      sha256_(job.options().sha256_kernels ? *job.options().sha256_kernels
-                                           : KernelChoice::measured(Algorithm::kSha256)),
-      buffer_(make_aligned_buffer(kStepBytes)) {}
+HashWorker::HashWorker(HashJob& job) : job_(job), buffer_(make_aligned_buffer(kStepBytes)) {}
+
+const LaneKernel& HashWorker::best_kernel(Algorithm algorithm, std::size_t messages) const {
+    const HashOptions& options = job_.options();
+    const KernelChoice* given = algorithm == Algorithm::kSha1 ? options.sha1_kernels : options.sha256_kernels;
+    return (given ? *given : KernelChoice::measured(algorithm)).best(messages);
+}
 
 void HashWorker::run() {
     while (const auto group = job_.take([this](std::size_t available) { return wanted(available); })) {
@@ -32,7 +32,8 @@ void HashWorker::run() {
 
 std::size_t HashWorker::wanted(std::size_t available) const {
     // v1 needs a piece for every lane. v2 finds its lanes in the blocks of one piece, where that has enough.
-    if (job_.options().sha1) return std::min<std::size_t>(available, sha1_.best(available).lanes);
+    if (job_.options().sha1)
+        return std::min<std::size_t>(available, best_kernel(Algorithm::kSha1, available).lanes);
     const std::size_t blocks = job_.options().piece_size / kBlockBytes;
     return std::clamp<std::size_t>(2 * kMaxLanes / blocks, 1, kMaxLanes);
 }
@@ -51,14 +52,32 @@ void HashWorker::prepare(const Group& group) {
     }
 }
 
+bool HashWorker::hash_mapped(const Group& group) {
+    // A small mapping costs more than the copy, and a large one delays progress reports and interruption.
+    const std::size_t piece_bytes = job_.piece_bytes(group.first);
+    const std::size_t bytes = piece_bytes * group.count;
+    if (bytes < (4u << 20) || bytes > (128u << 20)) return false;
+    LaneHasher hasher(best_kernel(Algorithm::kSha1, group.count));
+    hasher.start(group.count);
+    const bool done = readers_.front()->use_mapped(bytes, [&](const std::byte* data) {
+        Pointers lanes{};
+        for (unsigned i = 0; i < group.count; ++i) lanes[i] = data + i * piece_bytes;
+        hasher.finish(std::span(lanes).first(group.count), piece_bytes,
+                      job_.result().sha1[group.first].data());
+    });
+    if (done) job_.bytes_done.fetch_add(bytes, std::memory_order_relaxed);
+    return done;
+}
+
 void HashWorker::hash_group(const Group& group) {
     prepare(group);
+    if (!job_.options().sha256 && hash_mapped(group)) return;
     const std::size_t piece_bytes = job_.piece_bytes(group.first);
     const std::size_t step = kStepBytes / group.count / kBlockBytes * kBlockBytes;
     const bool sha1 = job_.options().sha1;
     // Padding counts in v1 and is not even zeros in v2.
     const std::size_t bytes = sha1 ? piece_bytes : *std::max_element(data_bytes_.begin(), data_bytes_.end());
-    LaneHasher hasher(sha1_.best(group.count));
+    LaneHasher hasher(best_kernel(Algorithm::kSha1, group.count));
     hasher.start(group.count);
     Pointers lanes{};
     const auto data = std::span<const std::byte* const>(lanes).first(group.count);
@@ -105,7 +124,7 @@ void HashWorker::hash_blocks(const Group& group, const Pointers& lanes, std::siz
     }
     if (messages_.empty()) return;
     digests_.resize(messages_.size());
-    hash_messages(sha256_.best(messages_.size()), messages_, digests_.front().data());
+    hash_messages(best_kernel(Algorithm::kSha256, messages_.size()), messages_, digests_.front().data());
     auto next = digests_.begin();
     for (unsigned i = 0; i < group.count; ++i) {
         const std::size_t end = std::min(data_bytes_[i], done + part);
@@ -117,7 +136,7 @@ void HashWorker::make_piece_roots(const Group& group) {
     for (unsigned i = 0; i < group.count; ++i) {
         const std::size_t piece = group.first + i;
         job_.result().sha256[piece] =
-            merkle_root(sha256_.best(kMaxLanes), leaves_[i], job_.tree_width(piece), {});
+            merkle_root(best_kernel(Algorithm::kSha256, kMaxLanes), leaves_[i], job_.tree_width(piece), {});
     }
 }
 

@@ -23,9 +23,12 @@ class HashWorker {
   private:
     using Pointers = std::array<const std::byte*, kMaxLanes>;
 
+    [[nodiscard]] const LaneKernel& best_kernel(Algorithm algorithm, std::size_t messages) const;
     /// How many pieces to take of `available` ones.
     [[nodiscard]] std::size_t wanted(std::size_t available) const;
     void hash_group(const Group& group);
+    /// SHA-1 directly from the page cache. @return false if the group must be read instead
+    bool hash_mapped(const Group& group);
     void prepare(const Group& group);
     /// Fills the lanes with bytes `done` to `done + part` of their pieces.
     void read_step(const Group& group, std::size_t step, std::size_t done, std::size_t part, Pointers& lanes);
@@ -35,8 +38,6 @@ class HashWorker {
     const std::byte* zeros();
 
     HashJob& job_;
-    const KernelChoice& sha1_;
-    const KernelChoice& sha256_;
     AlignedBuffer buffer_;
     std::unique_ptr<std::byte[]> zeros_;
     std::vector<std::unique_ptr<ContentReader>> readers_;  // one a lane: each walks its own piece

@@ -24,7 +24,7 @@ void run_worker(HashJob& job) {
 
 /// The workers of wide lanes read many pieces at a time, a little of each, which no disk likes. This thread
 /// has the kernel read the same bytes in order just before; it only wakes for content that is not in memory.
-void read_ahead(HashJob& job) {
+void read_ahead(HashJob& job) try {
     constexpr std::uint64_t kWindow = 64u << 20;  // beyond what the workers have taken
     constexpr std::uint64_t kStep = 4u << 20;     // short, so that the end of the job is not kept waiting
     ContentReader reader(job.content(), job.read_policy());
@@ -35,14 +35,8 @@ void read_ahead(HashJob& job) {
         for (; position < end && !job.stopping(); position += kStep) reader.prefetch(kStep);
         if (end == job.content().size()) return;
     }
-}
-
-void run_read_ahead(HashJob& job) {
-    try {
-        read_ahead(job);
-    } catch (...) {
-        job.fail(std::current_exception());
-    }
+} catch (...) {
+    job.fail(std::current_exception());
 }
 
 }  // namespace
@@ -66,7 +60,7 @@ PieceHashes hash_pieces(const Content& content, const HashOptions& options, cons
         std::vector<std::jthread> running;
         running.reserve(threads + 1);
         for (unsigned i = 0; i < threads; ++i) running.emplace_back(run_worker, std::ref(job));
-        running.emplace_back(run_read_ahead, std::ref(job));
+        running.emplace_back(read_ahead, std::ref(job));
         job.watch(progress);
     }
     if (progress) progress(job.bytes_done.load());

@@ -37,7 +37,7 @@ struct PieceHashes {
 using HashProgress = std::function<bool(std::uint64_t bytes_done)>;
 
 /// Reads all of the content once and hashes every piece. Memory: at most 1 MiB a thread, and the
-/// result.
+/// result. Each thread also maps up to 128 MiB of the page cache.
 PieceHashes hash_pieces(const Content& content, const HashOptions& options, const HashProgress& progress);
 
 /// What `threads = 0` stands for: the processors that this process may run on.

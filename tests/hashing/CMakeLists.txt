@@ -1,6 +1,7 @@
 shoal_unit_test(hashing_tests
   LIBRARIES shoal_hashing OpenSSL::Crypto
   SOURCES
+    content_test.cpp
     kernel_choice_test.cpp
     lane_hasher_test.cpp
     merkle_test.cpp

@@ -108,6 +108,20 @@ TEST(HashPieces, OfPiecesLargerThanAReadingStep) {
     }
 }
 
+TEST(HashPieces, OfMappedPiecesThatStartInsideAPage) {
+    Fixture fixture;
+    fixture.add(1001);
+    fixture.add(17'000'000);
+    constexpr std::uint32_t kLargePiece = 2u << 20;
+    const auto expected = reference_pieces(fixture.stream, kLargePiece);
+    for (const LaneKernel& kernel : usable_kernels(Algorithm::kSha1)) {
+        const KernelChoice choice({{kernel, 1.0}});
+        HashOptions with = options(kLargePiece, 2);
+        with.sha1_kernels = &choice;
+        EXPECT_EQ(hash_pieces(Content(fixture.files), with, {}).sha1, expected) << kernel.name;
+    }
+}
+
 TEST(HashPieces, AcrossManySmallEmptyAndPaddingFiles) {
     Fixture fixture;
     for (std::size_t i = 0; i < 300; ++i) {
