@@ -9,7 +9,6 @@
 #include <cstring>
 #include <exception>
 
-#include "client/daemon/api/directories.hpp"
 #include "client/source/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"

@@ -15,7 +15,8 @@ namespace shoal::metrics {
 using Label = std::pair<std::string_view, std::string_view>;
 using Labels = std::initializer_list<Label>;
 
-/// A page of metrics in the text format of Prometheus, version 0.0.4.
+/// A page of metrics in the text format of Prometheus, version 0.0.4. prometheus-cpp is not used, because
+/// all tracker threads would have to update one set of its histogram counters.
 class Page {
   public:
     /// Begins a metric; the samples that follow belong to it. One without samples may stay in the page.

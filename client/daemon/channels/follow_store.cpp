@@ -10,7 +10,6 @@
 #include <system_error>
 
 #include "channel/ed25519.hpp"
-#include "client/daemon/api/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"

@@ -9,7 +9,6 @@
 #include <cstdio>
 #include <system_error>
 
-#include "client/daemon/api/directories.hpp"
 #include "client/daemon/channels/linked_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"

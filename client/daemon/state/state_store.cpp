@@ -10,7 +10,6 @@
 #include <unordered_set>
 #include <utility>
 
-#include "client/daemon/api/directories.hpp"
 #include "client/daemon/state/state_database.hpp"
 #include "client/daemon/state/state_files.hpp"
 #include "common/base/error.hpp"

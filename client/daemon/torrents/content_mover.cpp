@@ -6,7 +6,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_move.hpp"
 #include "client/content/finish_tree.hpp"
-#include "client/daemon/api/directories.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -5,9 +5,9 @@
 #include <system_error>
 #include <utility>
 
-#include "client/daemon/api/directories.hpp"
 #include "client/daemon/api/session_change.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
 namespace {

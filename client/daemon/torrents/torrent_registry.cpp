@@ -7,9 +7,9 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_tree.hpp"
 #include "client/content/remove_content.hpp"
-#include "client/daemon/api/directories.hpp"
 #include "client/daemon/torrents/legacy_upgrade.hpp"
 #include "client/source/magnet.hpp"
+#include "common/posix/file_io.hpp"
 #include "common/posix/sync_file_systems.hpp"
 
 namespace shoal::daemon {

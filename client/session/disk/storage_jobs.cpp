@@ -13,6 +13,7 @@
 
 #include "client/session/disk/parts_file.hpp"
 #include "common/posix/empty_folders.hpp"
+#include "common/posix/file_io.hpp"
 #include "common/posix/move_file.hpp"
 
 namespace shoal::client::disk {
@@ -31,13 +32,6 @@ std::int64_t size_of(const std::string& path) {
 bool exists(const std::string& path) {
     struct stat info {};
     return ::lstat(path.c_str(), &info) == 0;
-}
-
-bool same_file(const std::string& one, const std::string& other) {
-    struct stat here {};
-    struct stat there {};
-    return ::lstat(one.c_str(), &here) == 0 && ::lstat(other.c_str(), &there) == 0 &&
-           here.st_dev == there.st_dev && here.st_ino == there.st_ino;
 }
 
 void remove_empty_folders(const lt::file_storage& files, const std::string& folder) {
@@ -159,7 +153,7 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         if (storage.files().file_absolute_path(file) || storage.files().pad_file_at(file)) continue;
         const std::string to = (target / storage.files().file_path(file)).string();
         // Our owner moved it, and reaches it by both names.
-        if (same_file(storage.path_of(file), to)) continue;
+        if (is_same_inode(storage.path_of(file), to)) continue;
         if (flags != lt::move_flags_t::always_replace_files && exists(to)) {
             if (flags == lt::move_flags_t::fail_if_exist) {
                 fail(error, EEXIST, file, lt::operation_t::file_stat);
@@ -172,7 +166,7 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         which.push_back(file);
     }
     if (const std::string to = (target / storage.parts_name()).string();
-        !same_file(storage.parts_path(), to)) {
+        !is_same_inode(storage.parts_path(), to)) {
         moves.emplace_back(storage.parts_path(), to);
         which.push_back(lt::torrent_status::error_file_partfile);
     }
@@ -202,7 +196,7 @@ void rename_file(Storage& storage, lt::file_index_t file, const std::string& nam
     renamed->rename_file(file, name);
     const std::string to = renamed->file_path(file, storage.folder());
     // What has its place in the parts' file is not there; what is would be somebody else's.
-    if (!storage.in_parts(file) && !same_file(from, to)) {
+    if (!storage.in_parts(file) && !is_same_inode(from, to)) {
         const bool moves = exists(from);
         storage.close_files();
         const int reason = moves && exists(to) ? EEXIST : move_file(from, to);
