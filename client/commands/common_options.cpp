@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
 #include "common/posix/text_file.hpp"
@@ -26,8 +27,7 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
                     profile.peers_from.push_back(*network);
                 }
             },
-            "Talk only to peers of this network, again for another one; also a peer that is given by name is "
-            "held to it")
+            "Allow only peers in this network; repeatable, and also applies to --peer")
         ->type_name("CIDR")
         ->allow_extra_args(false)
         ->group(trust);
@@ -39,19 +39,18 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
                                      : text == "off"    ? Encryption::kOff
                                                         : Encryption::kAllowed;
             },
-            "Of connections to peers: allowed takes both kinds, required only encrypted ones, off only plain "
-            "ones")
+            "Encryption of peer connections; allowed accepts both encrypted and plain ones")
         ->check(CLI::IsMember({"required", "allowed", "off"}))
         ->default_str("allowed")
         ->group(trust);
     command
-        .add_option(
-            "--cert", options.certificate,
-            "Our certificate for SSL torrents (PEM): signed by the torrent's authority, for its name or '*'")
+        .add_option("--cert", options.certificate,
+                    "This host's certificate for SSL torrents (PEM); the torrent's authority must have "
+                    "signed it for the torrent's name or '*'")
         ->type_name("FILE")
         ->check(not_empty())
         ->group(trust);
-    command.add_option("--key", options.private_key, "Its private key (PEM)")
+    command.add_option("--key", options.private_key, "Private key of that certificate (PEM)")
         ->type_name("FILE")
         ->check(not_empty())
         ->group(trust);
@@ -85,47 +84,57 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
             [&profile = options.profile](const std::string& name) {
                 profile.network = parse_network(name).value_or(profile.network);
             },
-            "The network that this runs on: fleet is one data centre, wan is our machines in several sites, "
-            "internet is strangers and home routers (uTP, UPnP, no rationing)")
+            "Kind of network; fleet is one data centre, wan is your hosts at several sites, and internet is "
+            "a public swarm (uTP, UPnP, no rationing)")
         ->check(CLI::IsMember({"fleet", "wan", "internet"}))
         ->default_str("fleet")
         ->group(network);
     command
-        .add_option(
-            "--rack", options.profile.rack,
-            "The rack that this machine is in, any name that its other machines use too: peers of one "
-            "rack serve each other first, and little goes through its uplink")
+        .add_option("--rack", options.profile.rack,
+                    "Name of this host's rack; hosts with the same name serve each other first, which spares "
+                    "the rack's uplink")
         ->type_name("NAME")
         ->check(at_most(kLongestRack))
         ->group(network);
-    add_endpoints(
-        command, "--listen", options.profile.listen,
-        "Address and port to accept peers on, again for another one; port 0 is any free port. Without "
-        "it: all addresses, port 6881 or a free one")
+    add_endpoints(command, "--listen", options.profile.listen,
+                  "Address and port to accept peers on; repeatable. Port 0 is any free port. The default is "
+                  "all addresses, with port 6881 or a free one")
         ->group(network);
     command
-        .add_option("--peer", options.peers,
-                    "Connect to this peer at once, again for another one; needs no tracker")
+        .add_option("--peer", options.peers, "Connect to this peer at once; repeatable, and needs no tracker")
         ->type_name("HOST:PORT")
         ->allow_extra_args(false)
         ->group(network);
-    add_rate(command, "--limit-up", options.profile.limit_up, "Send at most this much")->group(network);
-    add_rate(command, "--limit-down", options.profile.limit_down, "Receive at most this much")
+    add_rate(command, "--limit-up", options.profile.limit_up, "Maximum upload rate")->group(network);
+    add_rate(command, "--limit-down", options.profile.limit_down, "Maximum download rate")->group(network);
+    command
+        .add_option("--network-threads", options.profile.network_threads,
+                    "Divide large torrents between this many network threads; the default depends on the "
+                    "cores and the link speed")
+        ->type_name("N")
+        ->check(CLI::Range(1, kMaxNetworkThreads))
         ->group(network);
-    command.add_flag("--no-dht", options.no_dht, "Find no peers through the DHT")->group(network);
-    command.add_flag("--no-lsd", options.no_lsd, "Find no peers by multicast on the local network")
+    command
+        .add_option("--extra-ports", options.profile.first_extra_port,
+                    "First of the consecutive TCP ports on which those threads listen; by default they use "
+                    "any free ports")
+        ->type_name("PORT")
+        ->check(CLI::Range(1, 65536 - kMaxNetworkThreads))
         ->group(network);
-    command.add_flag("--no-pex", options.no_pex, "Exchange no peer addresses with other peers")
+    command.add_flag("--no-dht", options.no_dht, "Do not use the DHT")->group(network);
+    command.add_flag("--no-lsd", options.no_lsd, "Do not find peers by multicast on the local network")
+        ->group(network);
+    command.add_flag("--no-pex", options.no_pex, "Do not exchange peer addresses with other peers")
         ->group(network);
     command
         .add_option("--dht-bootstrap,--dht-node", options.profile.dht_bootstrap,
-                    "A node to join the DHT through, again for another one; none is asked by default")
+                    "Node through which to join the DHT; repeatable. There is no default")
         ->type_name("HOST:PORT")
         ->allow_extra_args(false)
         ->group(network);
     add_trust_options(command, options);
-    command.add_flag("--json", options.json, "Print one JSON object a line on standard output");
-    command.add_flag("-q,--quiet", options.quiet, "Draw no progress and say only what went wrong");
+    command.add_flag("--json", options.json, "Print one JSON object per line on standard output");
+    command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
 }
 
 CLI::Validator not_negative() {

@@ -59,6 +59,13 @@ add_library(shoal_session STATIC
   layer_waits.cpp
   session_settings.cpp
   session_torrents.cpp
+  sessions.cpp
+  stripes/session_link.cpp
+  stripes/stripe_layout.cpp
+  stripes/stripe_sessions.cpp
+  stripes/stripe_set.cpp
+  stripes/stripe_view.cpp
+  stripes/striped_torrent.cpp
   torrent/piece_layers.cpp
   torrent/torrent_control.cpp
   torrent/torrent_params.cpp

@@ -16,10 +16,10 @@
 #include <string>
 #include <thread>
 
-#include "client/session/disk/disk_io.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
+#include "client/session/torrent/torrent_control.hpp"
 #include "client/session/transport/own_address.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_profile.hpp"
@@ -83,11 +83,8 @@ void set_transport(pack& s, const NetworkProfile& network) {
 }
 
 void set_rates(pack& s, const SessionProfile& profile) {
-    constexpr auto kMost = static_cast<std::uint64_t>(std::numeric_limits<int>::max());
-    // libtorrent counts in 32 bits: 2 GB/s and more is the same as no limit to it.
-    const auto limit = [](std::uint64_t rate) { return rate >= kMost ? 0 : static_cast<int>(rate); };
-    s.set_int(pack::upload_rate_limit, limit(profile.limit_up));
-    s.set_int(pack::download_rate_limit, limit(profile.limit_down));
+    s.set_int(pack::upload_rate_limit, native_rate(profile.limit_up));
+    s.set_int(pack::download_rate_limit, native_rate(profile.limit_down));
     // Limits say what the content may use; a few percent of headers on top surprise nobody.
     s.set_bool(pack::rate_limit_ip_overhead, false);
     if (profile.limit_up != 0 || profile.limit_down != 0) {
@@ -206,12 +203,7 @@ void set_alerts(pack& s) {
     s.set_int(pack::alert_queue_size, 20'000);
 }
 
-}  // namespace
-
-lt::session_params make_session_params(const SessionProfile& profile,
-                                       const std::shared_ptr<disk::DiskTimes>& times,
-                                       const std::shared_ptr<std::atomic<bool>>& refused) {
-    const NetworkProfile& network = network_profile(profile.network);
+pack make_settings(const SessionProfile& profile, const NetworkProfile& network) {
     pack s;
     set_identity(s);
     set_listening(s, profile);
@@ -229,12 +221,37 @@ lt::session_params make_session_params(const SessionProfile& profile,
     set_idling(s);
     set_disk(s);
     set_alerts(s);
-    // Brings libtorrent's own plugins: metadata exchange (BEP 9), PEX (BEP 11) and banning who sends damage.
+    return s;
+}
+
+}  // namespace
+
+lt::session_params make_stripe_params(SessionProfile profile, int index, int count) {
+    if (profile.listen.empty()) profile.listen = {{IpAddress::v4({}), 0}, {IpAddress::v6({}), 0}};
+    for (Endpoint& endpoint : profile.listen)
+        endpoint.port =
+            profile.first_extra_port == 0 ? 0 : static_cast<std::uint16_t>(profile.first_extra_port + index);
+    profile.dht = profile.lsd = false;
+    profile.origin = true;  // a stripe that is complete must still connect to a new peer of its torrent
+    NetworkProfile network = network_profile(profile.network);
+    network.utp = network.map_ports = false;
+    network.torrent_connect_boost = std::numeric_limits<std::uint8_t>::max();  // each DialNow uses one up
+    pack s = make_settings(profile, network);
+    s.set_bool(pack::enable_incoming_utp, false);
+    s.set_int(pack::tick_interval, 100);  // see set_rates(); a limit may be set later
+    s.set_int(pack::hashing_threads, 2);
+    const std::size_t open_files = open_files_allowed() / 4 / static_cast<std::size_t>(count);
+    s.set_int(pack::connections_limit, session_limit(network, network.session_connections, open_files));
     lt::session_params params(std::move(s));
-    params.disk_io_constructor = [times](lt::io_context& context, const lt::settings_interface& settings,
-                                         lt::counters& counters) {
-        return disk::make_disk_io(context, settings, counters, times);
-    };
+    params.extensions.push_back(std::make_shared<OwnAddress>());
+    return params;
+}
+
+lt::session_params make_session_params(const SessionProfile& profile,
+                                       const std::shared_ptr<std::atomic<bool>>& refused) {
+    const NetworkProfile& network = network_profile(profile.network);
+    // Brings libtorrent's own plugins: metadata exchange (BEP 9), PEX (BEP 11) and banning who sends damage.
+    lt::session_params params(make_settings(profile, network));
     params.extensions.push_back(std::make_shared<UdpReceiveBuffer>());
     params.extensions.push_back(std::make_shared<OwnAddress>());
     const bool finished_dial = params.settings.get_bool(pack::seeding_outgoing_connections);

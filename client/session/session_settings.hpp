@@ -5,19 +5,19 @@
 #include <libtorrent/fwd.hpp>
 #include <memory>
 
-#include "client/session/disk/disk_times.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "client/swarm/session_profile.hpp"
 
 /// Inside client/session only: the one place where a profile becomes libtorrent's settings.
 namespace shoal::client {
 
-/// @param times  what the session's disk counts
 /// @param refused  see UtpRefusal
-libtorrent::session_params make_session_params(
-    const SessionProfile& profile,
-    const std::shared_ptr<disk::DiskTimes>& times = std::make_shared<disk::DiskTimes>(),
-    const std::shared_ptr<std::atomic<bool>>& refused = nullptr);
+libtorrent::session_params make_session_params(const SessionProfile& profile,
+                                               const std::shared_ptr<std::atomic<bool>>& refused = nullptr);
+
+/// For one of `count` additional sessions that run stripes. They use only TCP, and learn their peers from the
+/// main session.
+libtorrent::session_params make_stripe_params(SessionProfile profile, int index, int count);
 
 /// libtorrent dials until it has as many connections as its limit says, and takes more from those who dial
 /// us.

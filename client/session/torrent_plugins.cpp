@@ -10,6 +10,7 @@
 #include "client/session/small_torrents/passive_close.hpp"
 #include "client/session/transport/no_delay.hpp"
 #include "client/session/transport/plain_handshake.hpp"
+#include "client/session/wire/dial_now.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -18,6 +19,7 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
                          const PluginNews& news) {
     using Torrent = const lt::torrent_handle&;
     using Data = lt::client_data_t;
+    session.add_extension([one = std::make_shared<DialNow>()](Torrent, Data) { return one; });
     session.add_extension([one = std::make_shared<NoDelay>()](Torrent, Data) { return one; });
     session.add_extension([one = std::make_shared<PassiveClose>()](Torrent, Data) { return one; });
     session.add_extension([](Torrent, Data) { return std::make_shared<TransmissionNudge>(); });

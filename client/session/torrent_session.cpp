@@ -1,4 +1,3 @@
-#include "client/policy/served_peers.hpp"
 #include "client/swarm/swarm.hpp"
 
 #include <algorithm>
@@ -8,11 +7,8 @@
 #include <exception>
 #include <iterator>
 #include <libtorrent/add_torrent_params.hpp>
-#include <libtorrent/address.hpp>
 #include <libtorrent/alert.hpp>
-#include <libtorrent/ip_filter.hpp>
 #include <libtorrent/session.hpp>
-#include <libtorrent/session_params.hpp>
 #include <libtorrent/settings_pack.hpp>
 #include <libtorrent/torrent_flags.hpp>
 #include <libtorrent/torrent_handle.hpp>
@@ -24,18 +20,17 @@
 
 #include "client/session/alert_translation.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
-#include "client/session/fanout/fan_out.hpp"
-#include "client/session/internals/certificate_lookup.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
-#include "client/session/network_thread.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
+#include "client/session/sessions.hpp"
+#include "client/session/torrent/network_thread.hpp"
 #include "client/session/torrent/piece_layers.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/torrent/torrent_params.hpp"
-#include "client/session/torrent_plugins.hpp"
 #include "client/session/trust.hpp"
+#include "client/session/wire/dial_now.hpp"
 #include "client/session/wire/endpoint.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "common/base/error.hpp"
@@ -45,27 +40,6 @@
 
 namespace shoal::client {
 namespace {
-
-FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfile& network) {
-    FanOutOptions options;
-    options.ration = network.ration;
-    options.short_trips = network.short_trips;
-    if (network.short_trips) options.rationing.open_window = policy::kOpenWindow;
-    options.slots = {network.fewest_slots, network.most_slots, network.short_trips};
-    options.rack = profile.rack;
-    options.neighbours.connections = static_cast<std::uint32_t>(network.connections);
-    // Hosts that do not divide the pieces (see RackImports) take any piece over each of these connections.
-    if (!network.short_trips) options.neighbours.outside = 3;
-    if (network.peer_turnover == 0) options.max_failcount = network.max_failcount;
-    return options;
-}
-
-lt::session start(lt::session_params params, const NetworkProfile& network) {
-    params.settings.set_int(lt::settings_pack::connections_limit,
-                            session_limit(network, network.session_connections, open_files_allowed()));
-    const CertificateLookup lookup;
-    return lt::session(std::move(params));
-}
 
 bool complete(const lt::add_torrent_params& params) {
     return !params.have_pieces.empty() && params.have_pieces.all_set();
@@ -87,13 +61,8 @@ class TorrentSession final : public Swarm {
     explicit TorrentSession(const SessionProfile& profile)
         : profile_(profile),
           network_(network_profile(profile.network)),
-          fan_out_(fan_out_options(profile, network_)),
-          session_(start(make_session_params(profile, disk_times_, refused_), network_)),
+          sessions_(profile, refused_),
           torrents_(session_, network_, profile.idle_patience(), refused_) {
-        reset_peer_classes(session_, network_);
-        session_.set_ip_filter(filter_for(profile_.peers_from));
-        fan_out_.attach(session_);
-        add_torrent_plugins(session_, network_, profile_.encryption, news_);
         session_.set_alert_notify([this] { wake_up_.signal(); });
     }
     ~TorrentSession() override {
@@ -125,6 +94,7 @@ class TorrentSession final : public Swarm {
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
             told_.emplace_back(BecameDormant{id});
+            record_limits(id, {spec.limit_down, spec.limit_up});
             return id;
         }
         const std::shared_ptr<lt::torrent_info> info = params.ti;
@@ -138,9 +108,11 @@ class TorrentSession final : public Swarm {
             throw Error(ExitCode::kFailed, spec.label, "the same torrent is here already");
         if (error) throw refused(spec, error);
         if (info) show_certificate(handle, *info, profile_);
-        // Peers in the parameters would wait for the next round of connecting (libtorrent 2.0.9 dials them).
         for (const Endpoint& peer : spec.peers) handle.connect_peer(to_libtorrent(peer));
         const TorrentId id = torrents_.add(handle, spec.read_manifest);
+        record_limits(id, {spec.limit_down, spec.limit_up});
+        if (!spec.peers.empty() && info) with_named_peers_.insert(id);
+        if (!spec.peers.empty() && !info) dial_now(handle);
         dial_for_all();
         if (spec.manifest.empty()) unapproved_.insert(id);
         if (lacks_layers) layer_waits_.add(id, Clock::now());
@@ -164,6 +136,8 @@ class TorrentSession final : public Swarm {
     }
 
     void remove(TorrentId id, bool delete_content) override {
+        limits_.erase(id);
+        with_named_peers_.erase(id);
         if (!delete_content && torrents_.remove_dormant(id)) return;
         const lt::torrent_handle handle = at(id);
         forget_unapproved(id);
@@ -187,8 +161,15 @@ class TorrentSession final : public Swarm {
         for (const lt::alert* alert : alerts) take(*alert, events);
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
-        keep_out();
-        for (DamagedPiece& damaged : news_.damage->take()) {
+        sessions_.update_ip_filter();
+        if (StripeSessions* const stripes = sessions_.stripes())
+            stripes->step({profile_.limit_down, profile_.limit_up},
+                          [this](const lt::torrent_handle& torrent) {
+                              return limits_of(torrents_.id_of(torrent).value_or(0));
+                          });
+        for (DamagedPiece& damaged : sessions_.news().damage->take()) {
+            for (const StripeView& view : sessions_.stripe_views())
+                view.to_whole(damaged.torrent, damaged.piece);
             const auto id = torrents_.id_of(damaged.torrent);
             if (!id) continue;
             PieceRejected event{*id, damaged.piece, {}};
@@ -196,7 +177,7 @@ class TorrentSession final : public Swarm {
                 event.senders.push_back({sender.peer, std::move(sender.client), sender.banned});
             events.emplace_back(std::move(event));
         }
-        for (ItemBoard::Heard& heard : news_.items->take())
+        for (ItemBoard::Heard& heard : sessions_.news().items->take())
             events.emplace_back(ItemReceived{std::move(heard.item), heard.from});
         return events;
     }
@@ -208,10 +189,12 @@ class TorrentSession final : public Swarm {
         status.rationing_origins = rationing_origins(torrent);
         status.seeds += status.rationing_origins;
         if (status.rationing_origins > 0)
-            status.origins_at_work = fan_out_.origins_at_work(handle.info_hashes());
+            status.origins_at_work = sessions_.fan_out().origins_at_work(handle.info_hashes());
         status.limits_down.session = profile_.limit_down;
         status.limits_up.session = profile_.limit_up;
-        return status;
+        status.limits_down.torrent = limits_of(torrent).down;
+        status.limits_up.torrent = limits_of(torrent).up;
+        return sessions_.with_stripes(handle, status);
     }
 
     void dial(TorrentId torrent, const std::vector<Endpoint>& peers) override {
@@ -240,7 +223,10 @@ class TorrentSession final : public Swarm {
         if (!torrents_.pause_dormant(torrent, true)) at(torrent).pause();
     }
 
-    void hold(TorrentId torrent) override { at(torrent).set_flags(lt::torrent_flags::upload_mode); }
+    void hold(TorrentId torrent) override {
+        at(torrent).set_flags(lt::torrent_flags::upload_mode);
+        if (StripeSessions* const stripes = sessions_.stripes()) stripes->stop(at(torrent));
+    }
 
     void put_item(const std::string& item) override { client::put_item(session_, item); }
 
@@ -251,12 +237,13 @@ class TorrentSession final : public Swarm {
     }
 
     void tell_peers(const std::map<std::string, std::vector<std::string>>& items) override {
-        news_.items->tell(items);
+        sessions_.news().items->tell(items);
     }
 
     void request_activity() override { session_.post_torrent_updates({}); }
 
     void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up) override {
+        record_limits(torrent, {down, up});
         const bool dormant = torrents_.change_dormant(torrent, [&](DormantTorrent& one) {
             one.limit_down = native_rate(down);
             one.limit_up = native_rate(up);
@@ -319,19 +306,20 @@ class TorrentSession final : public Swarm {
     }
 
     DiskCounts disk_counts() const override {
-        const disk::DiskTimes& times = *disk_times_;
+        const disk::DiskTimes& times = sessions_.disk_times();
         return {times.piece_hash.counts(), times.write.counts()};
     }
 
     std::vector<PeerDetail> peer_details(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return {};
-        return peers_of(torrents_.at(torrent));
+        return sessions_.with_stripes(torrents_.at(torrent), peers_of(torrents_.at(torrent)));
     }
 
     std::vector<int> availability(TorrentId torrent) const override {
         std::vector<int> counts;
-        if (!torrents_.dormant(torrent)) torrents_.at(torrent).piece_availability(counts);
-        return counts;
+        if (torrents_.dormant(torrent)) return counts;
+        torrents_.at(torrent).piece_availability(counts);
+        return sessions_.with_stripes(torrents_.at(torrent), std::move(counts));
     }
 
     std::vector<TrackerDetail> tracker_details(TorrentId torrent) const override {
@@ -360,7 +348,7 @@ class TorrentSession final : public Swarm {
     [[nodiscard]] const lt::torrent_handle& at(TorrentId id) { return torrents_.wake(id); }
     /// libtorrent does not count those among the seeds.
     [[nodiscard]] int rationing_origins(TorrentId id) const {
-        return fan_out_.rationing_origins(torrents_.at(id).info_hashes());
+        return sessions_.fan_out().rationing_origins(torrents_.at(id).info_hashes());
     }
 
     /// As many peers a second as there are torrents, where nobody minds. What a new torrent dials at once
@@ -383,8 +371,12 @@ class TorrentSession final : public Swarm {
             if (!event) return;
             if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
                 add_rationing_origins(*changed);
+                add_stripes(changed->torrents);
                 for (const TorrentActivity& activity : changed->torrents) torrents_.update(activity);
             }
+            if (const auto* const checked = std::get_if<ContentChecked>(&*event);
+                checked && with_named_peers_.erase(checked->torrent) > 0)
+                dial_now(at(checked->torrent));
             if (const auto* const listening = std::get_if<Listening>(&*event))
                 torrents_.listening(listening->endpoint);
             if (const auto* const metadata = std::get_if<MetadataReceived>(&*event)) {
@@ -415,27 +407,34 @@ class TorrentSession final : public Swarm {
         }
     }
 
-    void keep_out() {
-        const Clock::time_point now = Clock::now();
-        bool changed = false;
-        for (const auto& [address, duration] : news_.blocks->take()) {
-            blocked_[address] = now + duration;
-            changed = true;
+    /// The main session reports no change of a torrent whose stripes do all the work.
+    void add_stripes(std::vector<TorrentActivity>& changed) const {
+        for (const StripeView& view : sessions_.stripe_views()) {
+            const auto id = torrents_.id_of(view.whole);
+            auto found = std::ranges::find(changed, id.value_or(0), &TorrentActivity::torrent);
+            if (!id || (found == changed.end() && view.stripes.empty())) continue;
+            if (found == changed.end())
+                found = changed.insert(found, activity_of(*id, view.whole.status({})));
+            view.add_to(*found);
         }
-        for (auto it = blocked_.begin(); it != blocked_.end();) {
-            const bool over = it->second <= now;
-            changed = changed || over;
-            it = over ? blocked_.erase(it) : std::next(it);
-        }
-        if (!changed) return;
-        lt::ip_filter filter = filter_for(profile_.peers_from);
-        for (const auto& [address, until] : blocked_) {
-            const lt::address one = lt::make_address(address);
-            filter.add_rule(one, one, lt::ip_filter::blocked);
-        }
-        session_.set_ip_filter(filter);
-        log::debug("addresses that only took places are kept out",
-                   {{"count", std::to_string(blocked_.size())}});
+    }
+
+    void record_limits(TorrentId id, RateLimits limits) {
+        limits_.erase(id);
+        if (limits.any()) limits_.emplace(id, limits);
+    }
+
+    [[nodiscard]] RateLimits limits_of(TorrentId id) const {
+        const auto found = limits_.find(id);
+        return found == limits_.end() ? RateLimits() : found->second;
+    }
+
+    /// Peers that the user named would otherwise wait for libtorrent's next round of connecting.
+    void dial_now(const lt::torrent_handle& torrent) {
+        on_network_thread(session_, [&] {
+            const lt::torrent_status status = torrent.status({});
+            if (!status.errc && !(status.flags & lt::torrent_flags::paused)) DialNow::dial(torrent);
+        });
     }
 
     void poll_layers(std::vector<Event>& events) {
@@ -463,18 +462,17 @@ class TorrentSession final : public Swarm {
     }
 
     WakeEvent wake_up_;  // there are alerts: libtorrent's thread signals it
-    std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
     std::shared_ptr<std::atomic<bool>> refused_ = std::make_shared<std::atomic<bool>>();
     SessionProfile profile_;
     const NetworkProfile& network_;
-    FanOut fan_out_;
-    PluginNews news_;
-    std::map<std::string, Clock::time_point> blocked_;
+    std::map<TorrentId, RateLimits> limits_;  ///< of torrents that have any; stripes get a part of them
+    std::set<TorrentId> with_named_peers_;    ///< until their files are checked
     std::set<TorrentId> unapproved_;
     LayerWaits layer_waits_;
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;
-    lt::session session_;
+    Sessions sessions_;
+    lt::session& session_ = sessions_.main();
     SessionTorrents torrents_;  ///< ends before the session
 };
 

@@ -34,6 +34,10 @@ struct SessionProfile {
     std::vector<Endpoint> listen;
     std::uint64_t limit_up = 0;    ///< bytes a second for everything; 0: no limit
     std::uint64_t limit_down = 0;  ///< bytes a second for everything; 0: no limit
+    /// Sessions between which a large torrent is divided, each with a network thread. 0: see
+    /// network_threads.hpp. With 1, everything runs in one session.
+    int network_threads = 0;
+    std::uint16_t first_extra_port = 0;  ///< those sessions listen on consecutive ports; 0: on any free ones
     bool dht = true;
     bool lsd = true;
     bool pex = true;

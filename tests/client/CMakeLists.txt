@@ -33,7 +33,8 @@ add_executable(policy_plugin_tests
   session/interop/udp_receive_buffer_test.cpp
   session/interop/utp_refusal_test.cpp
   session/interop/utp_window_test.cpp
-  session/network_thread_test.cpp
+  session/stripes/stripes_test.cpp
+  session/torrent/network_thread_test.cpp
   session/small_torrents/first_dial_test.cpp
   session/small_torrents/known_supplier_test.cpp
   session/small_torrents/one_piece_peer_test.cpp
@@ -115,6 +116,7 @@ shoal_unit_test(client_tests
     source/resolve_test.cpp
     source/torrent_list_test.cpp
     swarm/network_profile_test.cpp
+    swarm/network_threads_test.cpp
     swarm/reannounce_rule_test.cpp
     swarm/slow_reason_test.cpp
     swarm/steady_rate_test.cpp
@@ -152,4 +154,6 @@ shoal_unit_test(disk_tests
     session/disk/disk_io_jobs_test.cpp
     session/disk/disk_io_test.cpp
     session/disk/hash_queue_test.cpp
-    session/disk/parts_test.cpp)
+    session/disk/parts_test.cpp
+    session/disk/segment_cache_test.cpp
+    session/disk/shared_content_test.cpp)

@@ -76,6 +76,21 @@ class Arrows(unittest.TestCase):
             with self.subTest(library):
                 self.assertEqual(rooms - used[library], set(), f"take them out of {DOCUMENT}")
 
+    def test_only_one_directory_includes_libtorrents_internal_headers(self):
+        internal = re.compile(r"libtorrent/(aux_/.*|(bt_)?peer_connection|peer_list|piece_picker|stat|torrent|torrent_peer)\.hpp")
+        users = {str(path.parent) for path in self.sources for _, name, _ in included(path) if internal.fullmatch(name)}
+        self.assertEqual(users, {"client/session/internals"})
+
+    def test_each_class_is_defined_in_one_source(self):
+        files = collections.defaultdict(set)
+        for path in self.sources:
+            if path.suffix == ".cpp":
+                text = (house.ROOT / path).read_text()
+                for name in re.findall(r"^(?:\S[^(=\n]* )?([A-Z]\w*(?:::[A-Z]\w*)*)::~?\w+\(", text, re.MULTILINE):
+                    files[path.parent, name].add(path.name)
+        self.assertGreater(len(files), 100)
+        self.assertEqual({key: names for key, names in files.items() if len(names) > 1}, {}, "split the class, not only its file")
+
     def test_the_client_reads_the_time_of_day_in_one_way(self):
         """In `shoal` the standard library's clocks of the day never jump: see common/base/time_of_day.hpp."""
         for path in self.sources:

@@ -1,5 +1,5 @@
 add_library(shoal_disk STATIC
-  block_pool.cpp
+  block_reader.cpp
   block_writer.cpp
   check_line.cpp
   disk_io.cpp
@@ -9,9 +9,12 @@ add_library(shoal_disk STATIC
   job_threads.cpp
   open_files.cpp
   parts_file.cpp
-  pending_blocks.cpp
+  segment.cpp
+  segment_cache.cpp
+  shared_content.cpp
   storage.cpp
-  storage_jobs.cpp)
+  storage_jobs.cpp
+  writable_mapping.cpp)
 target_link_libraries(shoal_disk
   PUBLIC shoal_common shoal_metrics LibtorrentRasterbar::torrent-rasterbar
   PRIVATE shoal_hashing shoal_warnings)

@@ -4,13 +4,17 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
+#include <libtorrent/extensions.hpp>
 #include <libtorrent/peer_request.hpp>
 #include <libtorrent/performance_counters.hpp>
+#include <libtorrent/session_params.hpp>
 #include <libtorrent/settings_pack.hpp>
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_status.hpp>
 #include <utility>
 #include <vector>
 
-#include "client/session/disk/block_pool.hpp"
+#include "client/session/disk/block_reader.hpp"
 #include "client/session/disk/block_writer.hpp"
 #include "client/session/disk/check_line.hpp"
 #include "client/session/disk/hash_queue.hpp"
@@ -33,7 +37,7 @@ std::size_t pieces_of_checks(const lt::settings_interface& settings) {
            hashing::kMaxLanes;
 }
 
-class DiskIo final : public lt::disk_interface {
+class DiskIo final : public Disk {
   public:
     DiskIo(lt::io_context& network, const lt::settings_interface& settings, std::shared_ptr<DiskTimes> times)
         : network_(network),
@@ -42,7 +46,9 @@ class DiskIo final : public lt::disk_interface {
           checks_(network, pieces_of_checks(settings)),
           files_("files",
                  static_cast<unsigned>(std::max(1, settings.get_int(lt::settings_pack::aio_threads)))),
-          writer_(network, pool_, times_->write, [this](std::vector<Write>& writes) { written(writes); }),
+          reader_(network, cache_, files_),
+          writer_(network, cache_, times_->write,
+                  [this](Slot& slot, piece_index_t piece) { start_waiting_hashes(slot, piece); }),
           hashes_(static_cast<unsigned>(settings.get_int(lt::settings_pack::hashing_threads)),
                   times_->piece_hash, [this](std::vector<HashJob> jobs) {
                       boost::asio::post(network_, [jobs = std::move(jobs)] { hashed(jobs); });
@@ -52,8 +58,10 @@ class DiskIo final : public lt::disk_interface {
 
     lt::storage_holder new_torrent(const lt::storage_params& params,
                                    const std::shared_ptr<void>& torrent) override {
-        auto slot = std::make_shared<Slot>();
-        slot->storage = std::make_shared<Storage>(params, open_files_);
+        const bool is_stripe = next_stripe_ && next_stripe_->info_hash == params.info_hash;
+        auto slot = is_stripe ? std::exchange(next_stripe_, nullptr) : std::make_shared<Slot>();
+        slot->storage = is_stripe ? slot->shared->storage() : std::make_shared<Storage>(params, open_files_);
+        slot->info_hash = params.info_hash;
         slot->torrent = torrent;
         if (unused_slots_.empty()) {
             slots_.push_back(nullptr);
@@ -67,16 +75,36 @@ class DiskIo final : public lt::disk_interface {
     }
 
     void remove_torrent(storage_index_t index) override {
-        slots_[static_cast<std::uint32_t>(index)].reset();
+        const SlotPointer slot = std::move(slots_[static_cast<std::uint32_t>(index)]);
+        cache_.drop(slot.get());
+        close_to_stripes(*slot);
+        if (!slot->is_stripe()) slot->storage->retire();
         unused_slots_.push_back(static_cast<std::uint32_t>(index));
     }
 
-    void async_read(storage_index_t index, const lt::peer_request& request,
-                    std::function<void(lt::disk_buffer_holder, const storage_error&)> handler,
-                    disk_job_flags_t) override;
+    void tick() override { cache_.expire(); }
+    [[nodiscard]] std::uint64_t blocks() const override { return blocks_; }
+    void share(const lt::torrent_handle& torrent,
+               std::function<void(std::shared_ptr<SharedContent>)> opened) override;
+    void expect_stripe(const lt::sha1_hash& info_hash, std::shared_ptr<SharedContent> content,
+                       const Stripe& stripe) override {
+        next_stripe_ = std::make_shared<Slot>();
+        next_stripe_->info_hash = info_hash;
+        next_stripe_->shared = std::move(content);
+        next_stripe_->stripe = stripe;
+    }
+
+    void async_read(storage_index_t index, const lt::peer_request& request, BlockReader::Handler handler,
+                    disk_job_flags_t) override {
+        ++blocks_;
+        if (reader_.read(at(index), at(index)->locate(request), std::move(handler))) writer_.write_gathered();
+    }
     bool async_write(storage_index_t index, const lt::peer_request& request, const char* data,
-                     std::shared_ptr<lt::disk_observer> observer,
-                     std::function<void(const storage_error&)> handler, disk_job_flags_t) override;
+                     std::shared_ptr<lt::disk_observer> observer, BlockWriter::Handler handler,
+                     disk_job_flags_t) override {
+        if (observer) ++blocks_;  // only a block from a peer has one
+        return writer_.write(at(index), at(index)->locate(request), data, observer, std::move(handler));
+    }
     void async_hash(
         storage_index_t index, piece_index_t piece, lt::span<lt::sha256_hash> blocks, disk_job_flags_t flags,
         std::function<void(piece_index_t, const lt::sha1_hash&, const storage_error&)> handler) override;
@@ -111,6 +139,7 @@ class DiskIo final : public lt::disk_interface {
 
     void async_stop_torrent(storage_index_t index, std::function<void()> handler) override {
         checks_.leave(at(index).get());
+        close_to_stripes(*at(index));
         async_release_files(index, std::move(handler));
     }
 
@@ -122,12 +151,14 @@ class DiskIo final : public lt::disk_interface {
             storage_error error;
         };
         std::vector<std::string> paths(links.begin(), links.end());
+        close_to_stripes(*at(index));
         alone<Result>(
             at(index),
             [resume, paths = std::move(paths)](Storage& storage, Result& result) {
                 result.status = check_files(storage, resume, paths, result.error);
             },
             [this, torrent = at(index).get(), handler = std::move(handler)](const Result& result) {
+                if (!torrent->is_stripe()) torrent->shared = nullptr;
                 if ((result.status & ~lt::status_t::oversized_file) != lt::status_t::need_full_check)
                     return handler(result.status, result.error);
                 checks_.wait(torrent, [handler, result, guard = boost::asio::make_work_guard(network_)] {
@@ -150,6 +181,7 @@ class DiskIo final : public lt::disk_interface {
     void async_delete_files(storage_index_t index, lt::remove_flags_t what,
                             std::function<void(const storage_error&)> handler) override {
         cancel_hashes(at(index));
+        close_to_stripes(*at(index));
         alone<storage_error>(
             at(index), [what](Storage& storage, storage_error& error) { remove_files(storage, what, error); },
             [handler = std::move(handler)](const storage_error& error) { handler(error); });
@@ -163,6 +195,7 @@ class DiskIo final : public lt::disk_interface {
             lt::aux::vector<lt::download_priority_t, lt::file_index_t> choices;
             storage_error error;
         };
+        close_to_stripes(*at(index));
         alone<Result>(
             at(index),
             [choices = std::move(choices)](Storage& storage, Result& result) {
@@ -202,48 +235,42 @@ class DiskIo final : public lt::disk_interface {
     }
 
     /// Runs `work` on a thread for files while no other job of the torrent runs, then `report` on the network
-    /// thread.
+    /// thread. A stripe skips `work`, because the files belong to the whole torrent.
     template <typename Result, typename Work, typename Report>
     void alone(const SlotPointer& slot, Work work, Report report) {
         slot->gate.exclusive([this, slot, work = std::move(work), report = std::move(report)] {
-            on_file_thread<Result>(slot, work, report);
+            if (!slot->is_stripe()) cache_.drop(slot.get());
+            run_job<Result>(
+                files_, network_, slot,
+                [work, skip = slot->is_stripe()](Storage& storage, Result& result) {
+                    if (!skip) storage.exclusively([&] { work(storage, result); });
+                },
+                report);
         });
         // Those before it are not to wait for more of their kind.
         writer_.write_gathered();
     }
 
-    template <typename Result, typename Work, typename Report>
-    void on_file_thread(const SlotPointer& slot, Work work, Report report) {
-        // The guard keeps the network thread's loop alive until it has heard of the end.
-        files_.add([this, slot = slot, torrent = slot->torrent.lock(), work = std::move(work),
-                    report = std::move(report), guard = boost::asio::make_work_guard(network_)]() mutable {
-            auto result = std::make_shared<Result>();
-            work(*slot->storage, *result);
-            // Everything goes along: who keeps something here may be the last to let go of the torrent, and
-            // that belongs to the network thread.
-            boost::asio::post(network_, [slot = std::move(slot), torrent = std::move(torrent), result,
-                                         report = std::move(report)] {
-                report(*result);
-                slot->gate.finished();
-            });
-        });
+    static void close_to_stripes(const Slot& slot) {
+        if (slot.shared && !slot.is_stripe()) slot.shared->close();
     }
 
-    void gather(Write write);
-    void written(std::vector<Write>& writes);
+    void start_waiting_hashes(Slot& slot, piece_index_t piece);
+    /// Queues a job whose piece is completely written.
+    void queue_hash(Slot& slot, HashJob job);
     void hash(const SlotPointer& slot, HashJob job);
     void start_hash(const SlotPointer& slot, HashJob job);
     /// Those of the torrent that no thread has begun, and those that are still to come: its content goes.
     void cancel_hashes(const SlotPointer& slot);
     void give_up(std::vector<HashJob> jobs);
     static void hashed(const std::vector<HashJob>& jobs);
-    void read_by_thread(const SlotPointer& slot, std::int64_t offset, int bytes, char* block,
-                        std::function<void(lt::disk_buffer_holder, const storage_error&)> handler);
 
     lt::io_context& network_;
     const lt::settings_interface& settings_;
     std::shared_ptr<DiskTimes> times_;
-    BlockPool pool_;
+    SegmentCache cache_;
+    std::atomic<std::uint64_t> blocks_ = 0;
+    SlotPointer next_stripe_;
     OpenFiles open_files_;
     std::vector<SlotPointer> slots_;
     std::vector<std::size_t> unused_slots_;
@@ -251,113 +278,48 @@ class DiskIo final : public lt::disk_interface {
 
     // The threads last: they end before what they use.
     JobThreads files_;
+    BlockReader reader_;
     BlockWriter writer_;
     HashQueue hashes_;
 };
 
-void DiskIo::async_read(storage_index_t index, const lt::peer_request& request,
-                        std::function<void(lt::disk_buffer_holder, const storage_error&)> handler,
-                        disk_job_flags_t) {
-    const SlotPointer& slot = at(index);
-    const std::int64_t offset = slot->storage->offset_of(request.piece, request.start);
-    char* const block = pool_.allocate();
-    const std::span<char> out(block, static_cast<std::size_t>(request.length));
-    storage_error error;
-    const auto in_memory = slot->pending.read(offset, out);
-    const bool now = slot->gate.open() && in_memory != PendingBlocks::Coverage::kSome &&
-                     (in_memory == PendingBlocks::Coverage::kAll ||
-                      (slot->storage->read(offset, out, Storage::Wait::kNo, error) == Storage::Done::kYes &&
-                       slot->storage->untouched(offset, request.length, error)));
-    if (now) {
-        boost::asio::post(network_,
-                          [handler = std::move(handler),
-                           buffer = lt::disk_buffer_holder(pool_, block, request.length)]() mutable {
-                              handler(std::move(buffer), storage_error());
-                          });
-        return;
-    }
-    auto start = [this, slot, offset, bytes = request.length, block, handler = std::move(handler)] {
-        read_by_thread(slot, offset, bytes, block, handler);
-    };
-    if (in_memory == PendingBlocks::Coverage::kNone) return slot->gate.shared(std::move(start));
-    // Some of it is still on its way to the file: after that it can be read from there.
-    slot->gate.exclusive(std::move(start));
-    writer_.write_gathered();
-}
-
-void DiskIo::read_by_thread(const SlotPointer& slot, std::int64_t offset, int bytes, char* block,
-                            std::function<void(lt::disk_buffer_holder, const storage_error&)> handler) {
-    on_file_thread<storage_error>(
-        slot,
-        [offset, bytes, block](Storage& storage, storage_error& error) {
-            const std::span<char> out(block, static_cast<std::size_t>(bytes));
-            if (storage.read(offset, out, Storage::Wait::kYes, error) == Storage::Done::kYes)
-                storage.untouched(offset, bytes, error);
-        },
-        [this, bytes, block, handler = std::move(handler)](const storage_error& error) {
-            handler(lt::disk_buffer_holder(pool_, block, bytes), error);
+void DiskIo::share(const lt::torrent_handle& torrent,
+                   std::function<void(std::shared_ptr<SharedContent>)> opened) {
+    const auto found = std::find_if(slots_.begin(), slots_.end(),
+                                    [hash = torrent.info_hashes().v1](const SlotPointer& slot) {
+                                        return slot && slot->info_hash == hash;
+                                    });
+    if (found == slots_.end()) return opened(nullptr);
+    close_to_stripes(**found);
+    alone<int>(
+        *found, [](Storage&, int&) {},
+        [slot = *found, torrent, opened = std::move(opened)](int) {
+            // A job that waits behind this one would have closed the content, had it been open.
+            if (slot->gate.has_waiting_exclusive() || !torrent.in_session()) return opened(nullptr);
+            slot->shared =
+                std::make_shared<SharedContent>(slot->storage, torrent.torrent_file(),
+                                                torrent.status(lt::torrent_handle::query_pieces).pieces);
+            opened(slot->shared);
         });
-}
-
-bool DiskIo::async_write(storage_index_t index, const lt::peer_request& request, const char* data,
-                         std::shared_ptr<lt::disk_observer> observer,
-                         std::function<void(const storage_error&)> handler, disk_job_flags_t) {
-    const SlotPointer& slot = at(index);
-    Write write{slot,
-                request.piece,
-                slot->storage->offset_of(request.piece, request.start),
-                writer_.take(data, request.length),
-                request.length,
-                std::move(handler),
-                {}};
-    if (slot->gate.try_shared()) {
-        gather(std::move(write));
-    } else {
-        slot->gate.shared([this, write = std::move(write)] { gather(write); });
-    }
-    if (!writer_.full()) return false;
-    writer_.hold_back(observer);
-    return true;
-}
-
-void DiskIo::gather(Write write) {
-    write.slot->pending.add(write.offset, {write.block, static_cast<std::size_t>(write.bytes)});
-    ++write.slot->writing[write.piece];
-    writer_.add(std::move(write));
-}
-
-void DiskIo::written(std::vector<Write>& writes) {
-    for (Write& write : writes) {
-        Slot& slot = *write.slot;
-        slot.pending.remove(write.offset, write.block);
-        const auto count = slot.writing.find(write.piece);
-        if (--count->second == 0) {
-            slot.writing.erase(count);
-            const auto [first, last] = slot.hashes_waiting.equal_range(write.piece);
-            for (auto job = first; job != last; ++job) hashes_.add(std::move(job->second));
-            slot.hashes_waiting.erase(first, last);
-        }
-        write.handler(write.error);
-        slot.gate.finished();
-    }
-    writer_.release(writes);
 }
 
 void DiskIo::async_hash(
     storage_index_t index, piece_index_t piece, lt::span<lt::sha256_hash> blocks, disk_job_flags_t flags,
     std::function<void(piece_index_t, const lt::sha1_hash&, const storage_error&)> handler) {
     const SlotPointer& slot = at(index);
-    const lt::file_storage& files = slot->storage->files();
     HashJob job;
     job.storage = slot->storage;
-    job.piece = piece;
-    job.offset = slot->storage->offset_of(piece, 0);
-    job.v1_bytes = (flags & lt::disk_interface::v1_hash) ? files.piece_size(piece) : 0;
-    job.v2_bytes = blocks.empty() ? 0 : files.piece_size2(piece);
+    job.piece = slot->stripe.to_whole(piece);
+    job.offset = slot->storage->offset_of(job.piece, 0);
+    job.v1_bytes = (flags & lt::disk_interface::v1_hash) ? slot->storage->piece_size(job.piece) : 0;
+    job.v2_bytes = blocks.empty() ? 0 : slot->storage->files().piece_size2(piece);
     job.blocks = blocks;
     job.in_order = bool(flags & lt::disk_interface::sequential_access);
-    job.done = [handler = std::move(handler)](const HashJob& done) {
-        handler(done.piece, done.digest, done.error);
+    job.done = [this, &slot = *slot, piece, handler = std::move(handler)](const HashJob& done) {
+        // What is cached need not be what the other session has written and verified.
+        if (slot.shared && done.segments.empty())
+            cache_.drop(&slot, done.offset, done.offset + done.v1_bytes);
+        handler(piece, done.digest, slot.reported(done.error));
     };
     hash(slot, std::move(job));
 }
@@ -398,10 +360,37 @@ void DiskIo::start_hash(const SlotPointer& slot, HashJob job) {
         jobs.push_back(std::move(job));
         return give_up(std::move(jobs));
     }
-    if (!slot->writing.contains(job.piece)) return hashes_.add(std::move(job));
+    if (!slot->writing.contains(job.piece)) return queue_hash(*slot, std::move(job));
     const piece_index_t piece = job.piece;
     slot->hashes_waiting.emplace(piece, std::move(job));
     writer_.write_gathered();
+}
+
+void DiskIo::start_waiting_hashes(Slot& slot, piece_index_t piece) {
+    const auto [first, last] = slot.hashes_waiting.equal_range(piece);
+    for (auto job = first; job != last; ++job) queue_hash(slot, std::move(job->second));
+    slot.hashes_waiting.erase(first, last);
+}
+
+void DiskIo::queue_hash(Slot& slot, HashJob job) {
+    if (slot.shared && slot.shared->verified(job.piece)) {
+        job.digest = slot.shared->info().hash_for_piece(job.piece);
+        return boost::asio::post(network_, [job = std::move(job)] { job.done(job); });
+    }
+    if (slot.shared)
+        job.conclude = [&shared = *slot.shared, writer = slot.writer()](HashJob& done) {
+            shared.conclude(done, writer);
+        };
+    const bool from_memory =
+        !job.in_order && !cache_.exhausted() && job.offset == slot.storage->offset_of(job.piece, 0);
+    for (std::int64_t at = 0; from_memory && at < std::max(job.v1_bytes, job.v2_bytes); at += kSegment) {
+        Segment::Pointer segment = cache_.find(&slot, job.offset + at);
+        const bool fresh = segment && !segment->from_files &&
+                           segment->has(segment->offset(), segment->size()) &&
+                           !std::exchange(segment->hashed, true);
+        job.segments.push_back(fresh ? std::move(segment) : nullptr);
+    }
+    hashes_.add(std::move(job));
 }
 
 void DiskIo::cancel_hashes(const SlotPointer& slot) {
@@ -422,11 +411,33 @@ void DiskIo::hashed(const std::vector<HashJob>& jobs) {
     for (const HashJob& job : jobs) job.done(job);
 }
 
+class DiskTicker final : public lt::plugin {
+  public:
+    explicit DiskTicker(std::shared_ptr<Disk*> disk) : disk_(std::move(disk)) {}
+    lt::feature_flags_t implemented_features() override { return tick_feature; }
+    void on_tick() override { (*disk_)->tick(); }
+
+  private:
+    std::shared_ptr<Disk*> disk_;
+};
+
 }  // namespace
 
-std::unique_ptr<lt::disk_interface> make_disk_io(lt::io_context& network,
-                                                 const lt::settings_interface& settings, lt::counters&,
-                                                 std::shared_ptr<DiskTimes> times) {
+std::shared_ptr<Disk*> use_disk_io(lt::session_params& params, std::shared_ptr<DiskTimes> times) {
+    auto where = std::make_shared<Disk*>();
+    params.disk_io_constructor = [where, times = std::move(times)](lt::io_context& network,
+                                                                   const lt::settings_interface& settings,
+                                                                   lt::counters& counters) {
+        auto disk = make_disk_io(network, settings, counters, times);
+        *where = disk.get();
+        return disk;
+    };
+    params.extensions.push_back(std::make_shared<DiskTicker>(where));
+    return where;
+}
+
+std::unique_ptr<Disk> make_disk_io(lt::io_context& network, const lt::settings_interface& settings,
+                                   lt::counters&, std::shared_ptr<DiskTimes> times) {
     return std::make_unique<DiskIo>(network, settings, std::move(times));
 }
 

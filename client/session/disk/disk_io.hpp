@@ -1,5 +1,8 @@
 #pragma once
 
+#include <atomic>
+#include <cstdint>
+#include <functional>
 #include <libtorrent/disk_interface.hpp>
 #include <libtorrent/fwd.hpp>
 #include <libtorrent/io_context.hpp>
@@ -10,19 +13,40 @@
 
 namespace shoal::client::disk {
 
+class SharedContent;
+struct Stripe;
+
 /// As a torrent's storage mode, this makes every write to its files fail with EROFS. The mode is the only
 /// setting that libtorrent passes through to the disk, and this disk never preallocates.
 inline constexpr lt::storage_mode_t kReadOnly = lt::storage_mode_allocate;
 
-/// For lt::session_params::disk_io_constructor, with the counters that it fills. How it differs from
-/// libtorrent's own:
-/// - blocks in the page cache are read on the network thread, without a thread in between (RWF_NOWAIT);
-/// - received blocks are gathered and written many at a time, with one call a run;
-/// - pieces are read back and hashed up to sixteen side by side (hashing);
-/// - no file is mapped: the process's memory is the blocks that are on their way, which are bounded
-///   (max_queued_disk_bytes), and a buffer a hashing thread.
-std::unique_ptr<lt::disk_interface> make_disk_io(lt::io_context& network,
-                                                 const lt::settings_interface& settings,
-                                                 lt::counters& counters, std::shared_ptr<DiskTimes> times);
+/// libtorrent's disk interface, with the functions that stripes need. Belongs to the network thread.
+///
+/// A received block is copied once, into a SegmentCache, and is written, hashed and forwarded from there.
+/// Other blocks are read in segments of 256 KiB. Memory is bounded by that cache, by max_queued_disk_bytes
+/// and by one buffer for each hashing thread.
+class Disk : public lt::disk_interface {
+  public:
+    /// Call this once a second, to free memory that is no longer used.
+    virtual void tick() = 0;
+    /// Returns a number that grows with each block that is received or sent. For any thread.
+    [[nodiscard]] virtual std::uint64_t blocks() const = 0;
+
+    /// Opens a torrent's files to stripes, once its pending jobs have ended. Pausing, checking or removing
+    /// the torrent closes them again, and so does a new choice of files.
+    /// @param opened  gets null if the torrent is gone
+    virtual void share(const lt::torrent_handle& torrent,
+                       std::function<void(std::shared_ptr<SharedContent>)> opened) = 0;
+    /// Makes the torrent that is added next with this info-hash a stripe of `content`.
+    virtual void expect_stripe(const lt::sha1_hash& info_hash, std::shared_ptr<SharedContent> content,
+                               const Stripe& stripe) = 0;
+};
+
+std::unique_ptr<Disk> make_disk_io(lt::io_context& network, const lt::settings_interface& settings,
+                                   lt::counters& counters, std::shared_ptr<DiskTimes> times);
+
+/// Gives a new session such a disk.
+/// @return where that disk can be found, from the session's construction until its end
+std::shared_ptr<Disk*> use_disk_io(lt::session_params& params, std::shared_ptr<DiskTimes> times);
 
 }  // namespace shoal::client::disk

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 #include <vector>
 
@@ -18,21 +19,18 @@ using hashing::kBlockBytes;
 using hashing::KernelChoice;
 using hashing::kMaxLanes;
 
-constexpr auto kBlock = static_cast<std::int64_t>(kBlockBytes);
 /// All pieces' buffers together: stays in a core's second-level cache between the read and the hash.
 constexpr std::size_t kStepBytes = kMaxLanes * kBlockBytes;
+static_assert(kStepBytes <= kSegment, "a step must lie within one segment");
 static_assert(sizeof(lt::sha256_hash) == 32 && sizeof(lt::sha1_hash) == 20);
 
 class Batch {
   public:
     explicit Batch(std::span<HashJob> jobs)
         : jobs_(jobs),
-          step_(kStepBytes / jobs.size() / kBlockBytes * kBlockBytes),
-          buffer_(hashing::make_aligned_buffer(kStepBytes)),
+          step_(std::bit_floor(kStepBytes / jobs.size())),
           v1_bytes_(jobs.front().v1_bytes),
-          hasher_(KernelChoice::measured(Algorithm::kSha1).best(jobs.size())) {
-        for (std::size_t i = 0; i < jobs_.size(); ++i) lanes_[i] = buffer_.get() + i * step_;
-    }
+          hasher_(KernelChoice::measured(Algorithm::kSha1).best(jobs.size())) {}
 
     void run() {
         std::int64_t bytes = v1_bytes_;
@@ -52,6 +50,13 @@ class Batch {
   private:
     void read(std::size_t index, std::int64_t done, std::int64_t part) {
         HashJob& job = jobs_[index];
+        const auto in_piece = static_cast<std::size_t>(done / kSegment);
+        if (in_piece < job.segments.size() && job.segments[in_piece]) {
+            lanes_[index] = reinterpret_cast<std::byte*>(job.segments[in_piece]->data(job.offset + done));
+            return;
+        }
+        if (!buffer_) buffer_ = hashing::make_aligned_buffer(kStepBytes);
+        lanes_[index] = buffer_.get() + index * step_;
         const std::int64_t here = std::min(part, std::max(job.v1_bytes, job.v2_bytes) - done);
         if (here <= 0 || job.error) return;
         job.storage->read(job.offset + done,

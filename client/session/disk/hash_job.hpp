@@ -8,12 +8,15 @@
 #include <libtorrent/units.hpp>
 #include <memory>
 #include <span>
+#include <vector>
+
+#include "client/session/disk/segment.hpp"
 
 namespace shoal::client::disk {
 
 class Storage;
 
-/// One piece to be read back and hashed.
+/// One piece to be hashed.
 struct HashJob {
     std::shared_ptr<Storage> storage;
     lt::piece_index_t piece{0};
@@ -22,7 +25,12 @@ struct HashJob {
     std::int64_t v2_bytes = 0;         ///< 0: no SHA-256; otherwise the piece without its padding
     lt::span<lt::sha256_hash> blocks;  ///< receives the SHA-256 of each block of the v2 bytes
     bool in_order = false;             ///< part of a check of everything: neighbours follow
-    lt::sha1_hash digest;              ///< the result; with an error it is all zeros, as `blocks` are
+    std::vector<Segment::Pointer>
+        segments;  ///< of the piece, in order; a null or missing one is read from the files
+    std::function<void(HashJob&)>
+        conclude;  ///< may be empty; is called on the hashing thread with the result
+
+    lt::sha1_hash digest;  ///< the result; with an error it is all zeros, as `blocks` are
     lt::storage_error error;
     std::function<void(const HashJob&)> done;  ///< for the network thread
 

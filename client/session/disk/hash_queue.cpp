@@ -52,6 +52,8 @@ void HashQueue::run() {
         if (jobs.empty()) return;
         const auto start = std::chrono::steady_clock::now();
         hash_side_by_side(jobs);
+        for (HashJob& job : jobs)
+            if (job.conclude) job.conclude(job);
         times_.count(std::chrono::steady_clock::now() - start, jobs.size());
         finished_(std::move(jobs));
     }

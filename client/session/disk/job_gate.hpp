@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <list>
 
@@ -23,6 +24,10 @@ class JobGate {
 
     /// Would a shared job start at once?
     [[nodiscard]] bool open() const { return waiting_.empty() && !exclusive_runs_; }
+    [[nodiscard]] bool has_waiting_exclusive() const {
+        return std::any_of(waiting_.begin(), waiting_.end(),
+                           [](const Waiting& job) { return job.exclusive; });
+    }
     [[nodiscard]] bool idle() const { return running_ == 0 && waiting_.empty(); }
 
   private:

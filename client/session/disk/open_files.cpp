@@ -4,7 +4,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <filesystem>
 #include <limits>
 #include <system_error>
@@ -35,6 +37,18 @@ int open_for_writing(const std::string& path, std::int64_t size, mode_t permissi
 
 }  // namespace
 
+std::span<iovec> consume(std::span<iovec> parts, std::int64_t bytes) {
+    while (bytes > 0) {
+        iovec& part = parts.front();
+        const auto size = std::min(bytes, static_cast<std::int64_t>(part.iov_len));
+        part.iov_base = static_cast<char*>(part.iov_base) + size;
+        part.iov_len -= static_cast<std::size_t>(size);
+        bytes -= size;
+        if (part.iov_len == 0) parts = parts.subspan(1);
+    }
+    return parts;
+}
+
 std::error_code create_parents(const std::string& path) {
     std::error_code error;
     std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
@@ -53,6 +67,28 @@ OpenFile::Stamp OpenFile::stamp() const {
 
 bool OpenFile::as_opened() const {
     return stamp() == opened_;
+}
+
+int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const {
+    // An ordinary write is the cheapest, but it would have to wait for the one in progress.
+    if (writers_ > 0) {
+        std::call_once(map_once_, [this] { mapping_.emplace(descriptor_, opened_.size); });
+        if (mapping_->write(offset, parts, bytes)) return 0;
+    }
+    ++writers_;
+    int reason = 0;
+    while (!parts.empty() && reason == 0) {
+        const ssize_t put = ::pwritev(descriptor_, parts.data(),
+                                      static_cast<int>(std::min<std::size_t>(parts.size(), IOV_MAX)), offset);
+        if (put > 0) {
+            parts = consume(parts, put);
+            offset += put;
+        } else if (put == 0 || errno != EINTR) {
+            reason = put == 0 ? ENOSPC : errno;
+        }
+    }
+    --writers_;
+    return reason;
 }
 
 OpenFile::~OpenFile() {

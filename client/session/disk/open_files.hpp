@@ -2,18 +2,26 @@
 
 #include <sys/types.h>
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <list>
 #include <map>
 #include <memory>
+#include <mutex>
+#include <optional>
+#include <span>
 #include <string>
 #include <system_error>
 #include <utility>
 
+#include "client/session/disk/writable_mapping.hpp"
 #include "common/base/mutex.hpp"
 
 namespace shoal::client::disk {
+
+/// Returns what is left of `parts` after their first `bytes`.
+std::span<iovec> consume(std::span<iovec> parts, std::int64_t bytes);
 
 /// Creates the missing directories above `path`.
 std::error_code create_parents(const std::string& path);
@@ -30,6 +38,9 @@ class OpenFile {
     [[nodiscard]] bool writable() const { return writable_; }
     /// Has it the size and the time of modification that it was opened with?
     [[nodiscard]] bool as_opened() const;
+    /// Writes all of `parts`, which it may change. For any thread.
+    /// @return 0, or errno
+    int write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const;
 
   private:
     struct Stamp {
@@ -42,6 +53,9 @@ class OpenFile {
     int descriptor_;
     bool writable_;
     Stamp opened_;
+    mutable std::atomic<int> writers_ = 0;  ///< threads in an ordinary write
+    mutable std::once_flag map_once_;
+    mutable std::optional<WritableMapping> mapping_;
 };
 
 /// The files that all torrents of a session have open: at most so many, the one used longest ago closed

@@ -29,18 +29,6 @@ std::size_t take(std::span<iovec> parts, std::int64_t bytes, iovec* out, std::si
     return count;
 }
 
-std::span<iovec> consume(std::span<iovec> parts, std::int64_t bytes) {
-    while (bytes > 0) {
-        iovec& part = parts.front();
-        const auto size = std::min(bytes, static_cast<std::int64_t>(part.iov_len));
-        part.iov_base = static_cast<char*>(part.iov_base) + size;
-        part.iov_len -= static_cast<std::size_t>(size);
-        bytes -= size;
-        if (part.iov_len == 0) parts = parts.subspan(1);
-    }
-    return parts;
-}
-
 }  // namespace
 
 void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::operation_t operation) {
@@ -51,17 +39,41 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
     : files_(params.files),
       renamed_(params.mapped_files ? std::make_unique<lt::file_storage>(*params.mapped_files) : nullptr),
       open_files_(open_files),
+      piece_length_(params.files.piece_length()),
+      total_size_(params.files.total_size()),
       read_only_(params.mode == kReadOnly),
       folder_(params.path),
       parts_name_(fmt::format(".{}.parts", hex(params.info_hash.to_string()))),
       choices_(params.priorities) {}
 
-Storage::~Storage() {
-    close_files();
+void Storage::exclusively(const std::function<void()>& job) {
+    const Lock first(turnstile_);
+    const std::unique_lock alone(in_use_);
+    exclusive_ = true;
+    job();
+    exclusive_ = false;
+}
+
+std::shared_lock<std::shared_mutex> Storage::enter(lt::storage_error& error) const {
+    const Lock after_exclusive_jobs(turnstile_);
+    std::shared_lock lock(in_use_);
+    if (retired_) fail(error, ECANCELED, lt::file_index_t(0), lt::operation_t::file_open);
+    return lock;
+}
+
+void Storage::retire() {
+    exclusively([this] {
+        retired_ = true;
+        close_files();
+    });
+}
+
+int Storage::piece_size(lt::piece_index_t piece) const {
+    return static_cast<int>(std::min<std::int64_t>(piece_length_, total_size_ - offset_of(piece, 0)));
 }
 
 std::int64_t Storage::offset_of(lt::piece_index_t piece, int start) const {
-    return std::int64_t{static_cast<int>(piece)} * files_.piece_length() + start;
+    return std::int64_t{static_cast<int>(piece)} * piece_length_ + start;
 }
 
 void Storage::for_each_extent(std::int64_t offset, std::int64_t bytes,
@@ -138,6 +150,9 @@ OpenFiles::File Storage::open_parts(lt::file_index_t file, bool for_writing, lt:
 }
 
 Storage::Done Storage::read(std::int64_t offset, std::span<char> out, Wait wait, lt::storage_error& error) {
+    if (wait == Wait::kNo && exclusive_) return Done::kWouldWait;
+    const auto lock = enter(error);
+    if (retired_) return Done::kFailed;
     Done done = Done::kYes;
     for_each_extent(offset, static_cast<std::int64_t>(out.size()), [&](const Extent& extent) {
         done = read_extent(extent, out.data() + (extent.in_torrent - offset), wait, error);
@@ -179,6 +194,8 @@ Storage::Done Storage::read_extent(const Extent& extent, char* out, Wait wait, l
 }
 
 bool Storage::untouched(std::int64_t offset, std::int64_t bytes, lt::storage_error& error) const {
+    const auto lock = enter(error);
+    if (retired_) return false;
     for_each_extent(offset, bytes, [&](const Extent& extent) {
         const OpenFiles::File file = open_files_.find(this, static_cast<int>(extent.file), false);
         const bool theirs = file && !file->writable() && !file->as_opened();
@@ -193,6 +210,8 @@ bool Storage::untouched(std::int64_t offset, std::int64_t bytes, lt::storage_err
 
 void Storage::write(std::int64_t offset, std::span<const iovec> parts, std::int64_t bytes,
                     lt::storage_error& error) {
+    const auto lock = enter(error);
+    if (retired_) return;
     written_ = true;
     std::vector<iovec> rest(parts.begin(), parts.end());
     std::span<iovec> left(rest);
@@ -208,20 +227,11 @@ void Storage::write_extent(const Extent& extent, std::span<iovec> parts, lt::sto
     const OpenFiles::File file =
         to_parts ? open_parts(extent.file, true, error) : open(extent.file, true, error);
     if (!file) return;
-    std::int64_t at = to_parts ? extent.in_torrent : extent.in_file;
+    const std::int64_t at = to_parts ? extent.in_torrent : extent.in_file;
     std::vector<iovec> here(parts.size());
     here.resize(take(parts, extent.bytes, here.data(), here.size()));
-    std::span<iovec> rest(here);
-    std::int64_t left = extent.bytes;
-    while (left > 0) {
-        const int count = static_cast<int>(std::min<std::size_t>(rest.size(), IOV_MAX));
-        const ssize_t put = ::pwritev(file->descriptor(), rest.data(), count, at);
-        if (put < 0 && errno == EINTR) continue;
-        if (put <= 0) return fail(error, put < 0 ? errno : ENOSPC, extent.file, lt::operation_t::file_write);
-        rest = consume(rest, put);
-        at += put;
-        left -= put;
-    }
+    if (const int reason = file->write(at, here, extent.bytes))
+        fail(error, reason, extent.file, lt::operation_t::file_write);
 }
 
 void Storage::will_read(std::int64_t offset, std::int64_t bytes) {

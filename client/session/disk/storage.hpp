@@ -10,6 +10,7 @@
 #include <libtorrent/file_storage.hpp>
 #include <libtorrent/storage_defs.hpp>
 #include <memory>
+#include <shared_mutex>
 #include <span>
 #include <string>
 #include <vector>
@@ -24,7 +25,7 @@ void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::opera
 using FileChoices = lt::aux::vector<lt::download_priority_t, lt::file_index_t>;
 
 /// The content of one torrent in its files. Offsets are bytes from the torrent's start. read() and write()
-/// may be called by several threads at once, the others only while nothing else runs (see JobGate).
+/// may be called by several threads at once, the others only through exclusively().
 ///
 /// What belongs to files that are not wanted, but comes with a piece of a wanted one, goes into one sparse
 /// file beside the content, `.INFOHASH.parts`, at the place that it has in the torrent.
@@ -36,10 +37,16 @@ class Storage {
     Storage(const lt::storage_params& params, OpenFiles& open_files);
     Storage(const Storage&) = delete;
     Storage& operator=(const Storage&) = delete;
-    ~Storage();
+
+    /// Runs `job` while nothing reads or writes. A JobGate orders the jobs of one session only, and stripes
+    /// use this storage from other sessions.
+    void exclusively(const std::function<void()>& job);
+    /// Closes the files for good, before the torrent and its session end. Later reads and writes fail.
+    void retire();
 
     [[nodiscard]] const lt::file_storage& files() const { return renamed_ ? *renamed_ : files_; }
     [[nodiscard]] std::int64_t offset_of(lt::piece_index_t piece, int start) const;
+    [[nodiscard]] int piece_size(lt::piece_index_t piece) const;
 
     /// Fills `out`. With Wait::kNo only from the page cache (kWouldWait otherwise).
     Done read(std::int64_t offset, std::span<char> out, Wait wait, lt::storage_error& error);
@@ -86,13 +93,21 @@ class Storage {
     /// Calls `visit` for each file in the range until it returns false.
     void for_each_extent(std::int64_t offset, std::int64_t bytes,
                          const std::function<bool(const Extent&)>& visit) const;
+    /// Waits for exclusive jobs, and keeps further ones out. Sets `error` if the storage is retired.
+    std::shared_lock<std::shared_mutex> enter(lt::storage_error& error) const;
     Done read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error);
     void write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
 
     const lt::file_storage& files_;
     std::unique_ptr<lt::file_storage> renamed_;
     OpenFiles& open_files_;
+    const int piece_length_;
+    const std::int64_t total_size_;
     const bool read_only_;
+    mutable std::shared_mutex in_use_;
+    mutable Mutex turnstile_;  ///< without it, overlapping reads would keep an exclusive job out forever
+    std::atomic<bool> exclusive_ = false;
+    bool retired_ = false;
     std::string folder_;
     std::string parts_name_;
     FileChoices choices_;

@@ -59,7 +59,10 @@ policy::PeerId EqualSlots::add(const Connection& connection, std::uint8_t messag
     const policy::PeerId peer = next_++;
     peers_.emplace(peer, Peer{connection, message_id});
     suppliers_.joined(peer, message_id != 0);
-    if (message_id != 0) batches_.add(peer, connection);
+    if (message_id == 0) return peer;
+    batches_.add(peer, connection);
+    if (lt::tcp::socket* const socket = internals::tcp_socket(connection))
+        limit_receive_buffer(socket->native_handle());
     return peer;
 }
 

@@ -24,15 +24,20 @@ bool is_indexed(const std::filesystem::path& folder) {
 
 }  // namespace
 
-CertificateLookup::CertificateLookup() {
+CertificateLookup::CertificateLookup(bool needed) {
     const char* const folder = std::getenv(X509_get_default_cert_dir_env());
-    set_ = std::getenv(X509_get_default_cert_file_env()) == nullptr &&
-           is_indexed(folder == nullptr ? X509_get_default_cert_dir() : folder);
+    if (const char* const file = std::getenv(X509_get_default_cert_file_env())) users_file_ = file;
+    set_ = !needed || (!users_file_ && is_indexed(folder == nullptr ? X509_get_default_cert_dir() : folder));
     if (set_) setenv(X509_get_default_cert_file_env(), "/dev/null", 1);
 }
 
 CertificateLookup::~CertificateLookup() {
-    if (set_) unsetenv(X509_get_default_cert_file_env());
+    if (!set_) return;
+    if (users_file_) {
+        setenv(X509_get_default_cert_file_env(), users_file_->c_str(), 1);
+    } else {
+        unsetenv(X509_get_default_cert_file_env());
+    }
 }
 
 }  // namespace shoal::client

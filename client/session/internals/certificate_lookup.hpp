@@ -1,5 +1,8 @@
 #pragma once
 
+#include <optional>
+#include <string>
+
 /// Inside client/session only: how a new session finds the certificate authorities that it trusts.
 namespace shoal::client {
 
@@ -11,13 +14,15 @@ namespace shoal::client {
 /// openssl-rehash). It sets that variable meanwhile: no other thread may read the environment.
 class CertificateLookup {
   public:
-    CertificateLookup();
+    /// @param needed  false for sessions that contact no server: they get no file in any case
+    explicit CertificateLookup(bool needed = true);
     CertificateLookup(const CertificateLookup&) = delete;
     CertificateLookup& operator=(const CertificateLookup&) = delete;
     ~CertificateLookup();
 
   private:
     bool set_;
+    std::optional<std::string> users_file_;
 };
 
 }  // namespace shoal::client

@@ -87,12 +87,7 @@ void KnownSupplier::on_files_checked() {
 void KnownSupplier::dial_now(const lt::tcp::endpoint& peer) {
     torrent_.connect_peer(peer, lt::peer_info::resume_data, {});
     guess_ = peer;
-    // libtorrent dials once a second, when a tracker answers, and when a torrent is resumed. on_pause() keeps
-    // the pause from doing anything.
-    dials_now_ = true;
-    torrent_.pause();
-    torrent_.resume();
-    dials_now_ = false;
+    dial(torrent_);
 }
 
 void KnownSupplier::on_add_peer(const lt::tcp::endpoint& peer, lt::peer_source_flags_t,

@@ -13,6 +13,8 @@
 #include <optional>
 #include <string>
 
+#include "client/session/wire/dial_now.hpp"
+
 namespace shoal::client {
 
 /// What the small torrents of a session know of each other. On libtorrent's network thread alone.
@@ -31,7 +33,7 @@ struct SmallTorrents {
 ///
 /// A dial tells the peer the info-hash. So both torrents must have the same tracker, and neither may be
 /// private (BEP 27). A peer that does not have the torrent is forgotten until somebody names it.
-class KnownSupplier : public libtorrent::torrent_plugin, public std::enable_shared_from_this<KnownSupplier> {
+class KnownSupplier : public DialNow, public std::enable_shared_from_this<KnownSupplier> {
   public:
     static constexpr std::int64_t kSmall = 32 << 20;  ///< bytes
     /// So many torrents keep the link busy while others wait for their announces.
@@ -52,7 +54,6 @@ class KnownSupplier : public libtorrent::torrent_plugin, public std::enable_shar
     void on_piece_pass(libtorrent::piece_index_t piece) override;
     void on_add_peer(const libtorrent::tcp::endpoint& peer, libtorrent::peer_source_flags_t source,
                      libtorrent::add_peer_flags_t flags) override;
-    bool on_pause() override { return dials_now_; }
     std::shared_ptr<libtorrent::peer_plugin> new_connection(
         const libtorrent::peer_connection_handle& connection) override;
 
@@ -71,7 +72,6 @@ class KnownSupplier : public libtorrent::torrent_plugin, public std::enable_shar
     std::optional<libtorrent::tcp::endpoint> sender_;  ///< of the last block, of the peers that were dialled
     std::optional<libtorrent::tcp::endpoint> guess_;   ///< until it has answered, or somebody names it
     bool downloading_ = false;
-    bool dials_now_ = false;
 };
 
 }  // namespace shoal::client

@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 #include <future>
+#include <libtorrent/error_code.hpp>
 #include <libtorrent/session_handle.hpp>
 #include <type_traits>
 #include <utility>
@@ -19,6 +20,16 @@ std::invoke_result_t<Work> on_network_thread(libtorrent::session_handle session,
     // Inside a lambda: Asio would take the task for a request to make the future itself.
     boost::asio::post(session.get_context(), [task = std::move(task)]() mutable { task(); });
     return result.get();
+}
+
+/// Runs `work`, unless or until it meets a torrent that another thread has removed.
+template <class Work>
+void unless_removed(Work work) {
+    try {
+        work();
+    } catch (const libtorrent::system_error& error) {
+        if (error.code() != libtorrent::errors::invalid_torrent_handle) throw;
+    }
 }
 
 }  // namespace shoal::client

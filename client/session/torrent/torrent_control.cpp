@@ -54,8 +54,9 @@ void add_answer(TrackerDetail& tracker, const lt::announce_infohash& from) {
 }  // namespace
 
 int native_rate(std::uint64_t bytes_per_second) {
-    constexpr auto kMost = static_cast<std::uint64_t>(std::numeric_limits<int>::max());
-    return bytes_per_second >= kMost ? 0 : static_cast<int>(bytes_per_second);
+    // libtorrent takes INT_MAX for no limit. One session that stays below it also keeps any higher limit.
+    constexpr std::uint64_t kMax = std::numeric_limits<int>::max() - 1;
+    return static_cast<int>(std::min(bytes_per_second, kMax));
 }
 
 std::vector<lt::file_index_t> content_files(const lt::file_storage& files) {

@@ -13,7 +13,7 @@
 /// Between libtorrent's types and ours; only for the sources of this folder.
 namespace shoal::client {
 
-/// libtorrent counts in 32 bits: 2 GB/s and more is the same as no limit (0) to it.
+/// libtorrent counts in 32 bits: a higher limit becomes 2.1 GB/s.
 int native_rate(std::uint64_t bytes_per_second);
 /// libtorrent counts padding as files, also where it inserts it itself (BEP 52); `choices` leave it out.
 std::vector<lt::download_priority_t> file_priorities(const lt::file_storage& files,

@@ -14,11 +14,6 @@ namespace {
 
 using info = lt::peer_info;
 
-/// libtorrent says 0 or less for no limit.
-std::uint64_t limit_of(int bytes_per_second) {
-    return static_cast<std::uint64_t>(std::max(0, bytes_per_second));
-}
-
 TorrentStatus::State state_of(const lt::torrent_status& status) {
     switch (status.state) {
         case lt::torrent_status::downloading_metadata:
@@ -88,8 +83,6 @@ TorrentStatus status_of(const lt::torrent_handle& torrent) {
     status.peers_known = from.list_peers;
     if (from.num_incomplete >= 0) status.tracker_leechers = from.num_incomplete;
     if (from.num_complete >= 0) status.tracker_seeds = from.num_complete;
-    status.limits_down.torrent = limit_of(torrent.download_limit());
-    status.limits_up.torrent = limit_of(torrent.upload_limit());
     count_peers(torrent, status);
     return status;
 }

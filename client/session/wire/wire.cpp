@@ -24,7 +24,7 @@ template <typename Integer>
 Integer get(std::string_view bytes) {
     Integer value = 0;
     for (const char byte : bytes.substr(0, sizeof(Integer)))
-        value = value << 8 | static_cast<std::uint8_t>(byte);
+        value = static_cast<Integer>(value << 8 | static_cast<std::uint8_t>(byte));
     return value;
 }
 
@@ -110,6 +110,20 @@ std::optional<std::vector<policy::OriginId>> parse_origins(std::string_view body
     for (std::size_t at = 0; at < body.size(); at += kSize)
         ids.push_back(get<policy::OriginId>(body.substr(at)));
     return ids;
+}
+
+std::string stripes(std::uint8_t id, const StripeOffer& offer) {
+    std::string body{kExtended, static_cast<char>(id), offer.complete};
+    for (const std::uint16_t port : offer.ports) put(body, port);
+    return framed(body);
+}
+
+std::optional<StripeOffer> parse_stripes(std::string_view body) {
+    if (body.size() < 5 || body.size() % 2 == 0) return std::nullopt;
+    StripeOffer offer{body[0] != 0, {}};
+    for (std::size_t at = 1; at < body.size(); at += 2)
+        offer.ports.push_back(get<std::uint16_t>(body.substr(at)));
+    return offer;
 }
 
 }  // namespace shoal::client::wire

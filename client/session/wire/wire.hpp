@@ -35,6 +35,15 @@ std::string origins(std::uint8_t id, const std::vector<policy::OriginId>& ids);
 /// The body of origins(); nothing where it is not a whole number of ids.
 std::optional<std::vector<policy::OriginId>> parse_origins(std::string_view body);
 
+/// A host's stripes of a torrent.
+struct StripeOffer {
+    bool complete = false;             ///< the host has the whole torrent
+    std::vector<std::uint16_t> ports;  ///< one for each stripe
+};
+std::string stripes(std::uint8_t id, const StripeOffer& offer);
+/// The body of stripes(); nothing unless it has at least two whole ports.
+std::optional<StripeOffer> parse_stripes(std::string_view body);
+
 inline constexpr std::string_view kHandshakeKey = "shoal";
 inline constexpr std::string_view kRationKey = "ration";
 inline constexpr std::string_view kRackKey = "rack";
@@ -48,5 +57,8 @@ inline constexpr std::string_view kImportMessage = "shoal_import";
 inline constexpr std::uint8_t kImportId = 31;
 inline constexpr std::string_view kItemMessage = "shoal_item";
 inline constexpr std::uint8_t kItemId = 29;
+inline constexpr std::string_view kStripesMessage = "shoal_stripes";
+inline constexpr std::uint8_t kStripesId = 32;
+inline constexpr std::string_view kStripeHostKey = "shoal_host";
 
 }  // namespace shoal::client::wire

@@ -5,7 +5,6 @@
 
 #include "client/session/disk/check_line.hpp"
 #include "client/session/disk/job_gate.hpp"
-#include "client/session/disk/pending_blocks.hpp"
 
 namespace shoal::client::disk {
 namespace {
@@ -50,45 +49,6 @@ TEST_F(JobGateTest, ExclusiveJobsRunOneByOne) {
     EXPECT_EQ(log_, "XY");
     gate_.finished();
     EXPECT_TRUE(gate_.idle());
-}
-
-class PendingBlocksTest : public ::testing::Test {
-  protected:
-    PendingBlocks::Coverage read(std::int64_t offset, std::size_t bytes) {
-        out_.assign(bytes, '?');
-        return blocks_.read(offset, out_);
-    }
-    PendingBlocks blocks_;
-    std::string out_;
-    std::string first_ = "abcd";
-    std::string second_ = "efgh";
-};
-
-TEST_F(PendingBlocksTest, AReadMayCrossBlocks) {
-    blocks_.add(100, first_);
-    blocks_.add(104, second_);
-    EXPECT_EQ(read(102, 4), PendingBlocks::Coverage::kAll);
-    EXPECT_EQ(out_, "cdef");
-    EXPECT_EQ(read(104, 4), PendingBlocks::Coverage::kAll);
-    EXPECT_EQ(out_, "efgh");
-}
-
-TEST_F(PendingBlocksTest, TellsSomeFromNone) {
-    blocks_.add(100, first_);
-    EXPECT_EQ(read(98, 4), PendingBlocks::Coverage::kSome);
-    EXPECT_EQ(read(102, 4), PendingBlocks::Coverage::kSome);
-    EXPECT_EQ(read(96, 4), PendingBlocks::Coverage::kNone);
-    EXPECT_EQ(read(104, 4), PendingBlocks::Coverage::kNone);
-}
-
-TEST_F(PendingBlocksTest, TheNewerBlockCountsAndStaysWhenTheOlderOneIsWritten) {
-    blocks_.add(0, first_);
-    blocks_.add(0, second_);
-    blocks_.remove(0, first_.data());
-    EXPECT_EQ(read(0, 4), PendingBlocks::Coverage::kAll);
-    EXPECT_EQ(out_, "efgh");
-    blocks_.remove(0, second_.data());
-    EXPECT_TRUE(blocks_.empty());
 }
 
 /// Checks that have two pieces under way as soon as they have begun, of which three are enough.

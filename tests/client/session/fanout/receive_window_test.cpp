@@ -72,6 +72,24 @@ TEST_F(NearSupplier, GetsAllOfTheDepthWhenTheOthersHaveLeft) {
     EXPECT_EQ(limit(), 8 * kBlock);
 }
 
+TEST_F(NearSupplier, GetsASmallReceiveBufferThatTheKernelNoLongerEnlarges) {
+    const auto locked = [this] {
+        int locks = 0;
+        socklen_t size = sizeof locks;
+        EXPECT_EQ(getsockopt(socket_.native_handle(), SOL_SOCKET, SO_BUF_LOCK, &locks, &size), 0);
+        return locks != 0;
+    };
+    ASSERT_FALSE(locked());
+    // A busy machine may stretch a handshake, and then the connection counts as distant.
+    for (int tries = 0; tries < 1000 && !locked(); ++tries) {
+        const tcp::acceptor supplier(context_, {boost::asio::ip::address_v4::loopback(), 0});
+        socket_ = tcp::socket(context_);
+        socket_.connect(supplier.local_endpoint());
+        limit_receive_buffer(socket_.native_handle());
+    }
+    EXPECT_TRUE(locked());
+}
+
 TEST_F(NearSupplier, HasRoomForFourSegments) {
     ask(1, 4);
     EXPECT_GT(limit(), 3 * kSegment);

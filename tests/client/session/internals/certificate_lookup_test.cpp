@@ -47,6 +47,15 @@ TEST_F(CertificateLookupTest, LeavesAFolderWithoutAnIndexAlone) {
     EXPECT_EQ(file(), "");
 }
 
+TEST_F(CertificateLookupTest, RestoresTheUsersFileAfterASessionThatNeedsNone) {
+    setenv(X509_get_default_cert_file_env(), "own.pem", 1);
+    {
+        const CertificateLookup lookup(false);
+        EXPECT_EQ(file(), "/dev/null");
+    }
+    EXPECT_EQ(file(), "own.pem");
+}
+
 TEST_F(CertificateLookupTest, LeavesAFileThatTheUserNamedAlone) {
     add("002c0b4f.0");
     setenv(X509_get_default_cert_file_env(), "own.pem", 1);

@@ -1,4 +1,4 @@
-#include "client/session/network_thread.hpp"
+#include "client/session/torrent/network_thread.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,99 @@
+#include "client/session/sessions.hpp"
+
+#include <iterator>
+#include <libtorrent/ip_filter.hpp>
+#include <libtorrent/session_params.hpp>
+#include <utility>
+
+#include "client/policy/served_peers.hpp"
+#include "client/session/internals/certificate_lookup.hpp"
+#include "client/session/session_settings.hpp"
+#include "client/session/trust.hpp"
+#include "client/swarm/network_threads.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/open_files.hpp"
+
+namespace shoal::client {
+namespace {
+
+FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfile& network) {
+    FanOutOptions options;
+    options.ration = network.ration;
+    options.short_trips = network.short_trips;
+    if (network.short_trips) options.rationing.open_window = policy::kOpenWindow;
+    options.slots = {network.fewest_slots, network.most_slots, network.short_trips};
+    options.rack = profile.rack;
+    options.neighbours.connections = static_cast<std::uint32_t>(network.connections);
+    // Hosts that do not divide the pieces (see RackImports) take any piece over each of these connections.
+    if (!network.short_trips) options.neighbours.outside = 3;
+    if (network.peer_turnover == 0) options.max_failcount = network.max_failcount;
+    return options;
+}
+
+}  // namespace
+
+Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::atomic<bool>>& refused)
+    : profile_(profile),
+      network_(network_profile(profile.network)),
+      fan_out_(fan_out_options(profile, network_)),
+      stripes_(start_stripe_sessions()),
+      main_(start_main(refused)) {
+    fan_out_.attach(main_);
+    add_plugins(main_);
+    if (stripes_) stripes_->attach(main_, disk_);
+}
+
+void Sessions::add_plugins(lt::session& session) const {
+    reset_peer_classes(session, network_);
+    session.set_ip_filter(filter_for(profile_.peers_from));
+    add_torrent_plugins(session, network_, profile_.encryption, news_);
+}
+
+std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() const {
+    const int count = network_threads(profile_);
+    if (count < 2) return nullptr;
+    StripeContext context;
+    context.usual_connections = network_.connections;
+    context.certify = [profile = profile_](const lt::torrent_handle& torrent, const lt::torrent_info& info) {
+        show_certificate(torrent, info, profile);
+    };
+    auto sessions = std::make_unique<StripeSessions>(std::move(context), fan_out_options(profile_, network_));
+    const CertificateLookup none(false);
+    for (int index = 0; index < count; ++index)
+        add_plugins(sessions->add(make_stripe_params(profile_, index, count), disk_times_));
+    return sessions;
+}
+
+lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refused) {
+    lt::session_params params = make_session_params(profile_, refused);
+    disk_ = disk::use_disk_io(params, disk_times_);
+    params.settings.set_int(lt::settings_pack::connections_limit,
+                            session_limit(network_, network_.session_connections, open_files_allowed()));
+    const CertificateLookup lookup;
+    return lt::session(std::move(params));
+}
+
+void Sessions::update_ip_filter() {
+    const Clock::time_point now = Clock::now();
+    bool changed = false;
+    for (const auto& [address, duration] : news_.blocks->take()) {
+        blocked_[address] = now + duration;
+        changed = true;
+    }
+    for (auto it = blocked_.begin(); it != blocked_.end();) {
+        const bool over = it->second <= now;
+        changed = changed || over;
+        it = over ? blocked_.erase(it) : std::next(it);
+    }
+    if (!changed) return;
+    lt::ip_filter filter = filter_for(profile_.peers_from);
+    for (const auto& [address, until] : blocked_) {
+        const lt::address one = lt::make_address(address);
+        filter.add_rule(one, one, lt::ip_filter::blocked);
+    }
+    main_.set_ip_filter(filter);
+    if (stripes_) stripes_->set_ip_filter(filter);
+    log::debug("blocking idle peers", {{"count", std::to_string(blocked_.size())}});
+}
+
+}  // namespace shoal::client

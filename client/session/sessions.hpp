@@ -1,0 +1,69 @@
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <libtorrent/session.hpp>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "client/session/disk/disk_times.hpp"
+#include "client/session/fanout/fan_out.hpp"
+#include "client/session/stripes/stripe_sessions.hpp"
+#include "client/session/torrent_plugins.hpp"
+#include "client/swarm/session_profile.hpp"
+
+namespace shoal::client {
+
+/// The libtorrent sessions of a process, with their plugins: the main one, which has all torrents, and with
+/// several network threads the additional ones for stripes.
+class Sessions {
+  public:
+    /// @param refused  see UtpRefusal
+    Sessions(const SessionProfile& profile, const std::shared_ptr<std::atomic<bool>>& refused);
+    Sessions(const Sessions&) = delete;
+    Sessions& operator=(const Sessions&) = delete;
+    ~Sessions() { stripes_.reset(); }
+
+    [[nodiscard]] libtorrent::session& main() { return main_; }
+    /// Null with one network thread.
+    [[nodiscard]] StripeSessions* stripes() const { return stripes_.get(); }
+    [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
+    [[nodiscard]] const PluginNews& news() const { return news_; }
+    [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
+
+    [[nodiscard]] std::vector<StripeView> stripe_views() const {
+        return stripes_ ? stripes_->views() : std::vector<StripeView>();
+    }
+    /// Adds a torrent's stripes, if it has any, to what the main session reports. See StripeView.
+    template <class Report>
+    [[nodiscard]] Report with_stripes(const libtorrent::torrent_handle& torrent, Report report) const {
+        for (const StripeView& view : stripe_views())
+            if (view.whole == torrent) view.add_to(report);
+        return report;
+    }
+
+    /// Blocks the addresses that the plugins have reported, in all sessions, and unblocks those whose time is
+    /// up.
+    void update_ip_filter();
+
+  private:
+    using Clock = std::chrono::steady_clock;
+
+    void add_plugins(libtorrent::session& session) const;
+    [[nodiscard]] std::unique_ptr<StripeSessions> start_stripe_sessions() const;
+    libtorrent::session start_main(const std::shared_ptr<std::atomic<bool>>& refused);
+
+    const SessionProfile profile_;
+    const NetworkProfile& network_;
+    std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
+    std::shared_ptr<disk::Disk*> disk_;
+    FanOut fan_out_;
+    PluginNews news_;
+    std::map<std::string, Clock::time_point> blocked_;
+    std::unique_ptr<StripeSessions> stripes_;  ///< starts first, while no other thread reads the environment
+    libtorrent::session main_;
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,177 @@
+#include "client/session/stripes/stripe_sessions.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <libtorrent/ip_filter.hpp>
+#include <libtorrent/session_params.hpp>
+#include <libtorrent/torrent_info.hpp>
+#include <map>
+#include <numeric>
+#include <random>
+#include <utility>
+
+#include "client/session/stripes/stripe_layout.hpp"
+#include "client/session/stripes/striped_torrent.hpp"
+#include "client/session/torrent/network_thread.hpp"
+#include "client/session/torrent/torrent_control.hpp"
+
+namespace shoal::client {
+namespace {
+
+int part_of(std::uint64_t limit, double fraction) {
+    if (limit == 0) return 0;
+    return native_rate(
+        std::max<std::uint64_t>(1, static_cast<std::uint64_t>(static_cast<double>(limit) * fraction)));
+}
+
+void limit_session(lt::session_handle& session, RateLimits limits, double fraction) {
+    lt::settings_pack settings;
+    settings.set_int(lt::settings_pack::download_rate_limit, part_of(limits.down, fraction));
+    settings.set_int(lt::settings_pack::upload_rate_limit, part_of(limits.up, fraction));
+    session.apply_settings(std::move(settings));
+}
+
+void limit_torrent(const lt::torrent_handle& torrent, RateLimits limits, double fraction) {
+    unless_removed([&] {
+        torrent.set_download_limit(part_of(limits.down, fraction));
+        torrent.set_upload_limit(part_of(limits.up, fraction));
+    });
+}
+
+}  // namespace
+
+/// The plugin of the main session. Belongs to its network thread.
+class StripeSessions::Registry : public lt::plugin, public std::enable_shared_from_this<Registry> {
+  public:
+    explicit Registry(std::shared_ptr<const StripeContext> context) : context_(std::move(context)) {}
+
+    lt::feature_flags_t implemented_features() override { return tick_feature; }
+
+    std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle& torrent,
+                                                    lt::client_data_t) override {
+        if (const auto info = torrent.torrent_file(); info && max_stripes(*info) < 2) return nullptr;
+        return std::make_shared<StripedTorrent>(
+            context_, torrent, [self = shared_from_this()](StripedTorrent& started) {
+                self->torrents_[started.torrent()] = started.weak_from_this();
+                self->used = true;
+            });
+    }
+
+    void on_tick() override {
+        for (const auto& torrent : torrents()) unless_removed([&] { torrent->supervise(); });
+    }
+
+    /// Returns those that have ever started stripes.
+    std::vector<std::shared_ptr<StripedTorrent>> torrents() {
+        std::erase_if(torrents_, [](const auto& entry) { return entry.second.expired(); });
+        std::vector<std::shared_ptr<StripedTorrent>> alive;
+        for (const auto& entry : torrents_) alive.push_back(entry.second.lock());
+        return alive;
+    }
+
+    std::atomic<bool> used = false;  ///< for any thread
+
+  private:
+    const std::shared_ptr<const StripeContext> context_;
+    std::map<lt::torrent_handle, std::weak_ptr<StripedTorrent>> torrents_;
+};
+
+StripeSessions::StripeSessions(StripeContext context, FanOutOptions fan_out)
+    : context_(std::make_shared<StripeContext>(std::move(context))), fan_out_(std::move(fan_out)) {
+    std::random_device random;
+    context_->host = std::uniform_int_distribution<std::int64_t>(1)(random);
+}
+
+StripeSessions::~StripeSessions() {
+    if (context_->main) context_->main->close();
+    for (const auto& link : context_->sessions) link->close();
+    std::vector<lt::session_proxy> ending_in_parallel;
+    for (const auto& one : sessions_) ending_in_parallel.push_back(one->session.abort());
+    sessions_.clear();
+}
+
+lt::session& StripeSessions::add(lt::session_params params, std::shared_ptr<disk::DiskTimes> times) {
+    const auto link = std::make_shared<SessionLink>(disk::use_disk_io(params, std::move(times)));
+    params.extensions.push_back(link);
+    Session& added = *sessions_.emplace_back(
+        new Session{std::make_unique<FanOut>(fan_out_), lt::session(std::move(params))});
+    added.fan_out->attach(added.session);
+    link->open(added.session);
+    context_->sessions.push_back(link);
+    return added.session;
+}
+
+void StripeSessions::attach(lt::session& main, std::shared_ptr<disk::Disk*> disk) {
+    main_ = main;
+    main_disk_ = disk;
+    context_->main = std::make_shared<SessionLink>(std::move(disk));
+    context_->main->open(main);
+    registry_ = std::make_shared<Registry>(context_);
+    main.add_extension(registry_);
+}
+
+std::vector<StripeView> StripeSessions::views() const {
+    if (!registry_->used) return {};
+    return on_network_thread(main_, [this] {
+        std::vector<StripeView> views;
+        for (const auto& torrent : registry_->torrents()) {
+            StripeView& view = views.emplace_back();
+            view.whole = torrent->torrent();
+            view.downloaded = torrent->totals().downloaded;
+            view.uploaded = torrent->totals().uploaded;
+            view.failed = torrent->totals().failed;
+            if (torrent->stripes() == nullptr) continue;
+            view.has_peers = torrent->stripes()->has_peers();
+            for (const lt::torrent_handle& stripe : torrent->stripes()->torrents()) {
+                const Session& session = *sessions_[view.stripes.size() % sessions_.size()];
+                view.stripes.push_back({stripe, session.session, session.fan_out.get()});
+            }
+        }
+        return views;
+    });
+}
+
+void StripeSessions::stop(const lt::torrent_handle& torrent) {
+    context_->main->post([registry = registry_, torrent](auto&, auto&) {
+        for (const auto& striped : registry->torrents())
+            if (striped->torrent() == torrent) striped->stop();
+    });
+}
+
+void StripeSessions::set_ip_filter(const lt::ip_filter& filter) {
+    for (const auto& one : sessions_) one->session.set_ip_filter(filter);
+}
+
+void StripeSessions::step(RateLimits of_all,
+                          const std::function<RateLimits(const lt::torrent_handle&)>& of_torrent) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_step_) return;
+    next_step_ = now + std::chrono::milliseconds(100);
+    std::vector<lt::alert*> unused;
+    for (const auto& one : sessions_) one->session.pop_alerts(&unused);
+
+    // Each stripe with peers gets one share. So does the main session while it transfers; otherwise it gets
+    // just enough to begin.
+    const std::uint64_t blocks = (*main_disk_)->blocks();
+    if (std::exchange(main_blocks_, blocks) != blocks) main_transferred_ = now;
+    const double main_share = now - main_transferred_ < std::chrono::seconds(1) ? 1 : 0.1;
+    std::vector<double> shares(sessions_.size());
+    for (const StripeView& view : views()) {
+        const RateLimits limits = of_torrent(view.whole);
+        const auto count = static_cast<double>(view.stripes.size());
+        limit_torrent(view.whole, limits, view.has_peers ? main_share / (main_share + count) : 1);
+        for (std::size_t index = 0; index < view.stripes.size(); ++index) {
+            limit_torrent(view.stripes[index].torrent, limits, 1 / (main_share + count));
+            if (view.has_peers) ++shares[index % shares.size()];
+        }
+    }
+    if (!std::exchange(was_limited_, of_all.any()) && !of_all.any()) return;
+    const double total = std::accumulate(shares.begin(), shares.end(), main_share);
+    limit_session(main_, of_all, main_share / total);
+    // An unused session keeps a share that is not counted, for the moment until the next step.
+    for (std::size_t index = 0; index < shares.size(); ++index)
+        limit_session(sessions_[index]->session, of_all,
+                      shares[index] > 0 ? shares[index] / total : 1.0 / static_cast<double>(shares.size()));
+}
+
+}  // namespace shoal::client

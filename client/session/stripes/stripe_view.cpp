@@ -1,0 +1,88 @@
+#include "client/session/stripes/stripe_view.hpp"
+
+#include <algorithm>
+#include <libtorrent/torrent_status.hpp>
+
+#include "client/session/torrent/network_thread.hpp"
+#include "client/session/torrent/torrent_control.hpp"
+
+namespace shoal::client {
+
+void StripeView::to_whole(lt::torrent_handle& torrent, std::uint32_t& piece) const {
+    for (std::size_t index = 0; index < stripes.size(); ++index) {
+        if (stripes[index].torrent != torrent) continue;
+        torrent = whole;
+        piece = static_cast<std::uint32_t>(piece * stripes.size() + index);
+    }
+}
+
+void StripeView::add_to(TorrentStatus& status) const {
+    using S = TorrentStatus;
+    status.downloaded += downloaded;
+    status.uploaded += uploaded;
+    if (!has_peers) return;
+    TorrentStatus busiest;
+    for (const Stripe& stripe : stripes) {
+        unless_removed([&] {
+            TorrentStatus one = on_network_thread(stripe.session, [&] { return status_of(stripe.torrent); });
+            one.rationing_origins = stripe.fan_out->rationing_origins(stripe.torrent.info_hashes());
+            one.seeds += one.rationing_origins;
+            status.origins_at_work = std::max(status.origins_at_work,
+                                              stripe.fan_out->origins_at_work(stripe.torrent.info_hashes()));
+            status.bytes_to_write += one.bytes_to_write;
+            if (std::pair(one.peers, one.leechers) > std::pair(busiest.peers, busiest.leechers))
+                busiest = one;
+        });
+    }
+    for (const auto count :
+         {&S::peers, &S::seeds, &S::leechers, &S::rationing_origins, &S::peers_choking, &S::peers_offering,
+          &S::peers_sending, &S::receiving_waits_for_limit, &S::receiving_waits_for_disk, &S::peers_asking,
+          &S::peers_served, &S::sending_waits_for_limit, &S::sending_waits_for_disk})
+        status.*count += busiest.*count;
+}
+
+void StripeView::add_to(TorrentActivity& activity) const {
+    activity.downloaded += downloaded;
+    activity.uploaded += uploaded;
+    activity.failed += failed;
+    TorrentActivity busiest;
+    for (const Stripe& stripe : stripes) {
+        unless_removed([&] {
+            TorrentActivity one = activity_of(0, stripe.torrent.status({}));
+            one.seeds += stripe.fan_out->rationing_origins(stripe.torrent.info_hashes());
+            activity.rate_down += one.rate_down;
+            activity.rate_up += one.rate_up;
+            if (one.peers > busiest.peers) busiest = one;
+        });
+    }
+    activity.peers += busiest.peers;
+    activity.seeds += busiest.seeds;
+}
+
+void StripeView::add_to(std::vector<PeerDetail>& peers) const {
+    std::vector<PeerDetail> busiest;
+    for (const Stripe& stripe : stripes) {
+        unless_removed([&] {
+            if (std::vector<PeerDetail> own = peers_of(stripe.torrent); own.size() > busiest.size())
+                busiest = std::move(own);
+        });
+    }
+    for (PeerDetail& peer : busiest) {
+        // An estimate: the other stripes run at about the same rate.
+        peer.rate_down *= stripes.size();
+        peer.rate_up *= stripes.size();
+        peers.push_back(std::move(peer));
+    }
+}
+
+void StripeView::add_to(std::vector<int>& availability) const {
+    for (std::size_t index = 0; index < stripes.size(); ++index) {
+        std::vector<int> own;
+        unless_removed([&] { stripes[index].torrent.piece_availability(own); });
+        for (std::size_t piece = 0;
+             piece < own.size() && piece * stripes.size() + index < availability.size(); ++piece)
+            availability[piece * stripes.size() + index] += own[piece];
+    }
+}
+
+}  // namespace shoal::client
