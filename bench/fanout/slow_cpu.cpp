@@ -166,6 +166,9 @@ extern "C" int pthread_create(pthread_t* thread, const pthread_attr_t* attribute
 // with twice that threshold it keeps other threads waiting only for work that it did under the mutex.
 #define PAY_UNDER_MUTEX(name) PAY_BEFORE_IF_OWING(name, 2 * kMaxUnpaid)
 
+// A loop that runs until the clock shows some time would otherwise do K times its usual work.
+PAY_BEFORE(clock_gettime)
+
 // Other threads. The standard library's futures and atomic waits call `syscall` if a thread waits.
 PAY_BEFORE(pthread_mutex_lock)
 PAY_BEFORE(pthread_mutex_trylock)

@@ -4,12 +4,12 @@
 
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 
 #include <array>
 #include <chrono>
 #include <condition_variable>
-#include <ctime>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -22,9 +22,10 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using Step = std::function<void()>;
 
+/// Reads its processor time with a call before which a thread does not pay.
 void compute() {
-    timespec used{};
-    while (used.tv_nsec < 20'000'000) clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    rusage used{};
+    while (used.ru_utime.tv_usec + used.ru_stime.tv_usec < 20'000) getrusage(RUSAGE_THREAD, &used);
 }
 
 /// The time at which `wait` returned. The worker still runs then, so what it pays at its end does not count.
@@ -69,6 +70,13 @@ Clock::time_point by_socket() {
     return told_at([&] { send(ends[0], "x", 1, 0); }, [&] { recv(ends[1], &byte, 1, 0); });
 }
 
+/// The worker reads the clock itself.
+Clock::time_point by_clock() {
+    Clock::time_point seen;
+    told_at([&] { seen = Clock::now(); }, [] {});
+    return seen;
+}
+
 Clock::time_point by_join() {
     std::thread(compute).join();
     return Clock::now();
@@ -78,6 +86,7 @@ Clock::time_point by_join() {
 
 int main(int argc, char** argv) {
     const std::map<std::string, Clock::time_point (*)()> ways{{"condition-variable", by_condition_variable},
+                                                              {"clock", by_clock},
                                                               {"epoll", by_epoll},
                                                               {"socket", by_socket},
                                                               {"join", by_join}};

@@ -30,7 +30,7 @@ class SlowCpu(unittest.TestCase):
 
     def test_work_is_paid_for_before_another_thread_learns_of_it(self):
         ways = run([program("slow_cpu_probe")]).stdout.split()
-        self.assertEqual(len(ways), 4)
+        self.assertEqual(len(ways), 5)
         for way in ways:
             with self.subTest(way=way):
                 began = time.monotonic()
