@@ -1,6 +1,7 @@
 #include "client/commands/common_options.hpp"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
@@ -151,6 +152,14 @@ SessionProfile session_profile(const CommonOptions& options, bool origin) {
     profile.lsd = !options.no_lsd;
     profile.pex = !options.no_pex;
     profile.origin = origin;
+    const auto is_extra = [&](int port) {
+        return profile.first_extra_port != 0 && port >= profile.first_extra_port &&
+               port < profile.first_extra_port + network_threads(profile);
+    };
+    if (profile.listen.empty() ? is_extra(kDefaultPort)
+                               : std::ranges::any_of(profile.listen, is_extra, &Endpoint::port))
+        throw Error(ExitCode::kUsage, "--extra-ports", "the range includes the port of --listen",
+                    "choose another first port");
     if (options.certificate.empty() != options.private_key.empty()) {
         throw Error(ExitCode::kUsage, "--cert and --key", "go together", "name both files");
     }

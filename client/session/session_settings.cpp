@@ -240,6 +240,9 @@ lt::session_params make_stripe_params(SessionProfile profile, int index, int cou
     s.set_bool(pack::enable_incoming_utp, false);
     s.set_int(pack::tick_interval, 100);  // see set_rates(); a limit may be set later
     s.set_int(pack::hashing_threads, 2);
+    // These links are fast, so more may wait to be sent. Each wake-up then moves four times as much.
+    s.set_int(pack::send_buffer_low_watermark, kMiB / 2);
+    s.set_int(pack::send_not_sent_low_watermark, kMiB / 2);
     const std::size_t open_files = open_files_allowed() / 4 / static_cast<std::size_t>(count);
     s.set_int(pack::connections_limit, session_limit(network, network.session_connections, open_files));
     lt::session_params params(std::move(s));

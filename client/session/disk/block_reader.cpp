@@ -9,7 +9,7 @@ namespace {
 bool load(Storage& storage, const Segment& segment, Storage::Wait wait, lt::storage_error& error) {
     const std::span<char> out(segment.data(segment.offset()), static_cast<std::size_t>(segment.size()));
     return storage.read(segment.offset(), out, wait, error) == Storage::Done::kYes &&
-           storage.untouched(segment.offset(), segment.size(), error);
+           storage.untouched(segment.offset(), segment.size(), wait, error);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 namespace shoal::client::disk {
@@ -82,7 +83,7 @@ bool BlockWriter::write(const SlotPointer& slot, const BlockPlace& place, const 
             });
         }
     }
-    if (gathered_bytes_ >= kGatherBytes) write_gathered();
+    if (gathered_bytes_ >= kGatherBytes) write_whole_segments();
     if (waiting_bytes_ <= limit_) return false;
     held_back_.push_back(observer);
     return true;
@@ -112,9 +113,23 @@ void BlockWriter::gather(Write write) {
     });
 }
 
+void BlockWriter::write_whole_segments() {
+    // The file system has to zero the rest of a large page that is written in part.
+    const auto growing =
+        std::stable_partition(gathered_.begin(), gathered_.end(), [this](const Write& write) {
+            const Segment& segment = *write.segment;
+            return segment.has(segment.offset(), segment.size()) ||
+                   cache_.find(write.slot.get(), segment.offset()) != write.segment;
+        });
+    std::vector<Write> kept(std::make_move_iterator(growing), std::make_move_iterator(gathered_.end()));
+    gathered_.erase(growing, gathered_.end());
+    write_gathered();
+    gathered_ = std::move(kept);
+}
+
 void BlockWriter::write_gathered() {
-    if (gathered_.empty()) return;
     gathered_bytes_ = 0;
+    if (gathered_.empty()) return;
     // The guard keeps the network thread's loop alive until it has heard of the end.
     thread_.add([this, writes = std::make_shared<std::vector<Write>>(std::exchange(gathered_, {})),
                  guard = boost::asio::make_work_guard(network_)]() mutable {

@@ -53,6 +53,8 @@ class BlockWriter {
   private:
     Segment::Pointer segment_for(const Slot& slot, const BlockPlace& place);
     void gather(Write write);
+    /// Starts the gathered writes, except those whose segment is still being received.
+    void write_whole_segments();
     void finish(std::vector<Write>& writes);
     /// Confirms a block of a piece that another session has verified.
     void skip(Handler handler);

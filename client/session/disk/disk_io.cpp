@@ -1,6 +1,7 @@
 #include "client/session/disk/disk_io.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <boost/asio/error.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
@@ -83,7 +84,7 @@ class DiskIo final : public Disk {
     }
 
     void tick() override { cache_.expire(); }
-    [[nodiscard]] std::uint64_t blocks() const override { return blocks_; }
+    [[nodiscard]] Traffic traffic() const override { return {received_, sent_}; }
     void share(const lt::torrent_handle& torrent,
                std::function<void(std::shared_ptr<SharedContent>)> opened) override;
     void expect_stripe(const lt::sha1_hash& info_hash, std::shared_ptr<SharedContent> content,
@@ -96,13 +97,13 @@ class DiskIo final : public Disk {
 
     void async_read(storage_index_t index, const lt::peer_request& request, BlockReader::Handler handler,
                     disk_job_flags_t) override {
-        ++blocks_;
+        ++sent_;
         if (reader_.read(at(index), at(index)->locate(request), std::move(handler))) writer_.write_gathered();
     }
     bool async_write(storage_index_t index, const lt::peer_request& request, const char* data,
                      std::shared_ptr<lt::disk_observer> observer, BlockWriter::Handler handler,
                      disk_job_flags_t) override {
-        if (observer) ++blocks_;  // only a block from a peer has one
+        if (observer) ++received_;  // only a block from a peer has one
         return writer_.write(at(index), at(index)->locate(request), data, observer, std::move(handler));
     }
     void async_hash(
@@ -242,8 +243,10 @@ class DiskIo final : public Disk {
             if (!slot->is_stripe()) cache_.drop(slot.get());
             run_job<Result>(
                 files_, network_, slot,
-                [work, skip = slot->is_stripe()](Storage& storage, Result& result) {
-                    if (!skip) storage.exclusively([&] { work(storage, result); });
+                [work, &slot = *slot](Storage& storage, Result& result) {
+                    if (slot.is_stripe()) return;
+                    if (slot.shared) slot.shared->wait_for_writes();
+                    storage.exclusively([&] { work(storage, result); });
                 },
                 report);
         });
@@ -269,7 +272,8 @@ class DiskIo final : public Disk {
     const lt::settings_interface& settings_;
     std::shared_ptr<DiskTimes> times_;
     SegmentCache cache_;
-    std::atomic<std::uint64_t> blocks_ = 0;
+    std::atomic<std::uint64_t> received_ = 0;
+    std::atomic<std::uint64_t> sent_ = 0;
     SlotPointer next_stripe_;
     OpenFiles open_files_;
     std::vector<SlotPointer> slots_;

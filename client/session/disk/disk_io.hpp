@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <libtorrent/disk_interface.hpp>
@@ -29,8 +28,12 @@ class Disk : public lt::disk_interface {
   public:
     /// Call this once a second, to free memory that is no longer used.
     virtual void tick() = 0;
-    /// Returns a number that grows with each block that is received or sent. For any thread.
-    [[nodiscard]] virtual std::uint64_t blocks() const = 0;
+    struct Traffic {
+        std::uint64_t received = 0;
+        std::uint64_t sent = 0;
+    };
+    /// Returns the blocks that were received from peers and read for them so far. For any thread.
+    [[nodiscard]] virtual Traffic traffic() const = 0;
 
     /// Opens a torrent's files to stripes, once its pending jobs have ended. Pausing, checking or removing
     /// the torrent closes them again, and so does a new choice of files.

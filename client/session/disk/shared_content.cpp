@@ -1,5 +1,7 @@
 #include "client/session/disk/shared_content.hpp"
 
+#include <algorithm>
+#include <boost/asio/error.hpp>
 #include <utility>
 
 namespace shoal::client::disk {
@@ -32,15 +34,26 @@ void SharedContent::conclude(HashJob& job, Writer writer) {
     const auto other =
         static_cast<std::uint8_t>(writer == Writer::kTorrent ? Writer::kStripe : Writer::kTorrent);
     if (state(job.piece) & other) {
-        job.segments.clear();
+        const bool in_memory = std::ssize(job.segments) * kSegment >= job.v1_bytes &&
+                               std::ranges::count(job.segments, nullptr) == 0;
         job.error = {};
-        hash_side_by_side({&job, 1});
+        if (in_memory && job.digest == expected) {
+            // A hash of the files could fail because of the other writer, and an honest peer would be banned.
+            std::vector<iovec> parts;
+            for (const Segment::Pointer& segment : job.segments)
+                parts.push_back(
+                    {segment->data(segment->offset()), static_cast<std::size_t>(segment->size())});
+            if (writer == Writer::kStripe && closed_) job.error.ec = boost::asio::error::operation_aborted;
+            if (!job.error) storage_->write(job.offset, parts, job.v1_bytes, job.error);
+        } else {
+            job.segments.clear();
+            hash_side_by_side({&job, 1});
+        }
     }
     if (!job.error && job.digest == expected) states_[index(job.piece)] |= kVerified;
 }
 
-void SharedContent::close() {
-    closed_ = true;
+void SharedContent::wait_for_writes() {
     for (Mutex& mutex : locks_) const Lock wait(mutex);
 }
 

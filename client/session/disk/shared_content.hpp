@@ -35,13 +35,15 @@ class SharedContent {
     /// Calls `write`, unless the piece is verified.
     /// @return false if a stripe may not write any more
     bool write(lt::piece_index_t piece, Writer writer, const std::function<void()>& write);
-    /// Completes a hash. If the other writer has touched the piece, the job hashes the files instead of its
-    /// own segments. If the other writer has verified it, the job succeeds. In both cases it loses its
-    /// segments.
+    /// Completes a hash. If the other writer has verified the piece, the job succeeds and loses its segments.
+    /// If that writer has only touched it, a job that is right in memory writes the piece again, and any
+    /// other job loses its segments and hashes the files.
     void conclude(HashJob& job, Writer writer);
 
-    /// Ends the stripes' writing, and waits for their writes in progress.
-    void close();
+    /// Refuses further writes of stripes.
+    void close() { closed_ = true; }
+    /// Waits for the writes that are in progress.
+    void wait_for_writes();
     /// Records that a stripe could not read or write. The torrent is to meet that error itself.
     void fail() { failed_ = true; }
     [[nodiscard]] bool failed() const { return failed_; }

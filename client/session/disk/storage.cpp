@@ -48,17 +48,23 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
 
 void Storage::exclusively(const std::function<void()>& job) {
     const Lock first(turnstile_);
-    const std::unique_lock alone(in_use_);
     exclusive_ = true;
+    const std::unique_lock alone(in_use_);
     job();
     exclusive_ = false;
 }
 
-std::shared_lock<std::shared_mutex> Storage::enter(lt::storage_error& error) const {
-    const Lock after_exclusive_jobs(turnstile_);
-    std::shared_lock lock(in_use_);
-    if (retired_) fail(error, ECANCELED, lt::file_index_t(0), lt::operation_t::file_open);
-    return lock;
+std::shared_lock<std::shared_mutex> Storage::enter(Wait wait, lt::storage_error& error) const {
+    std::shared_lock lock(in_use_, std::defer_lock);
+    if (wait == Wait::kYes) {
+        const Lock after_exclusive_jobs(turnstile_);
+        lock.lock();
+    } else if (exclusive_ || !lock.try_lock()) {
+        return {};
+    }
+    if (!retired_) return lock;
+    fail(error, ECANCELED, lt::file_index_t(0), lt::operation_t::file_open);
+    return {};
 }
 
 void Storage::retire() {
@@ -150,9 +156,8 @@ OpenFiles::File Storage::open_parts(lt::file_index_t file, bool for_writing, lt:
 }
 
 Storage::Done Storage::read(std::int64_t offset, std::span<char> out, Wait wait, lt::storage_error& error) {
-    if (wait == Wait::kNo && exclusive_) return Done::kWouldWait;
-    const auto lock = enter(error);
-    if (retired_) return Done::kFailed;
+    const auto lock = enter(wait, error);
+    if (!lock) return error ? Done::kFailed : Done::kWouldWait;
     Done done = Done::kYes;
     for_each_extent(offset, static_cast<std::int64_t>(out.size()), [&](const Extent& extent) {
         done = read_extent(extent, out.data() + (extent.in_torrent - offset), wait, error);
@@ -193,9 +198,9 @@ Storage::Done Storage::read_extent(const Extent& extent, char* out, Wait wait, l
     return Done::kYes;
 }
 
-bool Storage::untouched(std::int64_t offset, std::int64_t bytes, lt::storage_error& error) const {
-    const auto lock = enter(error);
-    if (retired_) return false;
+bool Storage::untouched(std::int64_t offset, std::int64_t bytes, Wait wait, lt::storage_error& error) const {
+    const auto lock = enter(wait, error);
+    if (!lock) return false;
     for_each_extent(offset, bytes, [&](const Extent& extent) {
         const OpenFiles::File file = open_files_.find(this, static_cast<int>(extent.file), false);
         const bool theirs = file && !file->writable() && !file->as_opened();
@@ -210,8 +215,8 @@ bool Storage::untouched(std::int64_t offset, std::int64_t bytes, lt::storage_err
 
 void Storage::write(std::int64_t offset, std::span<const iovec> parts, std::int64_t bytes,
                     lt::storage_error& error) {
-    const auto lock = enter(error);
-    if (retired_) return;
+    const auto lock = enter(Wait::kYes, error);
+    if (!lock) return;
     written_ = true;
     std::vector<iovec> rest(parts.begin(), parts.end());
     std::span<iovec> left(rest);

@@ -52,7 +52,7 @@ class Storage {
     Done read(std::int64_t offset, std::span<char> out, Wait wait, lt::storage_error& error);
     /// Of files that only we and readers should have open: false where somebody else wrote to one of them
     /// since it was opened, so that what was read need not be what was verified; `error` says so.
-    bool untouched(std::int64_t offset, std::int64_t bytes, lt::storage_error& error) const;
+    bool untouched(std::int64_t offset, std::int64_t bytes, Wait wait, lt::storage_error& error) const;
     /// Writes `bytes` in all from `parts`, one after the other.
     void write(std::int64_t offset, std::span<const iovec> parts, std::int64_t bytes,
                lt::storage_error& error);
@@ -93,8 +93,9 @@ class Storage {
     /// Calls `visit` for each file in the range until it returns false.
     void for_each_extent(std::int64_t offset, std::int64_t bytes,
                          const std::function<bool(const Extent&)>& visit) const;
-    /// Waits for exclusive jobs, and keeps further ones out. Sets `error` if the storage is retired.
-    std::shared_lock<std::shared_mutex> enter(lt::storage_error& error) const;
+    /// Keeps exclusive jobs out. Returns no lock if it would have to wait and may not, or with an error if
+    /// the storage is retired.
+    std::shared_lock<std::shared_mutex> enter(Wait wait, lt::storage_error& error) const;
     Done read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error);
     void write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/session/torrent/network_thread.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::client {
 
@@ -36,6 +37,13 @@ std::uint16_t SessionLink::port_at(const lt::address& address) const {
 }
 
 void SessionLink::on_alert(const lt::alert* alert) {
+    if (const auto* const failed = lt::alert_cast<lt::listen_failed_alert>(alert);
+        failed != nullptr && failed->op == lt::operation_t::sock_bind) {
+        log::warning("cannot listen on an additional port; peers may get only one network thread",
+                     {{"address", failed->address.to_string()},
+                      {"port", std::to_string(failed->port)},
+                      {"why", failed->error.message()}});
+    }
     const auto* const listening = lt::alert_cast<lt::listen_succeeded_alert>(alert);
     if (listening == nullptr) return;
     if (listening->socket_type != lt::socket_type_t::tcp &&

@@ -30,6 +30,9 @@ class SessionLink : public lt::plugin {
     /// Returns the TCP port on which the session listens at this local address, or 0.
     [[nodiscard]] std::uint16_t port_at(const lt::address& address) const;
 
+    /// Only while the session exists.
+    [[nodiscard]] disk::Disk::Traffic traffic() const { return (*disk_)->traffic(); }
+
     lt::feature_flags_t implemented_features() override { return alert_feature; }
     void on_alert(const lt::alert* alert) override;
 

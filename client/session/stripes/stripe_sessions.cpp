@@ -6,7 +6,6 @@
 #include <libtorrent/session_params.hpp>
 #include <libtorrent/torrent_info.hpp>
 #include <map>
-#include <numeric>
 #include <random>
 #include <utility>
 
@@ -18,23 +17,29 @@
 namespace shoal::client {
 namespace {
 
+/// Parts of the download and the upload limit.
+struct Fractions {
+    double down = 1;
+    double up = 1;
+};
+
 int part_of(std::uint64_t limit, double fraction) {
     if (limit == 0) return 0;
     return native_rate(
         std::max<std::uint64_t>(1, static_cast<std::uint64_t>(static_cast<double>(limit) * fraction)));
 }
 
-void limit_session(lt::session_handle& session, RateLimits limits, double fraction) {
+void limit_session(lt::session_handle& session, RateLimits limits, Fractions part) {
     lt::settings_pack settings;
-    settings.set_int(lt::settings_pack::download_rate_limit, part_of(limits.down, fraction));
-    settings.set_int(lt::settings_pack::upload_rate_limit, part_of(limits.up, fraction));
+    settings.set_int(lt::settings_pack::download_rate_limit, part_of(limits.down, part.down));
+    settings.set_int(lt::settings_pack::upload_rate_limit, part_of(limits.up, part.up));
     session.apply_settings(std::move(settings));
 }
 
-void limit_torrent(const lt::torrent_handle& torrent, RateLimits limits, double fraction) {
+void limit_torrent(const lt::torrent_handle& torrent, RateLimits limits, Fractions part) {
     unless_removed([&] {
-        torrent.set_download_limit(part_of(limits.down, fraction));
-        torrent.set_upload_limit(part_of(limits.up, fraction));
+        torrent.set_download_limit(part_of(limits.down, part.down));
+        torrent.set_upload_limit(part_of(limits.up, part.up));
     });
 }
 
@@ -103,7 +108,6 @@ lt::session& StripeSessions::add(lt::session_params params, std::shared_ptr<disk
 
 void StripeSessions::attach(lt::session& main, std::shared_ptr<disk::Disk*> disk) {
     main_ = main;
-    main_disk_ = disk;
     context_->main = std::make_shared<SessionLink>(std::move(disk));
     context_->main->open(main);
     registry_ = std::make_shared<Registry>(context_);
@@ -150,28 +154,49 @@ void StripeSessions::step(RateLimits of_all,
     std::vector<lt::alert*> unused;
     for (const auto& one : sessions_) one->session.pop_alerts(&unused);
 
-    // Each stripe with peers gets one share. So does the main session while it transfers; otherwise it gets
-    // just enough to begin.
-    const std::uint64_t blocks = (*main_disk_)->blocks();
-    if (std::exchange(main_blocks_, blocks) != blocks) main_transferred_ = now;
-    const double main_share = now - main_transferred_ < std::chrono::seconds(1) ? 1 : 0.1;
-    std::vector<double> shares(sessions_.size());
+    sample_traffic();
+
+    const std::size_t count = sessions_.size();
+    const auto share = [this](std::size_t session) {
+        return Fractions{down_.share(session), up_.share(session)};
+    };
+    bool striping = false;
     for (const StripeView& view : views()) {
-        const RateLimits limits = of_torrent(view.whole);
-        const auto count = static_cast<double>(view.stripes.size());
-        limit_torrent(view.whole, limits, view.has_peers ? main_share / (main_share + count) : 1);
+        striping = striping || view.has_peers;
+        // The torrent's own limit is divided as that of the sessions in which it runs.
+        Fractions total = share(count);
         for (std::size_t index = 0; index < view.stripes.size(); ++index) {
-            limit_torrent(view.stripes[index].torrent, limits, 1 / (main_share + count));
-            if (view.has_peers) ++shares[index % shares.size()];
+            total.down += share(index % count).down;
+            total.up += share(index % count).up;
         }
+        const auto part = [&](std::size_t session) {
+            return Fractions{share(session).down / total.down, share(session).up / total.up};
+        };
+        const RateLimits limits = of_torrent(view.whole);
+        limit_torrent(view.whole, limits, view.has_peers ? part(count) : Fractions());
+        for (std::size_t index = 0; index < view.stripes.size(); ++index)
+            limit_torrent(view.stripes[index].torrent, limits, part(index % count));
     }
     if (!std::exchange(was_limited_, of_all.any()) && !of_all.any()) return;
-    const double total = std::accumulate(shares.begin(), shares.end(), main_share);
-    limit_session(main_, of_all, main_share / total);
-    // An unused session keeps a share that is not counted, for the moment until the next step.
-    for (std::size_t index = 0; index < shares.size(); ++index)
-        limit_session(sessions_[index]->session, of_all,
-                      shares[index] > 0 ? shares[index] / total : 1.0 / static_cast<double>(shares.size()));
+    limit_session(main_, of_all, striping ? share(count) : Fractions());
+    // Unused sessions get equal parts that are not counted, for the moment between their start and the next
+    // step.
+    const double equal = 1 / static_cast<double>(count);
+    for (std::size_t index = 0; index < count; ++index)
+        limit_session(sessions_[index]->session, of_all, striping ? share(index) : Fractions{equal, equal});
+}
+
+void StripeSessions::sample_traffic() {
+    std::vector<std::uint64_t> received;
+    std::vector<std::uint64_t> sent;
+    const auto add = [&](const SessionLink& link) {
+        received.push_back(link.traffic().received);
+        sent.push_back(link.traffic().sent);
+    };
+    for (const auto& link : context_->sessions) add(*link);
+    add(*context_->main);
+    down_.sample(received);
+    up_.sample(sent);
 }
 
 }  // namespace shoal::client

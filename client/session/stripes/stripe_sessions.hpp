@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/session/fanout/fan_out.hpp"
+#include "client/session/stripes/limit_shares.hpp"
 #include "client/session/stripes/stripe_set.hpp"
 #include "client/session/stripes/stripe_view.hpp"
 
@@ -52,16 +53,17 @@ class StripeSessions {
         lt::session session;
     };
 
+    void sample_traffic();
+
     const std::shared_ptr<StripeContext> context_;
     const FanOutOptions fan_out_;
     std::vector<std::unique_ptr<Session>> sessions_;
     std::shared_ptr<Registry> registry_;
     lt::session_handle main_;
-    std::shared_ptr<disk::Disk*> main_disk_;
 
     std::chrono::steady_clock::time_point next_step_;
-    std::chrono::steady_clock::time_point main_transferred_;
-    std::uint64_t main_blocks_ = 0;
+    LimitShares down_;  ///< by session, with the main one last
+    LimitShares up_;
     bool was_limited_ = false;
 };
 

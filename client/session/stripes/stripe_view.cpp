@@ -22,6 +22,7 @@ void StripeView::add_to(TorrentStatus& status) const {
     status.uploaded += uploaded;
     if (!has_peers) return;
     TorrentStatus busiest;
+    std::uint64_t bytes_have = 0;
     for (const Stripe& stripe : stripes) {
         unless_removed([&] {
             TorrentStatus one = on_network_thread(stripe.session, [&] { return status_of(stripe.torrent); });
@@ -30,10 +31,13 @@ void StripeView::add_to(TorrentStatus& status) const {
             status.origins_at_work = std::max(status.origins_at_work,
                                               stripe.fan_out->origins_at_work(stripe.torrent.info_hashes()));
             status.bytes_to_write += one.bytes_to_write;
+            bytes_have += one.bytes_have;
             if (std::pair(one.peers, one.leechers) > std::pair(busiest.peers, busiest.leechers))
                 busiest = one;
         });
     }
+    // The stripes have all verified pieces too, and the blocks of those that they are downloading.
+    status.bytes_have = std::clamp(bytes_have, status.bytes_have, std::max(status.bytes, status.bytes_have));
     for (const auto count :
          {&S::peers, &S::seeds, &S::leechers, &S::rationing_origins, &S::peers_choking, &S::peers_offering,
           &S::peers_sending, &S::receiving_waits_for_limit, &S::receiving_waits_for_disk, &S::peers_asking,

@@ -24,7 +24,7 @@ struct StripeView {
     libtorrent::torrent_handle whole;
     std::vector<Stripe> stripes;  ///< empty if none run now
     bool has_peers = false;
-    std::uint64_t downloaded = 0;  ///< since the torrent was added
+    std::uint64_t downloaded = 0;  ///< over the same period as the main session's totals
     std::uint64_t uploaded = 0;
     std::uint64_t failed = 0;
 

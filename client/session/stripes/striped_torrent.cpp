@@ -82,13 +82,24 @@ void StripedTorrent::on_piece_pass(lt::piece_index_t piece) {
 }
 
 bool StripedTorrent::on_pause() {
+    paused_ = true;
     stop();
     return false;
 }
 
 bool StripedTorrent::on_resume() {
-    failed_ = false;
+    if (std::exchange(paused_, false)) restart();
     return false;
+}
+
+void StripedTorrent::on_files_checked() {
+    if (!paused_) restart();
+}
+
+void StripedTorrent::restart() {
+    stop();
+    failed_ = false;
+    totals_ = std::make_shared<StripeTotals>();  // libtorrent resets its own totals now
 }
 
 void StripedTorrent::stop() {
@@ -104,6 +115,9 @@ void StripedTorrent::supervise() {
     if (set_->has_peers() || !peers_.empty()) last_used_ = Clock::now();
     if (set_->ended() || Clock::now() - last_used_ > kStripeIdleTimeout || !may_run(torrent_.status({}))) {
         failed_ = set_->failed();
+        if (failed_)
+            log::warning("an additional network thread could not use the files; continuing with one",
+                         {{"torrent", torrent_.torrent_file()->name()}});
         return stop();
     }
     set_->tick();

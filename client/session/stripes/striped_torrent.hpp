@@ -37,6 +37,7 @@ class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from
     void tick() override { update_soon(); }
     bool on_pause() override;
     bool on_resume() override;
+    void on_files_checked() override;
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -45,6 +46,7 @@ class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from
     /// libtorrent is in the middle of something during its events, so the update is posted.
     void update_soon();
     void update();
+    void restart();
     [[nodiscard]] bool may_run(const lt::torrent_status& status) const;
     void start(bool complete);
     void negotiate(Peer& peer, bool complete);
@@ -52,12 +54,13 @@ class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from
     const std::shared_ptr<const StripeContext> context_;
     const lt::torrent_handle torrent_;
     const std::function<void(StripedTorrent&)> started_;
-    const std::shared_ptr<StripeTotals> totals_ = std::make_shared<StripeTotals>();
+    std::shared_ptr<StripeTotals> totals_ = std::make_shared<StripeTotals>();
     std::vector<std::shared_ptr<Peer>> peers_;  ///< those that support stripes
     std::shared_ptr<StripeSet> set_;
     Clock::time_point last_used_;
     bool update_posted_ = false;
-    bool failed_ = false;  ///< until the torrent is resumed
+    bool failed_ = false;  ///< until the torrent is resumed or checked
+    bool paused_ = false;
     bool warned_ = false;
 };
 

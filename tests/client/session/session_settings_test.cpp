@@ -70,7 +70,7 @@ TEST(SessionSettings, PassesLimitsThatFit) {
     profile.limit_up = 1000;
     profile.limit_down = 5'000'000'000;  // 40 Gbit/s: above what 32 bits hold
     EXPECT_EQ(settings(profile).get_int(pack::upload_rate_limit), 1000);
-    EXPECT_EQ(settings(profile).get_int(pack::download_rate_limit), 0);
+    EXPECT_EQ(settings(profile).get_int(pack::download_rate_limit), 2'147'483'646) << "0 would be no limit";
 }
 
 TEST(SessionSettings, CountsConnectionsOfStrangersToo) {

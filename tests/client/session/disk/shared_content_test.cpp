@@ -68,7 +68,7 @@ TEST_F(SharedContentTest, NothingOverwritesAVerifiedPiece) {
     EXPECT_TRUE(first_piece(folder_) == right_);
 }
 
-TEST_F(SharedContentTest, ARightCopyInMemoryDoesNotVerifyWhatTheOtherWriterCorrupted) {
+TEST_F(SharedContentTest, ARightDigestAloneDoesNotVerifyWhatTheOtherWriterCorrupted) {
     write(Writer::kStripe, right_);
     write(Writer::kTorrent, wrong_);
     EXPECT_FALSE(conclude(Writer::kStripe, true));
@@ -76,6 +76,20 @@ TEST_F(SharedContentTest, ARightCopyInMemoryDoesNotVerifyWhatTheOtherWriterCorru
     write(Writer::kStripe, right_);
     EXPECT_TRUE(conclude(Writer::kStripe, true));
     EXPECT_TRUE(shared_.verified(first_));
+}
+
+TEST_F(SharedContentTest, AWholeRightCopyInMemoryRepairsWhatTheOtherWriterCorrupted) {
+    write(Writer::kStripe, right_);
+    write(Writer::kTorrent, wrong_);
+    HashJob job;
+    job.storage = storage_;
+    job.v1_bytes = kSize;
+    job.segments = {std::make_shared<Segment>(std::make_shared<SegmentMemory>(), 0, kSize)};
+    job.segments[0]->receive(0, right_);
+    job.digest = info_->hash_for_piece(first_);
+    shared_.conclude(job, Writer::kStripe);
+    EXPECT_TRUE(shared_.verified(first_));
+    EXPECT_TRUE(first_piece(folder_) == right_);
 }
 
 TEST_F(SharedContentTest, OnlyTheTorrentWritesAfterItIsClosed) {

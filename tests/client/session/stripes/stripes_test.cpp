@@ -3,6 +3,7 @@
 
 #include <list>
 
+#include "client/session/stripes/limit_shares.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/wire/wire.hpp"
 #include "client/swarm/swarm.hpp"
@@ -36,6 +37,18 @@ TEST(StripeOffer, IsReadAsWrittenAndRefusedIfMalformed) {
     EXPECT_TRUE(offer->complete);
     EXPECT_EQ(offer->ports, (std::vector<std::uint16_t>{6900, 258}));
     for (const char* const body : {"", "x", "xab", "xabcde"}) EXPECT_FALSE(wire::parse_stripes(body)) << body;
+}
+
+TEST(LimitShares, FollowTheTrafficAndAddUpToTheLimit) {
+    LimitShares shares;
+    shares.sample({0, 0});
+    EXPECT_DOUBLE_EQ(shares.share(0), 0.5);
+    shares.sample({1000, 0});
+    EXPECT_DOUBLE_EQ(shares.share(0), 0.95);
+    EXPECT_DOUBLE_EQ(shares.share(1), 0.05);
+    for (std::uint64_t step = 1; step <= 20; ++step) shares.sample({1000, step * 50});
+    EXPECT_GT(shares.share(1), 0.9);
+    EXPECT_DOUBLE_EQ(shares.share(0) + shares.share(1), 1);
 }
 
 /// Whole swarms in one process, so that the sanitizers see all their threads.
