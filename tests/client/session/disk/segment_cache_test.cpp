@@ -68,14 +68,13 @@ TEST_F(DiskIoTest, AFileThatWasChangedOrCutAfterItsFirstReadIsNotServed) {
     run();
     torrent_.reset();
     open();
-    expect_read(0, 0, kBlockBytes);
     expect_read(2, 0, kBlockBytes);
-    fs::last_write_time(folder_ / "t/a", fs::last_write_time(folder_ / "t/a") + std::chrono::hours(1));
-    read(1, 0, kBlockBytes);
+    fs::last_write_time(folder_ / "t/d", fs::last_write_time(folder_ / "t/d") + std::chrono::hours(1));
+    read(3, 0, kBlockBytes);
     run();
     EXPECT_EQ(read_error_.ec, lt::errors::mismatching_file_timestamp);
-    fs::resize_file(folder_ / "t/d", 10);
-    read(3, 0, kBlockBytes);
+    fs::resize_file(folder_ / "t/a", 10);
+    read(0, 0, kBlockBytes);
     run();
     EXPECT_EQ(read_error_.ec, lt::errors::file_too_short);
 }
