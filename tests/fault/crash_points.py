@@ -74,7 +74,10 @@ def main():
     parser.add_argument("--from", dest="first", type=int, default=1, metavar="N", help="begin at this moment")
     parser.add_argument("--most", type=int, default=100_000, metavar="N", help="try at most so many moments of each")
     parser.add_argument("--jobs", type=int, default=4, metavar="N", help="crashes side by side (%(default)s)")
+    parser.add_argument("--network-threads", type=int, default=1, metavar="N", help="of the seed, get and the daemon (%(default)s)")
     args = parser.parse_args()
+    if args.power_loss and args.network_threads > 1:
+        parser.error("--power-loss needs one network thread: it cannot record what several write through a mapping")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that its programs and folders are removed
     if args.list:
         print("\n".join(SCENARIOS))
@@ -85,7 +88,7 @@ def main():
     broken = 0
     print(f"{'scenario':<18}{'moments':>9}{'tried':>7}{'killed':>8}{'broken':>8}")
     with contextlib.ExitStack() as stack:
-        places = [stack.enter_context(shared()) for _ in range(args.jobs)]
+        places = [stack.enter_context(shared(args.network_threads)) for _ in range(args.jobs)]
         free = queue.SimpleQueue()
         for both in places:
             free.put(both)

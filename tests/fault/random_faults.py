@@ -19,13 +19,14 @@ def main():
     parser.add_argument("--seed", type=int, default=1, help="of the first run")
     parser.add_argument("--seconds", type=float, default=30, help="of faults in a run")
     parser.add_argument("--only", action="append", metavar="FAULT", choices=sorted(CHOICES), help="may be given more than once")
+    parser.add_argument("--network-threads", type=int, default=1, metavar="N", help="of the origin, the daemons and all gets but one")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that hosts and mounts are removed
     choices = {name: CHOICES[name] for name in args.only or CHOICES}
     end = time.monotonic() + 60 * args.minutes
     begun, broken, seed = collections.Counter(), 0, args.seed
     while True:
-        episode = Episode(seed, args.seconds, choices)
+        episode = Episode(seed, args.seconds, choices, args.network_threads)
         violations = episode.run()
         begun += episode.begun
         print(f"seed {seed}: {sum(episode.begun.values())} faults, endings {dict(sorted(episode.endings.items()))}, "

@@ -5,6 +5,7 @@
 #   tests/fault/run.sh --power-loss       the power goes: what was not synced is lost too (as root)
 # With --minutes: random faults in a swarm of ten programs, as root; the same seed plans the same faults.
 #   tests/fault/run.sh --minutes 60 --seed 1
+# With --network-threads N, both kinds use content that is divided into stripes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 root=$(cd ../.. && pwd)

@@ -4,6 +4,7 @@ import concurrent.futures
 
 import crash_points
 from crash.with_programs import WithPrograms
+from extra_ports import ExtraPorts
 
 
 class CrashPoints(WithPrograms):
@@ -27,6 +28,15 @@ class CrashPoints(WithPrograms):
 
     def test_get_more(self):
         self.try_some("get_more")
+
+    def test_with_several_network_threads(self):
+        ports = ExtraPorts(self, 3)
+        self.shared = self.enterContext(crash_points.shared(3, ("--extra-ports", ports.ports[0])))
+        for name in ("get_new", "daemon_add"):
+            with self.subTest(name):
+                before = sum(ports.sent())
+                self.try_some(name)
+                self.assertGreater(sum(ports.sent()) - before, self.shared.file_size)
 
     def test_daemon_follow(self):
         self.try_some("daemon_follow")

@@ -14,3 +14,10 @@ class RandomFaults(unittest.TestCase):
         violations = episode.run()
         self.assertEqual(list(dict.fromkeys(violations)), [], str(episode.schedule))
         self.assertGreater(sum(episode.begun.values()), 5, str(episode.schedule))
+
+    def test_nothing_breaks_with_several_network_threads(self):
+        episode = Episode(self.SEED + 1, self.SECONDS / 2, network_threads=3)
+        violations = episode.run()
+        self.assertEqual(list(dict.fromkeys(violations)), [], str(episode.schedule))
+        self.assertGreater(sum(episode.begun.values()), 2, str(episode.schedule))
+        self.assertTrue(episode.saw_stripes)

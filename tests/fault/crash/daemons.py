@@ -42,7 +42,7 @@ class Daemon(Scenario):
     def start(self, log, environment=None):
         daemon = Background([*self.rebooted, program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.target,
                              "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--on-done", self.hook,
-                             *self.more_options],
+                             *self.shared.thread_options, *self.more_options],
                             self.folder / log, env=environment)
         return daemon
 

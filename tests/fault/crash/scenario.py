@@ -121,10 +121,15 @@ class Scenario:
 
 
 class Shared:
-    """Two versions of a folder, their torrents, and a seed of the new one."""
+    """Two versions of a folder, their torrents, and a seed of the new one. With several network threads the folder is large enough for
+    three stripes."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, network_threads=1, seed_options=()):
         self.folder = pathlib.Path(folder)
+        self.thread_options = ("--network-threads", str(network_threads))
+        self.file_size = 100 * KIB if network_threads == 1 else 4200 * KIB
+        if network_threads > 1:  # otherwise the ordinary connection could finish before the stripes have connected
+            seed_options = ("--limit-up", "12MB/s", *seed_options)
         self.content = self._version("new", 1)
         self.old_content = self._version("old", 2)
         self.new, self.old = tree(self.content), tree(self.old_content)
@@ -135,15 +140,15 @@ class Shared:
         options = ["--piece-size", "64KiB", "--announce", f"http://127.0.0.1:{port}/announce"]
         make_torrent(self.content, self.torrent, *options)
         make_torrent(self.old_content, self.old_torrent, *options)
-        self.seed = Background([program("shoal"), "seed", self.torrent, self.content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"],
-                               self.folder / "seed.log")
+        self.seed = Background([program("shoal"), "seed", self.torrent, self.content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
+                                *self.thread_options, *seed_options], self.folder / "seed.log")
         self.address = self.seed.wait_for(r"(127\.0\.0\.1:\d+)").group(1)
 
     def _version(self, name, number):
         root = self.folder / name / "set"
         (root / "sub").mkdir(parents=True)
         for at, path in enumerate(("a.bin", "b.bin", "sub/c.bin")):  # pieces cross the ends of files
-            large_file(root / path, 100 * KIB + 100 * at + number)
+            large_file(root / path, self.file_size + 100 * at + number)
         return root
 
     def close(self):
@@ -155,9 +160,9 @@ class Shared:
 
 
 @contextlib.contextmanager
-def shared():
+def shared(network_threads=1, seed_options=()):
     with tempfile.TemporaryDirectory(prefix="shoal-crash-shared-") as folder:
-        both = Shared(folder)
+        both = Shared(folder, network_threads, seed_options)
         try:
             yield both
         finally:

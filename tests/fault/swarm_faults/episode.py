@@ -18,14 +18,17 @@ ARRIVAL = 240  # seconds until everybody has everything once all faults are heal
 class Episode:
     """`run` returns what was broken; `begun` counts the faults that found something to break, by name."""
 
-    def __init__(self, seed, seconds, choices=None):
+    def __init__(self, seed, seconds, choices=None, network_threads=1):
+        self.network_threads = network_threads
+        self.saw_stripes = False
         self.schedule = Schedule(seed, choices or CHOICES, seconds)
         self.checker = Checker()
         self.begun = collections.Counter()
         self.endings = collections.Counter()
 
     def run(self):
-        with tempfile.TemporaryDirectory(prefix="shoal-faults-") as folder, Fleet(folder, self.checker, self.schedule.seed) as self.fleet:
+        with tempfile.TemporaryDirectory(prefix="shoal-faults-") as folder, \
+                Fleet(folder, self.checker, self.schedule.seed, self.network_threads) as self.fleet:
             self.fleet.start()
             self.judged = set()
             time.sleep(0.5)  # so that what each holds at first is there
@@ -71,6 +74,8 @@ class Episode:
 
     def _look(self):
         self.fleet.registrar.step()
+        if self.network_threads > 1 and not self.saw_stripes:
+            self.saw_stripes = self.fleet.origin.serves_stripes()
         for node in self.fleet.nodes.values():
             self._judge(node)
         for node in self.fleet.downloaders:

@@ -8,6 +8,7 @@ import shutil
 import signal
 import subprocess
 
+from shoal_testing import namespaces
 from shoal_testing.clients import announce_url, make_torrent
 from shoal_testing.content import digest, large_file
 from shoal_testing.network import Network
@@ -18,7 +19,8 @@ from .checker import Ending, Usage
 from .registrar import TOKEN, Registrar
 
 CONTENT = 12 << 20
-PIECE = 256 << 10
+PIECE = 256 << 10  # the content is large enough for three stripes
+FIRST_EXTRA_PORT = 7000
 
 
 class Node:
@@ -41,6 +43,11 @@ class Node:
 
     def args(self):
         raise NotImplementedError
+
+    def thread_options(self):
+        """One get keeps to one network thread, so that stripes and ordinary connections transfer side by side."""
+        threads = 1 if self.who == "get-0" else self.fleet.network_threads
+        return ["--network-threads", str(threads), "--extra-ports", str(FIRST_EXTRA_PORT)]
 
     def allowed(self, path):
         """May the program leave this below its folder?"""
@@ -142,8 +149,14 @@ class OriginNode(Node):
         self.content.unlink(missing_ok=True)
         shutil.copyfile(self.fleet.content, self.content)
 
+    def serves_stripes(self):
+        """Whether a peer is connected to its first extra port."""
+        with namespaces.inside(self.host.namespace), open("/proc/thread-self/net/tcp", encoding="ascii") as table:
+            return any(row[1].endswith(f":{FIRST_EXTRA_PORT:04X}") and row[3] == "01" for row in map(str.split, table))
+
     def args(self):
-        return [program("shoal"), "seed", self.fleet.torrent, self.content, "--limit-up", "500kB/s", "--no-dht"]
+        return [program("shoal"), "seed", self.fleet.torrent, self.content, "--limit-up", "500kB/s", "--no-dht",
+                *self.thread_options()]
 
     def allowed(self, path):
         return super().allowed(path) or path in ("source", "source/model.bin")
@@ -197,7 +210,7 @@ class GetNode(Downloader):
         return super().allowed(path) or path == "model.torrent"
 
     def args(self):
-        return [program("shoal"), "get", self.torrent, "-o", self.target, "--no-dht", "--json"]
+        return [program("shoal"), "get", self.torrent, "-o", self.target, "--no-dht", "--json", *self.thread_options()]
 
     def note_promises(self):
         if '"event":"done"' in self.output():
@@ -219,7 +232,7 @@ class DaemonNode(Downloader):
 
     def args(self):
         return [program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.target, "--no-dht",
-                "--rpc-listen", self.RPC]
+                "--rpc-listen", self.RPC, *self.thread_options()]
 
     def allowed(self, path):
         return super().allowed(path) or path.split("/")[0] == "state"
@@ -265,9 +278,9 @@ class Fleet:
 
     GETS, DAEMONS = 5, 3
 
-    def __init__(self, folder, checker, seed):
+    def __init__(self, folder, checker, seed, network_threads=1):
         self.folder = pathlib.Path(folder)
-        self.checker, self.seed = checker, seed
+        self.checker, self.seed, self.network_threads = checker, seed, network_threads
         self.logs = self.folder / "logs"
         self.logs.mkdir()
         self.network = Network(self.GETS + self.DAEMONS + 3, prefix="shoalfault")
