@@ -1,0 +1,166 @@
+"""shoal daemon with several network threads: its totals and its commands cover a torrent's stripes."""
+
+import json
+import re
+import time
+import unittest
+
+from daemon_support import DaemonTest, wait_until
+from extra_ports import ExtraPorts
+from shoal_testing.content import digest
+from shoal_testing.processes import Background
+from shoal_testing.tools import program
+
+MIB = 1 << 20
+SIZE = 16 * MIB  # enough for four stripes
+THREADS = ("--network-threads", "4")
+
+
+class StripesTest(DaemonTest):
+    def metric(self, name):
+        return float(re.search(rf"(?m)^{name} (\S+)$", self.page(self.running, "/metrics")[1]).group(1))
+
+    def field(self, *names):
+        return self.get(self.running, 1, *names)
+
+
+class Downloads(StripesTest):
+    """Each test begins while all stripes transfer slowly."""
+
+    def setUp(self):
+        super().setUp()
+        self.content, self.manifest = self.torrent(SIZE)
+        self.ports = ExtraPorts(self, 4)
+        self.seed(self.manifest, self.content, *self.ports.options).wait_for("listening on")
+        self.running = self.daemon(*THREADS)
+        self.shoal(self.running, "limit", "--down", "2MB/s")
+        self.shoal(self.running, "add", self.manifest)
+        self.ports.wait_for_transfer(MIB // 2)
+
+    def finish(self, folder=None):
+        self.shoal(self.running, "limit", "--down", "20MB/s")
+        place = (folder or self.downloads) / self.content.name
+        wait_until(lambda: place.exists() and self.field("status", "leftUntilDone") == [6, 0], "the end of the download")
+        self.assertEqual(digest(place), digest(self.content))
+
+    def wait_for_no_connection(self):
+        wait_until(lambda: not self.ports.connections(), "the end of the stripes' connections")
+
+    def assert_totals(self):
+        """All three totals agree, and count each byte once. A few pieces may arrive twice."""
+        total = self.field("downloadedEver")
+        self.assertGreaterEqual(total, SIZE)
+        self.assertLess(total, 1.3 * SIZE)
+        self.assertEqual(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], total)
+        self.assertEqual(self.metric("shoal_downloaded_bytes_total"), total)
+
+    def test_peers_rates_and_totals(self):
+        def one_peer():
+            peers, connected, rate = self.field("peers", "peersConnected", "rateDownload")
+            return (len(peers), connected, self.metric("shoal_peers")) == (1, 1, 1) and rate > 1_000_000 and peers[0]["rateToClient"] > 1_000_000
+        wait_until(one_peer, "one peer with more than the rate of two stripes")
+        self.assertEqual([(row["state"], row["peers"]) for row in self.rows(self.running)], [("downloading", 1)])
+        self.finish()
+        self.assert_totals()
+
+    def test_pause_and_resume(self):
+        self.shoal(self.running, "pause", "1")
+        self.wait_for_no_connection()
+        wait_until(lambda: self.field("status", "peersConnected", "rateDownload") == [0, 0, 0], "a torrent at rest")
+        self.shoal(self.running, "resume", "1")
+        self.ports.wait_for_transfer()
+        self.finish()
+        self.assert_totals()
+
+    def test_a_limit_of_the_torrent_holds_for_the_sum(self):
+        rate = 3_000_000
+        self.shoal(self.running, "limit", "1", "--down", f"{rate}B/s")
+        start, left = time.monotonic(), SIZE - sum(self.ports.sent())
+        self.finish()
+        # Sockets hold some bytes, and a limit lets through up to a second's worth at the start.
+        self.assertGreater(time.monotonic() - start, left / rate - 1.5)
+        self.assertEqual(self.field("downloadLimit"), rate // 1000)
+
+    def test_move(self):
+        self.move_to(self.folder / "elsewhere")
+
+    def test_move_to_another_file_system(self):
+        self.move_to(self.small_disk("disk", "64m"))
+
+    def move_to(self, folder):
+        self.call(self.running, "torrent-set-location", ids=1, location=str(folder), move=True)
+        wait_until(lambda: self.field("downloadDir") == str(folder), "the move")
+        self.ports.wait_for_transfer()
+        self.finish(folder)
+        self.assertEqual([path for path in self.downloads.rglob("*") if path.is_file()], [])
+
+    def test_verify_finds_damage(self):
+        wait_until(lambda: self.field("haveValid") > MIB, "some pieces")
+        with open(next(self.downloads.glob(".shoal-*/**/content.bin")), "r+b") as file:
+            file.write(bytes(SIZE))
+        self.shoal(self.running, "verify", "1")
+        self.finish()
+
+    def test_verify_keeps_the_totals(self):
+        self.shoal(self.running, "verify", "1")
+        self.ports.wait_for_transfer(MIB // 2)
+        self.finish()
+        self.assert_totals()
+
+    def test_remove_with_content_and_add_again(self):
+        self.shoal(self.running, "remove", "1", "--delete-content")
+        self.wait_for_no_connection()
+        wait_until(lambda: not list(self.downloads.iterdir()), "an empty download directory")
+        self.shoal(self.running, "add", self.manifest)
+        self.ports.wait_for_transfer()
+        self.shoal(self.running, "remove", "all", "--delete-content")
+        wait_until(lambda: not list(self.downloads.iterdir()), "an empty download directory again")
+
+    def test_a_restart_keeps_the_pieces(self):
+        wait_until(lambda: self.field("haveValid") > MIB, "some pieces")
+        self.assertEqual(self.running.stop(), 0)
+        self.running = self.daemon(*THREADS, log="again.log")
+        self.ports.wait_for_transfer()
+        self.finish()
+        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], SIZE)
+
+
+class Uploads(StripesTest):
+    def setUp(self):
+        super().setUp()
+        self.downloads.mkdir()
+        content, self.manifest = self.torrent(SIZE)
+        self.content = content.rename(self.downloads / content.name)
+        self.ports = ExtraPorts(self, 4)
+        self.running = self.daemon(*self.ports.options, "--limit-up", "6MB/s")
+        self.shoal(self.running, "add", self.manifest)
+        wait_until(lambda: self.field("status") == 6, "seeding")
+
+    def start_get(self, name, *options):
+        get = Background([program("shoal"), "get", self.manifest, "-o", self.folder / name, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
+                          "--seed-for", "0", "--json", *options], self.folder / f"{name}.log")
+        self.addCleanup(get.stop)
+        return get
+
+    def test_totals(self):
+        get = self.start_get("target", *THREADS)
+        self.assertEqual(get.wait(), 0, get.output())
+        self.assertEqual(digest(self.folder / "target" / self.content.name), digest(self.content))
+        self.assertGreater(min(self.ports.sent()), MIB)
+        wait_until(lambda: self.field("uploadedEver") >= SIZE and self.field("peersConnected") == 0, "the whole size in uploadedEver")
+        self.assertLess(self.field("uploadedEver"), 1.3 * SIZE)
+        self.assertEqual(self.metric("shoal_uploaded_bytes_total"), self.field("uploadedEver"))
+
+    def test_a_limit_beyond_31_bits_is_reported(self):
+        self.shoal(self.running, "limit", "--up", "20Gbit/s")
+        self.shoal(self.running, "limit", "1", "--up", "20Gbit/s")
+        self.assertEqual(self.call(self.running, "session-get")["speed-limit-up"], 2_500_000)
+        self.assertEqual(self.field("uploadLimit"), 2_500_000)
+        get = self.start_get("target", *THREADS)
+        self.assertEqual(get.wait(), 0, get.output())
+        self.assertEqual(json.loads(get.output().splitlines()[-1])["event"], "done")
+        self.assertEqual(self.field("uploadLimit"), 2_500_000)
+
+
+if __name__ == "__main__":
+    unittest.main()
