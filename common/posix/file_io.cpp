@@ -121,6 +121,14 @@ bool make_real_directory(const std::filesystem::path& path) {
     return ::lstat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode);
 }
 
+int change_mode(const std::filesystem::path& path, mode_t mode) {
+    constexpr mode_t kSetId = S_ISUID | S_ISGID;
+    mode &= ALLPERMS;
+    if (::chmod(path.c_str(), mode) == 0) return 0;
+    if (errno != EPERM || (mode & kSetId) == 0) return errno;
+    return ::chmod(path.c_str(), mode & ~kSetId) == 0 ? 0 : errno;
+}
+
 void delete_recursively(const std::filesystem::path& path) {
     std::error_code error;
     std::filesystem::remove_all(path, error);

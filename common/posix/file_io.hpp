@@ -49,6 +49,12 @@ void make_directories(const std::filesystem::path& path);
 /// @return false if something else has the name, even a symbolic link to a directory
 bool make_real_directory(const std::filesystem::path& path);
 
+/// chmod(2) for a mode that was derived from stat(2). Where the process may not set the setuid and setgid
+/// bits, as under systemd's RestrictSUIDSGID, it clears them: a directory inherits the setgid bit from its
+/// parent.
+/// @return 0 or errno
+int change_mode(const std::filesystem::path& path, mode_t mode);
+
 /// Deletes a file, or a directory with its content, if it exists. Throws Error (kFileSystem).
 void delete_recursively(const std::filesystem::path& path);
 

@@ -8,6 +8,8 @@
 #include <system_error>
 #include <vector>
 
+#include "common/posix/file_io.hpp"
+
 namespace shoal {
 namespace {
 
@@ -73,7 +75,8 @@ int move_to_free_name(const fs::path& from, const fs::path& to) {
     for (const fs::path& name : names)
         if (const int failure = move_to_free_name(from / name, to / name)) return failure;
     static_cast<void>(::chown(to.c_str(), original.st_uid, original.st_gid) != 0);  // only root may
-    return ::chmod(to.c_str(), original.st_mode & ALLPERMS) == 0 && ::rmdir(from.c_str()) == 0 ? 0 : errno;
+    if (const int failure = change_mode(to, original.st_mode)) return failure;
+    return ::rmdir(from.c_str()) == 0 ? 0 : errno;
 }
 
 int exchange_names(const fs::path& one, const fs::path& other) {

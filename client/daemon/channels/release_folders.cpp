@@ -39,7 +39,7 @@ void for_all(const fs::path& root, const std::function<void(const fs::path&, con
 }
 
 void set_mode(const fs::path& path, mode_t mode) {
-    if (::chmod(path.c_str(), mode & ~mode_t{S_IFMT}) != 0) throw file_error(path.string(), errno);
+    if (const int reason = change_mode(path, mode)) throw file_error(path.string(), reason);
 }
 
 }  // namespace
@@ -203,7 +203,8 @@ void delete_all(const fs::path& path) {
     std::error_code error;
     // Folders first: what is in them can only be deleted where they may be written to.
     const std::function<void(const fs::path&)> open = [&](const fs::path& folder) {
-        fs::permissions(folder, fs::perms::owner_all, fs::perm_options::add, error);
+        if (struct stat info{}; ::lstat(folder.c_str(), &info) == 0)
+            change_mode(folder, info.st_mode | S_IRWXU);
         for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
             if (!entry->is_symlink() && entry->is_directory()) open(entry->path());
     };
