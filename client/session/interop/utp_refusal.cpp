@@ -163,8 +163,9 @@ std::shared_ptr<lt::torrent_plugin> UtpRefusal::new_torrent(const lt::torrent_ha
 
 void UtpRefusal::answer_until_stopped() {
     std::array<epoll_event, 8> events{};
-    while (!stopping_) {
+    while (true) {
         wake_.take();
+        if (stopping_) return;  // checked after take(), which could otherwise consume the signal to stop
         const auto next = dialler_.dial(Clock::now());
         const int ready = ::epoll_wait(poll_.get(), events.data(), events.size(), milliseconds_until(next));
         for (int i = 0; i < ready; ++i) {
