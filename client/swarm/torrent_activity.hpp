@@ -24,7 +24,7 @@ struct TorrentActivity {
     std::uint64_t wanted = 0;   ///< bytes of the files that are to be downloaded
     std::uint64_t wanted_done = 0;
     std::uint64_t done = 0;        ///< bytes in verified pieces
-    std::uint64_t downloaded = 0;  ///< content received since the torrent was added to this session
+    std::uint64_t downloaded = 0;  ///< content received since the torrent was added, resumed or checked
     std::uint64_t uploaded = 0;    ///< likewise
     std::uint64_t failed = 0;      ///< likewise, and did not match its hash
     std::uint64_t rate_down = 0;

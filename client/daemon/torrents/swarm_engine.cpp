@@ -132,6 +132,9 @@ void SwarmEngine::on(const client::ActivityChanged& changed) {
 }
 
 void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activity) {
+    // libtorrent restarts its totals when a torrent is resumed or checked.
+    if (activity.downloaded < torrent.activity.downloaded || activity.uploaded < torrent.activity.uploaded)
+        torrent.keep_totals();
     const bool moved_bytes =
         activity.downloaded != torrent.activity.downloaded || activity.uploaded != torrent.activity.uploaded;
     // What it has when it joins is what was saved of it, or is read again.

@@ -126,7 +126,14 @@ TorrentRecord Torrent::as_saved(std::int64_t now) const {
 }
 
 void Torrent::end_run(std::int64_t now) {
+    keep_totals();
     record = as_saved(now);
+}
+
+void Torrent::keep_totals() {
+    record.uploaded = uploaded();
+    record.downloaded = downloaded();
+    record.corrupt = corrupt();
     activity.downloaded = activity.uploaded = activity.failed = 0;
 }
 

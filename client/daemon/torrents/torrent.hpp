@@ -194,6 +194,8 @@ struct Torrent {
     [[nodiscard]] TorrentRecord as_saved(std::int64_t now) const;
     /// It left the swarm, which counts from nothing if it comes back: what it did goes into its record.
     void end_run(std::int64_t now);
+    /// Moves the byte totals from `activity` to `record`.
+    void keep_totals();
     /// Idle torrents send no news; while they are not paused their clock runs on.
     [[nodiscard]] std::int64_t seconds_without_news(std::int64_t now) const;
 };
