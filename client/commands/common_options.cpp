@@ -28,7 +28,7 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
                     profile.peers_from.push_back(*network);
                 }
             },
-            "Allow only peers in this network; repeatable, and also applies to --peer")
+            "Allow only peers in this network; repeatable, and also applies to named peers")
         ->type_name("CIDR")
         ->allow_extra_args(false)
         ->group(trust);

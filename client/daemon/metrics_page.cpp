@@ -124,7 +124,7 @@ void write_census(const Census& census, Page& page) {
 
 void write_counters(const DaemonCounters& counters, Page& page) {
     page.metric("shoal_piece_hash_duration_seconds", "histogram",
-                "Reading a piece back and hashing it, with those beside it; without its time in the queue.");
+                "Time to hash a piece with the others of its batch, without its time in the queue.");
     page.histogram({}, counters.piece_hash);
     page.metric("shoal_disk_write_duration_seconds", "histogram", "One call that writes a run of blocks.");
     page.histogram({}, counters.disk_write);

@@ -50,6 +50,9 @@ class ReadErrors(unittest.TestCase):
         self.assertEqual(copy.read_bytes(), self.content.read_bytes())
 
     def test_a_daemon_goes_on_with_a_piece_that_it_could_not_read_back(self):
+        # Only a piece that does not fit the client's cache is read back.
+        self.content.write_bytes(os.urandom(40 << 20))
+        make_torrent(self.content, self.torrent, "--piece-size", "64MiB", "--force")
         seed = self.enterContext(Background([program("shoal"), "seed", self.torrent, self.content, *ALONE], self.folder / "seed.log"))
         peer = seed.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
         target = self.folder / "copy"

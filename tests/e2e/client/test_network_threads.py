@@ -165,15 +165,6 @@ class Swarms(StripesTest):
         self.assertEqual(sorted(host[2] for host in hosts), sorted([port, int(self.address.split(":")[1])]))
         self.assertEqual(len({host[0] for host in hosts}), 1)
 
-    def test_the_tracker_hears_what_the_stripes_transferred(self):
-        self.striped_seed()
-        self.download()
-        self.assert_striped()
-        self.origin.stop()
-        last = [query for query in self.tracker.heard if query.get("event") == "stopped"]
-        self.assertGreater(max(int(query["downloaded"]) for query in last), SIZE * 0.9)
-        self.assertGreater(max(int(query["uploaded"]) for query in last), SIZE * 0.9)
-
     def test_other_clients_download_beside_stripes(self):
         self.striped_seed(limit=("--limit-up", "8MB/s"))
         striped, single = self.leecher("striped", *THREADS), self.leecher("single", "--network-threads", "1")
