@@ -38,14 +38,14 @@ CLI::Option* add_value(CLI::App& command, const std::string& names, Value& value
 class OptionGroup {
   public:
     OptionGroup(CLI::App& command, const std::string& heading)
-        : defaults_(*command.option_defaults()), before_(defaults_.get_group()) {
+        : defaults_(*command.option_defaults()), before_(defaults_) {
         defaults_.group(heading);
     }
-    ~OptionGroup() { defaults_.group(before_); }
+    ~OptionGroup() { defaults_ = std::move(before_); }
 
   private:
     CLI::OptionDefaults& defaults_;
-    std::string before_;
+    CLI::OptionDefaults before_;
 };
 
 /// Runs the body of a command that joins a swarm. With --json its Error is also reported as an event.

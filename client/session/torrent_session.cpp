@@ -271,7 +271,11 @@ class TorrentSession final : public Swarm {
         session_.apply_settings(std::move(settings));
     }
 
-    void recheck(TorrentId torrent) override { at(torrent).force_recheck(); }
+    void recheck(TorrentId torrent) override {
+        const lt::torrent_handle& handle = at(torrent);
+        request_activity();  // the check resets the totals
+        handle.force_recheck();
+    }
 
     void move(TorrentId torrent, const std::filesystem::path& folder) override {
         at(torrent).move_storage(folder.string(), lt::move_flags_t::fail_if_exist);
@@ -413,8 +417,11 @@ class TorrentSession final : public Swarm {
             const auto id = torrents_.id_of(view.whole);
             auto found = std::ranges::find(changed, id.value_or(0), &TorrentActivity::torrent);
             if (!id || (found == changed.end() && view.stripes.empty())) continue;
-            if (found == changed.end())
-                found = changed.insert(found, activity_of(*id, view.whole.status({})));
+            const TorrentActivity now = activity_of(*id, view.whole.status({}));
+            if (found == changed.end()) found = changed.insert(found, now);
+            // Both parts of a total must be of the same moment, or it could seem to decrease.
+            found->downloaded = now.downloaded;
+            found->uploaded = now.uploaded;
             view.add_to(*found);
         }
     }

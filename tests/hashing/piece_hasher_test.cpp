@@ -112,9 +112,11 @@ TEST(HashPieces, OfMappedPiecesThatStartInsideAPage) {
     Fixture fixture;
     fixture.add(1001);
     fixture.add(17'000'000);
-    constexpr std::uint32_t kLargePiece = 2u << 20;
+    constexpr std::uint32_t kLargePiece = 4u << 20;
     const auto expected = reference_pieces(fixture.stream, kLargePiece);
     for (const LaneKernel& kernel : usable_kernels(Algorithm::kSha1)) {
+        // Wider groups would begin in the first file, so they would not be mapped.
+        if (kernel.lanes > 2) continue;
         const KernelChoice choice({{kernel, 1.0}});
         HashOptions with = options(kLargePiece, 2);
         with.sha1_kernels = &choice;

@@ -52,7 +52,7 @@ class SharedContentTest : public testing::Test {
     const std::string right_ = first_piece(content_.folder_for(0, true));
     const std::string wrong_ = std::string(kSize, 'x');
     const std::string folder_ = content_.folder_for(1, false).string();
-    const FileChoices all_;
+    const FileChoices all_{};
     OpenFiles open_files_;
     std::shared_ptr<Storage> storage_ = std::make_shared<Storage>(
         lt::storage_params(info_->files(), nullptr, folder_, lt::storage_mode_sparse, all_, lt::sha1_hash()),
