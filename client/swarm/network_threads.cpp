@@ -24,7 +24,7 @@ std::optional<std::int64_t> link_speed(const std::filesystem::path& interfaces) 
 
 int choose_network_threads(const SessionProfile& profile, int cores, std::optional<std::int64_t> link_mbit) {
     // What one thread receives and forwards at the same time, with a reserve.
-    constexpr std::int64_t kThreadMbit = 4000;
+    constexpr std::int64_t kThreadMbit = 2500;
     // The cards of cloud machines report no speed.
     constexpr std::int64_t kAssumedMbit = 10'000;
     // Each network thread comes with a writer and a hashing thread, and the host has other work too.

@@ -12,8 +12,8 @@ namespace {
 TEST(NetworkThreads, FillTheLinkAsFarAsThereAreCores) {
     const SessionProfile fleet;
     EXPECT_EQ(choose_network_threads(fleet, 64, 1000), 1);
-    EXPECT_EQ(choose_network_threads(fleet, 64, 10'000), 3);
-    EXPECT_EQ(choose_network_threads(fleet, 64, std::nullopt), 3);
+    EXPECT_EQ(choose_network_threads(fleet, 64, 10'000), 4);
+    EXPECT_EQ(choose_network_threads(fleet, 64, std::nullopt), 4);
     EXPECT_EQ(choose_network_threads(fleet, 64, 40'000), 8);
     EXPECT_EQ(choose_network_threads(fleet, 256, 400'000), 8);
     EXPECT_EQ(choose_network_threads(fleet, 16, 40'000), 4);
