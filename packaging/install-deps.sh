@@ -14,11 +14,11 @@ build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev)
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
-    git shellcheck pyflakes3
+    git shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     minisign casync bindfs nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
-bench=(mktorrent udpcast wrk)
+bench=(mktorrent udpcast wrk pssh rsync slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "client/swarm/membership.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/net/ip_network.hpp"
@@ -43,6 +44,8 @@ struct SessionProfile {
     bool pex = true;
     std::vector<std::string> dht_bootstrap;  ///< "HOST:PORT"; without one the DHT knows who the swarm knows
     std::vector<IpNetwork> peers_from;       ///< other peers are not talked to; empty: everybody
+    /// If set, peers must prove their membership, and neither the DHT nor local discovery is used.
+    MembershipSource membership;
     Encryption encryption = Encryption::kAllowed;
     /// PEM. With them every listening port takes only TLS connections of SSL torrents.
     std::string certificate;
