@@ -15,6 +15,7 @@ add_library(shoal_session_plugins STATIC
   fanout/standard_peer.cpp
   fanout/torrent_policy.cpp
   internals/connection_state.cpp
+  internals/handshake.cpp
   internals/peer_list.cpp
   internals/send_hold.cpp
   internals/udp_sockets.cpp
@@ -27,6 +28,10 @@ add_library(shoal_session_plugins STATIC
   interop/utp_refusal.cpp
   interop/utp_window.cpp
   items/item_talk.cpp
+  membership/member_check.cpp
+  membership/member_keys.cpp
+  membership/member_proof.cpp
+  membership/tracker_urls.cpp
   small_torrents/first_dial.cpp
   small_torrents/known_supplier.cpp
   small_torrents/one_piece_peer.cpp
@@ -39,7 +44,7 @@ add_library(shoal_session_plugins STATIC
   wire/wire.cpp)
 target_link_libraries(shoal_session_plugins
   PUBLIC shoal_policy shoal_common LibtorrentRasterbar::torrent-rasterbar
-  PRIVATE shoal_warnings)
+  PRIVATE OpenSSL::Crypto shoal_warnings)
 # libtorrent hides the type information of the classes that internals/ uses.
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_plugins PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)

@@ -54,20 +54,25 @@ std::string manifest_of(std::string_view info, const std::vector<lt::announce_en
     return manifest;
 }
 
-std::optional<Event> metadata_received(const lt::metadata_received_alert& alert, TorrentId id) {
+std::optional<Event> metadata_received(const lt::metadata_received_alert& alert, TorrentId id,
+                                       const TrackerUrls& urls) {
     const auto info = alert.handle.torrent_file();
     if (!info) return std::nullopt;
     const auto section = info->info_section();
     std::string bytes(section.begin(), section.end());
-    std::string manifest = manifest_of(bytes, alert.handle.trackers(), alert.handle.url_seeds());
+    std::vector<lt::announce_entry> trackers = alert.handle.trackers();
+    for (lt::announce_entry& tracker : trackers) tracker.url = urls.without_key(tracker.url);
+    std::string manifest = manifest_of(bytes, trackers, alert.handle.url_seeds());
     return MetadataReceived{id, std::move(bytes), std::move(manifest)};
 }
 
-Event resume_data_ready(const lt::save_resume_data_alert& alert, TorrentId id) {
+Event resume_data_ready(const lt::save_resume_data_alert& alert, TorrentId id, const TrackerUrls& urls) {
     ResumeDataReady event;
     event.torrent = id;
     for (const bool have : alert.params.have_pieces) event.have.push_back(have);
-    event.swarm_state = as_text(lt::write_resume_data_buf(alert.params));
+    lt::add_torrent_params params = alert.params;
+    for (std::string& url : params.trackers) url = urls.without_key(url);
+    event.swarm_state = as_text(lt::write_resume_data_buf(params));
     return event;
 }
 
@@ -125,12 +130,14 @@ Event listening(const lt::listen_succeeded_alert& alert) {
     return Listening{from_libtorrent(alert.address, alert.port)};
 }
 
-std::optional<Event> translate_torrent_alert(const lt::alert& alert, TorrentId id) {
-    if (const auto* a = lt::alert_cast<lt::metadata_received_alert>(&alert)) return metadata_received(*a, id);
+std::optional<Event> translate_torrent_alert(const lt::alert& alert, TorrentId id, const TrackerUrls& urls) {
+    if (const auto* a = lt::alert_cast<lt::metadata_received_alert>(&alert))
+        return metadata_received(*a, id, urls);
     if (lt::alert_cast<lt::torrent_finished_alert>(&alert) != nullptr) return Finished{id};
     if (lt::alert_cast<lt::torrent_checked_alert>(&alert) != nullptr) return ContentChecked{id};
     if (lt::alert_cast<lt::cache_flushed_alert>(&alert) != nullptr) return Flushed{id};
-    if (const auto* a = lt::alert_cast<lt::save_resume_data_alert>(&alert)) return resume_data_ready(*a, id);
+    if (const auto* a = lt::alert_cast<lt::save_resume_data_alert>(&alert))
+        return resume_data_ready(*a, id, urls);
     if (const auto* a = lt::alert_cast<lt::save_resume_data_failed_alert>(&alert))
         return ResumeDataFailed{id, a->error.message()};
     if (const auto* a = lt::alert_cast<lt::file_error_alert>(&alert))
@@ -167,7 +174,7 @@ std::optional<Event> translate_torrent_alert(const lt::alert& alert, TorrentId i
 
 }  // namespace
 
-std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find) {
+std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find, const TrackerUrls& urls) {
     if (const auto* a = lt::alert_cast<lt::listen_succeeded_alert>(&alert)) {
         if (!takes_peers(a->socket_type)) return std::nullopt;
         return listening(*a);
@@ -193,7 +200,7 @@ std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find) 
     if (torrent == nullptr) return std::nullopt;
     const auto id = find(torrent->handle);
     if (!id) return std::nullopt;
-    return translate_torrent_alert(alert, *id);
+    return translate_torrent_alert(alert, *id, urls);
 }
 
 }  // namespace shoal::client

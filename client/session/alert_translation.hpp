@@ -4,6 +4,7 @@
 #include <libtorrent/fwd.hpp>
 #include <optional>
 
+#include "client/session/membership/tracker_urls.hpp"
 #include "client/swarm/events.hpp"
 
 /// Inside client/session only: libtorrent's alerts become our events.
@@ -13,6 +14,7 @@ namespace shoal::client {
 using FindTorrent = std::function<std::optional<TorrentId>(const libtorrent::torrent_handle&)>;
 
 /// Nothing for an alert that nobody needs.
-std::optional<Event> translate(const libtorrent::alert& alert, const FindTorrent& find);
+std::optional<Event> translate(const libtorrent::alert& alert, const FindTorrent& find,
+                               const TrackerUrls& urls);
 
 }  // namespace shoal::client

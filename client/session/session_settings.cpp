@@ -19,7 +19,9 @@
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
+#include "client/session/membership/member_check.hpp"
 #include "client/session/torrent/torrent_control.hpp"
+#include "client/session/torrent/torrent_params.hpp"
 #include "client/session/transport/own_address.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_profile.hpp"
@@ -251,16 +253,44 @@ lt::session_params make_stripe_params(SessionProfile profile, int index, int cou
 }
 
 lt::session_params make_session_params(const SessionProfile& profile,
-                                       const std::shared_ptr<std::atomic<bool>>& refused) {
+                                       const std::shared_ptr<std::atomic<bool>>& refused,
+                                       const std::shared_ptr<const MemberKeys>& members) {
     const NetworkProfile& network = network_profile(profile.network);
     // Brings libtorrent's own plugins: metadata exchange (BEP 9), PEX (BEP 11) and banning who sends damage.
     lt::session_params params(make_settings(profile, network));
     params.extensions.push_back(std::make_shared<UdpReceiveBuffer>());
     params.extensions.push_back(std::make_shared<OwnAddress>());
     const bool finished_dial = params.settings.get_bool(pack::seeding_outgoing_connections);
+    const auto may_dial = [members](const IpAddress& address) {
+        return !members || members->admits(address);
+    };
     if (!network.utp)
         params.extensions.push_back(
-            std::make_shared<UtpRefusal>(finished_dial, network.incoming_percent, refused));
+            std::make_shared<UtpRefusal>(finished_dial, network.incoming_percent, refused, may_dial));
+    if (members) require_membership(params, members);
+    return params;
+}
+
+lt::add_torrent_params make_torrent_params(const TorrentSpec& spec, const SessionProfile& profile) {
+    const NetworkProfile& network = network_profile(profile.network);
+    lt::add_torrent_params params = torrent_params(spec);
+    params.save_path = spec.folder.string();
+    params.flags = lt::torrent_flags::update_subscribe | lt::torrent_flags::apply_ip_filter |
+                   lt::torrent_flags::need_save_resume | lt::torrent_flags::duplicate_is_error;
+    const bool complete = !params.have_pieces.empty() && params.have_pieces.all_set();
+    params.max_connections = spec.peer_limit > 0 ? torrent_limit(network, spec.peer_limit)
+                             : complete          ? network.origin_connections
+                                                 : network.connections;
+    params.download_limit = native_rate(spec.limit_down);
+    params.upload_limit = native_rate(spec.limit_up);
+    const bool gossips = network.public_dht || !tracker_is_enough(params);
+    if (!profile.pex || !gossips) params.flags |= lt::torrent_flags::disable_pex;
+    if (spec.paused) params.flags |= lt::torrent_flags::paused;
+    if (spec.hold || spec.manifest.empty()) params.flags |= lt::torrent_flags::upload_mode;
+    for (const std::string& url : spec.trackers) {
+        params.trackers.push_back(url);
+        params.tracker_tiers.resize(params.trackers.size(), 0);
+    }
     return params;
 }
 

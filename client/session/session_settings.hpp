@@ -5,19 +5,26 @@
 #include <libtorrent/fwd.hpp>
 #include <memory>
 
+#include "client/session/membership/member_keys.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "client/swarm/session_profile.hpp"
+#include "client/swarm/torrent_spec.hpp"
 
 /// Inside client/session only: the one place where a profile becomes libtorrent's settings.
 namespace shoal::client {
 
 /// @param refused  see UtpRefusal
+/// @param members  null if the session is open to everyone
 libtorrent::session_params make_session_params(const SessionProfile& profile,
-                                               const std::shared_ptr<std::atomic<bool>>& refused = nullptr);
+                                               const std::shared_ptr<std::atomic<bool>>& refused = nullptr,
+                                               const std::shared_ptr<const MemberKeys>& members = nullptr);
 
 /// For one of `count` additional sessions that run stripes. They use only TCP, and learn their peers from the
 /// main session.
 libtorrent::session_params make_stripe_params(SessionProfile profile, int index, int count);
+
+/// Returns what a session with this profile is given to add the torrent.
+libtorrent::add_torrent_params make_torrent_params(const TorrentSpec& spec, const SessionProfile& profile);
 
 /// libtorrent dials until it has as many connections as its limit says, and takes more from those who dial
 /// us.

@@ -10,6 +10,7 @@
 #include <random>
 #include <utility>
 
+#include "client/session/torrent/network_thread.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {
@@ -144,6 +145,24 @@ std::optional<DormantTorrent> SessionTorrents::dormant(TorrentId id) const {
 
 std::vector<TrackerDetail> SessionTorrents::dormant_trackers(TorrentId id) const {
     return announcer_.trackers(id, Clock::now());
+}
+
+void SessionTorrents::update_tracker_keys(TrackerUrls& urls) {
+    std::map<std::shared_ptr<const TrackerList>, std::shared_ptr<const TrackerList>> replacements;
+    for (const auto& entry : torrents_) {
+        const TorrentId id = entry.first;
+        const auto torrent = dormant_.find(id);
+        if (!torrent) {
+            unless_removed([&] { urls.add_keys(wake(id)); });
+            continue;
+        }
+        auto& trackers = replacements[torrent->trackers];  // dormant torrents share their lists
+        if (!trackers) trackers = std::make_shared<const TrackerList>(urls.with_keys(*torrent->trackers));
+        if (*trackers == *torrent->trackers) continue;
+        dormant_.change(id, [&trackers](DormantTorrent& one) { one.trackers = trackers; });
+        announcer_.remove(id, false);
+        announce(id, false);
+    }
 }
 
 void SessionTorrents::announce(TorrentId id, bool known) {

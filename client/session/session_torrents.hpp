@@ -17,6 +17,7 @@
 #include "client/session/dormant/announcer.hpp"
 #include "client/session/dormant/dormant_torrents.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
+#include "client/session/membership/tracker_urls.hpp"
 #include "client/swarm/events.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "common/fetch/http_loop.hpp"
@@ -58,6 +59,9 @@ class SessionTorrents {
     bool change_dormant(TorrentId id, const std::function<void(DormantTorrent&)>& change);
     [[nodiscard]] std::optional<DormantTorrent> dormant(TorrentId id) const;
     [[nodiscard]] std::vector<TrackerDetail> dormant_trackers(TorrentId id) const;
+
+    /// Makes all torrents announce with the current key.
+    void update_tracker_keys(TrackerUrls& urls);
 
     void listening(const Endpoint& endpoint) { announcer_.listening(endpoint); }
     void update(const TorrentActivity& activity) { idle_.update(activity, Clock::now()); }

@@ -7,6 +7,7 @@
 
 #include "client/policy/served_peers.hpp"
 #include "client/session/internals/certificate_lookup.hpp"
+#include "client/session/membership/member_check.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_threads.hpp"
@@ -35,6 +36,7 @@ FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfil
 Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::atomic<bool>>& refused)
     : profile_(profile),
       network_(network_profile(profile.network)),
+      members_(profile.membership ? std::make_shared<MemberKeys>(profile.membership) : nullptr),
       fan_out_(fan_out_options(profile, network_)),
       stripes_(start_stripe_sessions()),
       main_(start_main(refused)) {
@@ -59,13 +61,16 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() const {
     };
     auto sessions = std::make_unique<StripeSessions>(std::move(context), fan_out_options(profile_, network_));
     const CertificateLookup none(false);
-    for (int index = 0; index < count; ++index)
-        add_plugins(sessions->add(make_stripe_params(profile_, index, count), disk_times_));
+    for (int index = 0; index < count; ++index) {
+        lt::session_params params = make_stripe_params(profile_, index, count);
+        if (members_) require_membership(params, members_);
+        add_plugins(sessions->add(std::move(params), disk_times_));
+    }
     return sessions;
 }
 
 lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refused) {
-    lt::session_params params = make_session_params(profile_, refused);
+    lt::session_params params = make_session_params(profile_, refused, members_);
     disk_ = disk::use_disk_io(params, disk_times_);
     params.settings.set_int(lt::settings_pack::connections_limit,
                             session_limit(network_, network_.session_connections, open_files_allowed()));

@@ -10,6 +10,7 @@
 
 #include "client/session/disk/disk_times.hpp"
 #include "client/session/fanout/fan_out.hpp"
+#include "client/session/membership/member_keys.hpp"
 #include "client/session/stripes/stripe_sessions.hpp"
 #include "client/session/torrent_plugins.hpp"
 #include "client/swarm/session_profile.hpp"
@@ -29,6 +30,8 @@ class Sessions {
     [[nodiscard]] libtorrent::session& main() { return main_; }
     /// Null with one network thread.
     [[nodiscard]] StripeSessions* stripes() const { return stripes_.get(); }
+    /// Null if the sessions are open to everyone.
+    [[nodiscard]] const std::shared_ptr<MemberKeys>& members() const { return members_; }
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
@@ -57,6 +60,7 @@ class Sessions {
 
     const SessionProfile profile_;
     const NetworkProfile& network_;
+    std::shared_ptr<MemberKeys> members_;
     std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
     std::shared_ptr<disk::Disk*> disk_;
     FanOut fan_out_;

@@ -22,6 +22,7 @@
 #include "client/session/dormant/idle_torrents.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
+#include "client/session/membership/tracker_urls.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
 #include "client/session/sessions.hpp"
@@ -40,10 +41,6 @@
 
 namespace shoal::client {
 namespace {
-
-bool complete(const lt::add_torrent_params& params) {
-    return !params.have_pieces.empty() && params.have_pieces.all_set();
-}
 
 /// Has an error stopped it with a piece whose blocks are all there? Where that piece could not be read back,
 /// libtorrent neither hashes it again nor asks for it.
@@ -70,27 +67,9 @@ class TorrentSession final : public Swarm {
     }
 
     TorrentId add(const TorrentSpec& spec) override {
-        lt::add_torrent_params params = torrent_params(spec);
-        params.save_path = spec.folder.string();
-        params.flags = lt::torrent_flags::update_subscribe | lt::torrent_flags::apply_ip_filter |
-                       lt::torrent_flags::need_save_resume | lt::torrent_flags::duplicate_is_error;
-        params.max_connections = spec.peer_limit > 0 ? torrent_limit(network_, spec.peer_limit)
-                                 : complete(params)  ? network_.origin_connections
-                                                     : network_.connections;
-        params.download_limit = native_rate(spec.limit_down);
-        params.upload_limit = native_rate(spec.limit_up);
-        const bool gossips = network_.public_dht || !tracker_is_enough(params);
-        if (!profile_.pex || !gossips) params.flags |= lt::torrent_flags::disable_pex;
-        if (spec.paused) params.flags |= lt::torrent_flags::paused;
-        if (spec.hold) params.flags |= lt::torrent_flags::upload_mode;
-        if (spec.manifest.empty()) {
-            params.flags |= lt::torrent_flags::upload_mode;
-            keep_idle_connections(true);
-        }
-        for (const std::string& url : spec.trackers) {
-            params.trackers.push_back(url);
-            params.tracker_tiers.resize(params.trackers.size(), 0);
-        }
+        lt::add_torrent_params params = make_torrent_params(spec, profile_);
+        tracker_urls_.add_keys(params);
+        if (spec.manifest.empty()) keep_idle_connections(true);
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
             told_.emplace_back(BecameDormant{id});
@@ -162,6 +141,9 @@ class TorrentSession final : public Swarm {
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
         sessions_.update_ip_filter();
+        if (sessions_.members() && sessions_.members()->refresh(Clock::now()))
+            torrents_.update_tracker_keys(tracker_urls_);
+        for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
             stripes->step({profile_.limit_down, profile_.limit_up},
                           [this](const lt::torrent_handle& torrent) {
@@ -306,7 +288,10 @@ class TorrentSession final : public Swarm {
     }
 
     void set_trackers(TorrentId torrent, const std::vector<std::vector<std::string>>& tiers) override {
-        replace_trackers(at(torrent), tiers);
+        auto with_keys = tiers;
+        for (auto& tier : with_keys)
+            for (std::string& url : tier) url = tracker_urls_.with_key(url);
+        replace_trackers(at(torrent), with_keys);
     }
 
     DiskCounts disk_counts() const override {
@@ -327,8 +312,10 @@ class TorrentSession final : public Swarm {
     }
 
     std::vector<TrackerDetail> tracker_details(TorrentId torrent) const override {
-        if (torrents_.dormant(torrent)) return torrents_.dormant_trackers(torrent);
-        return trackers_of(torrents_.at(torrent));
+        auto trackers = torrents_.dormant(torrent) ? torrents_.dormant_trackers(torrent)
+                                                   : trackers_of(torrents_.at(torrent));
+        for (TrackerDetail& tracker : trackers) tracker.url = tracker_urls_.without_key(tracker.url);
+        return trackers;
     }
 
     std::vector<std::uint64_t> file_progress(TorrentId torrent) const override {
@@ -371,7 +358,7 @@ class TorrentSession final : public Swarm {
     void take(const lt::alert& alert, std::vector<Event>& events) {
         const auto find = [this](const lt::torrent_handle& handle) { return torrents_.id_of(handle); };
         try {
-            auto event = translate(alert, find);
+            auto event = translate(alert, find, tracker_urls_);
             if (!event) return;
             if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
                 add_rationing_origins(*changed);
@@ -480,6 +467,7 @@ class TorrentSession final : public Swarm {
     int dialled_a_second_ = network_.connection_speed;
     Sessions sessions_;
     lt::session& session_ = sessions_.main();
+    TrackerUrls tracker_urls_{sessions_.members()};
     SessionTorrents torrents_;  ///< ends before the session
 };
 

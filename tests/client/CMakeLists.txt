@@ -33,6 +33,9 @@ add_executable(policy_plugin_tests
   session/interop/udp_receive_buffer_test.cpp
   session/interop/utp_refusal_test.cpp
   session/interop/utp_window_test.cpp
+  session/membership/member_check_test.cpp
+  session/membership/member_proof_test.cpp
+  session/membership/tracker_urls_test.cpp
   session/stripes/stripes_test.cpp
   session/torrent/network_thread_test.cpp
   session/small_torrents/first_dial_test.cpp

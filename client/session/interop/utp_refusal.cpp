@@ -115,14 +115,16 @@ FileDescriptor divert_first_packets(int udp_socket, std::error_code& error) {
     return FileDescriptor();
 }
 
-UtpRefusal::UtpRefusal(bool finished_dial, int incoming_percent, std::shared_ptr<std::atomic<bool>> refused)
+UtpRefusal::UtpRefusal(bool finished_dial, int incoming_percent, std::shared_ptr<std::atomic<bool>> refused,
+                       std::function<bool(const IpAddress&)> may_dial)
     : dialler_(finished_dial),
       incoming_percent_(incoming_percent),
       poll_(::epoll_create1(EPOLL_CLOEXEC)),
-      refused_(std::move(refused)) {
+      refused_(std::move(refused)),
+      may_dial_(std::move(may_dial)) {
     epoll_event event{.events = EPOLLIN, .data = {.fd = wake_.file_descriptor()}};
     if (poll_.get() < 0 || ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, wake_.file_descriptor(), &event) != 0)
-        throw std::system_error(last_error(), "the watch over uTP's first packets");
+        throw std::system_error(last_error(), "cannot watch for uTP connections");
     thread_ = std::jthread([this] { answer_until_stopped(); });
 }
 
@@ -144,7 +146,7 @@ void UtpRefusal::on_alert(const lt::alert* alert) {
         if (!error && ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, beside.get(), &event) != 0)
             error = last_error();
         if (error) {
-            log::warning("uTP is taken from everybody, and is slow",
+            log::warning("cannot refuse uTP connections, which are slower than TCP",
                          {{"address", local->to_string()}, {"why", error.message()}});
         } else {
             sockets_.push_back(std::move(beside));
@@ -189,7 +191,7 @@ void UtpRefusal::answer(int socket) {
             std::chrono::duration_cast<std::chrono::microseconds>(Clock::now().time_since_epoch());
         const std::string reset = utp_reset(*syn, now);
         ::sendto(socket, reset.data(), reset.size(), 0, address, size);
-        if (!syn->old_libutp) continue;
+        if (!syn->old_libutp || (may_dial_ && !may_dial_(to_endpoint(from).address))) continue;
         dialler_.want(to_endpoint(from), Clock::now());
         if (refused_) *refused_ = true;
     }

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <libtorrent/extensions.hpp>
 #include <libtorrent/session_handle.hpp>
 #include <libtorrent/torrent_handle.hpp>
@@ -56,7 +57,9 @@ class UtpRefusal : public libtorrent::plugin {
     /// @param finished_dial  the session's seeding_outgoing_connections
     /// @param incoming_percent  see AddedPlaces
     /// @param refused  set for each peer that is to be dialled
-    UtpRefusal(bool finished_dial, int incoming_percent, std::shared_ptr<std::atomic<bool>> refused);
+    /// @param may_dial  whether an address may be dialled, which tells it info-hashes; if not set, any may
+    UtpRefusal(bool finished_dial, int incoming_percent, std::shared_ptr<std::atomic<bool>> refused,
+               std::function<bool(const IpAddress&)> may_dial = {});
     UtpRefusal(const UtpRefusal&) = delete;
     UtpRefusal& operator=(const UtpRefusal&) = delete;
     ~UtpRefusal() override;
@@ -78,6 +81,7 @@ class UtpRefusal : public libtorrent::plugin {
     WakeEvent wake_;  ///< to stop, or to dial
     std::atomic<bool> stopping_ = false;
     std::shared_ptr<std::atomic<bool>> refused_;
+    std::function<bool(const IpAddress&)> may_dial_;
     std::vector<FileDescriptor> sockets_;  ///< of libtorrent's thread; the other knows them by `poll_`
     std::jthread thread_;
 };

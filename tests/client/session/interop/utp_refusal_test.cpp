@@ -133,6 +133,25 @@ TEST(UtpRefusal, SendsLibtorrentToTcp) {
     EXPECT_FALSE(peers.front().flags & lt::peer_info::utp_socket);
 }
 
+TEST(UtpRefusal, DialsOnlyAddressesThatMayLearnTheInfoHashes) {
+    const IpAddress admitted = IpAddress::v4({127, 0, 0, 3});
+    lt::session_params params = refusing(1);
+    params.extensions.back() = std::make_shared<UtpRefusal>(
+        false, 100, nullptr, [admitted](const IpAddress& address) { return address == admitted; });
+    const LoopbackContent content;
+    LoopbackHost host(1, std::move(params));
+    host.add_torrent(content.info(), content.folder_for(1, true), true);
+    asio::io_context context;
+    tcp::acceptor listening(context, {tcp::v4(), 0});
+    // Callers are dialled in order, so the outsider would be the first.
+    for (const IpAddress& caller : {IpAddress::v4({127, 0, 0, 2}), admitted}) {
+        const UdpSocket socket({caller, listening.local_endpoint().port()});
+        socket.send(from_libtorrent(host.endpoint().address(), host.endpoint().port()), syn(2));
+        ASSERT_TRUE(socket.receive());
+    }
+    EXPECT_EQ(listening.accept().local_endpoint().address().to_string(), "127.0.0.3");
+}
+
 TEST(UtpRefusal, DialsAnOldLibutpAtThePortThatItDialledFromForEachTorrent) {
     const LoopbackContent content;
     LoopbackHost host(1, refusing(1));

@@ -1,0 +1,19 @@
+#include "client/session/internals/handshake.hpp"
+
+#include <libtorrent/peer_connection.hpp>
+#include <string_view>
+
+namespace shoal::client::internals {
+
+std::string own_peer_id(const libtorrent::peer_connection_handle& connection) {
+    const auto native = connection.native_handle();
+    return native == nullptr ? std::string() : native->our_pid().to_string();
+}
+
+void erase_extended_handshake(const libtorrent::bdecode_node& handshake) {
+    static constexpr std::string_view kEmpty = "de";  // the node refers to these bytes
+    const_cast<libtorrent::bdecode_node&>(handshake) =
+        libtorrent::bdecode({kEmpty.data(), static_cast<std::ptrdiff_t>(kEmpty.size())});
+}
+
+}  // namespace shoal::client::internals
