@@ -1,0 +1,50 @@
+// bin/NAME of a portable archive. It starts lib/shoal/programs/NAME with the archive's dynamic loader and
+// libraries. It needs neither a shell nor /proc, and sets no variable that other programs would inherit.
+
+#include <sys/auxv.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+
+namespace {
+
+using Path = std::array<char, 2 * PATH_MAX>;
+
+int fail(const char* name, const char* path) {
+    std::fprintf(stderr, "%s: %s: %s: unpack the whole archive, and link to bin/%s instead of copying it\n",
+                 name, path, std::strerror(errno), name);
+    return 1;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr)
+    const auto* const called = reinterpret_cast<const char*>(::getauxval(AT_EXECFN));
+    char* const root = ::realpath(called, nullptr);
+    if (root == nullptr) return fail("shoal", called);
+    char* const name = std::strrchr(root, '/') + 1;
+    name[-1] = '\0';
+    if (char* const bin = std::strrchr(root, '/')) *bin = '\0';
+
+    Path loader{};
+    Path program{};
+    std::snprintf(loader.data(), loader.size(), "%s/lib/shoal/loader/%s", root, name);
+    std::snprintf(program.data(), program.size(), "%s/lib/shoal/programs/%s", root, name);
+
+    // The loader splits its path at colons before it expands $ORIGIN, so the directory may have any name.
+    const std::array<const char*, 7> first{loader.data(), "--inhibit-cache", "--library-path", "$ORIGIN/..",
+                                           "--argv0",     argv[0],           program.data()};
+    const auto count = static_cast<std::size_t>(argc);
+    auto* const arguments = static_cast<char**>(std::calloc(first.size() + count, sizeof(char*)));
+    if (arguments == nullptr) return fail(name, program.data());
+    std::memcpy(arguments, first.data(), sizeof(first));
+    std::memcpy(arguments + first.size(), argv + 1, count * sizeof(char*));  // with the final null pointer
+    ::execv(loader.data(), arguments);
+    return fail(name, loader.data());
+}

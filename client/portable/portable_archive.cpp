@@ -1,0 +1,126 @@
+#include "client/portable/portable_archive.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+#include "client/portable/libraries.hpp"
+#include "client/portable/system_tool.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/portable_root.hpp"
+#include "hashing/hex_digest.hpp"
+
+// Defined in embedded.s.
+extern "C" const char kLauncher[] asm("shoal_launcher");
+extern "C" const std::uint64_t kLauncherSize asm("shoal_launcher_size");
+extern "C" const char kLicense[] asm("shoal_license");
+extern "C" const std::uint64_t kLicenseSize asm("shoal_license_size");
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::array<const char*, 3> kPrograms{"shoal", "shoal-tracker", "torrentgen"};
+constexpr std::size_t kIdDigits = 16;
+constexpr std::string_view kSourcesIntroduction =
+    "The libraries in this archive are unmodified. Each line below names a package of the system that\n"
+    "created the archive, and the source package from which it was built. Debian keeps the source code\n"
+    "of all versions at https://snapshot.debian.org.\n\n";
+
+/// A temporary directory with the archive's layout. Existing files are symbolic links, which tar follows.
+class ArchiveLayout {
+  public:
+    ArchiveLayout() {
+        const char* const variable = std::getenv("TMPDIR");
+        const fs::path parent = variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+        std::string path = (parent / "shoal-portable-XXXXXX").string();
+        if (::mkdtemp(path.data()) == nullptr) throw file_error(parent.string(), errno);
+        root_ = path;
+    }
+    ArchiveLayout(const ArchiveLayout&) = delete;
+    ArchiveLayout& operator=(const ArchiveLayout&) = delete;
+    ~ArchiveLayout() {
+        std::error_code ignored;
+        fs::remove_all(root_, ignored);
+    }
+
+    [[nodiscard]] const fs::path& root() const { return root_; }
+
+    void link(const fs::path& directory, const NamedFiles& files) const {
+        make_directories(root_ / directory);
+        for (const auto& [name, path] : files)
+            fs::create_symlink(fs::absolute(path), root_ / directory / name);
+    }
+
+    void write(const fs::path& name, std::string_view content, unsigned mode = 0644) const {
+        make_directories((root_ / name).parent_path());
+        write_file_atomically(root_ / name, content, Overwrite::kNo, mode);
+    }
+
+  private:
+    fs::path root_;
+};
+
+void add_running_programs(const ArchiveLayout& layout) {
+    const fs::path self = fs::read_symlink("/proc/self/exe");
+    NamedFiles libraries;
+    for (const std::string name : kPrograms) {
+        const fs::path program = name == "shoal" ? self : self.parent_path() / name;
+        if (name != "shoal" && !fs::exists(program)) continue;
+        libraries.merge(shared_libraries(program));
+        layout.write("bin/" + name, {kLauncher, kLauncherSize}, 0755);
+        layout.link("lib/shoal/programs", {{name, program}});
+        layout.link("lib/shoal/loader", {{name, dynamic_loader()}});
+    }
+    layout.link("lib/shoal", libraries);
+
+    const LibraryLicenses licenses = library_licenses(libraries);
+    layout.link("lib/shoal/licenses", licenses.files);
+    layout.write("lib/shoal/licenses/shoal.copyright", {kLicense, kLicenseSize});
+    if (!licenses.sources.empty())
+        layout.write("lib/shoal/licenses/SOURCES", std::string(kSourcesIntroduction) + licenses.sources);
+}
+
+/// Names the members, because `root` may be a directory such as /usr/local.
+PortableArchive pack(const fs::path& root) {
+    // The time is 2000-01-01, since tar warns about 1970 when it unpacks. gzip's default level is slower,
+    // and a push waits for it.
+    std::vector<std::string> tar{"tar",
+                                 "--create",
+                                 "--file=-",
+                                 "--directory=" + root.string(),
+                                 "--use-compress-program=gzip -4 --no-name",
+                                 "--format=ustar",
+                                 "--dereference",
+                                 "--hard-dereference",
+                                 "--sort=name",
+                                 "--mtime=@946684800",
+                                 "--owner=0",
+                                 "--group=0",
+                                 "--numeric-owner",
+                                 "--mode=a-s,u=rwX,go=rX"};
+    for (const std::string name : kPrograms)
+        if (fs::exists(root / "lib/shoal/programs" / name)) tar.push_back("bin/" + name);
+    tar.emplace_back("lib/shoal");
+    PortableArchive archive{system_tool_output(tar), {}};
+    archive.id = hashing::hex_digest(hashing::Algorithm::kSha256, archive.bytes).substr(0, kIdDigits);
+    return archive;
+}
+
+}  // namespace
+
+PortableArchive portable_archive() {
+    if (const auto root = portable_root()) return pack(*root);
+    const ArchiveLayout layout;
+    add_running_programs(layout);
+    return pack(layout.root());
+}
+
+}  // namespace shoal::client
