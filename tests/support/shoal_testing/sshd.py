@@ -70,6 +70,7 @@ class SshHost:
         self.namespace = link.namespace
         self.directory = directory
         self.sshd = None
+        self.daemons = []  # each a Background that runs until the host ends
         self._disk_size = disk_size
         self._init = None
 
@@ -98,9 +99,9 @@ class SshHost:
         return subprocess.run(self.command(args, cwd), **options)
 
     def processes(self):
-        """The name of each process on the host by its id on the machine, without the host's own process 1 and listening sshd."""
+        """The name of each process on the host by its id on the machine, without the host's own process 1 and its `daemons`."""
         found = {}
-        permanent = _children(self._init.pid) + (_children(self.sshd.process.pid) if self.sshd else [])
+        permanent = _children(self._init.pid) + [pid for daemon in self.daemons for pid in _children(daemon.process.pid)]
         for pid in namespaces.processes([self.namespace]).get(self.namespace, []):
             with contextlib.suppress(OSError):  # it has ended meanwhile
                 name = pathlib.Path(f"/proc/{pid}/comm").read_text().strip()
@@ -120,6 +121,7 @@ class SshHost:
 
     def start_sshd(self):
         self.sshd = Background([tool("sshd"), "-D", "-e", "-f", f"{HOME}/.ssh/sshd_config"], self.directory / "sshd.log", self)
+        self.daemons.append(self.sshd)
 
     def _boot(self, etc, ssh):
         for name in (DISK, HOME, TMPDIR, BIN, "/run/sshd"):
@@ -138,8 +140,8 @@ class SshHost:
     def _shut_down(self):
         if self._init:
             self._init.communicate(timeout=PATIENCE)
-        if self.sshd:
-            self.sshd.wait()
+        for daemon in self.daemons:
+            daemon.wait()
 
 
 class Cluster:
