@@ -36,8 +36,9 @@ void setup_portable(CLI::App& app) {
     command.add_flag("-f,--force", options.force, "Replace an existing file");
     command.add_flag("--json", options.json, "Print the result as JSON");
     command.footer(
-        "The archive includes shoal-tracker and torrentgen if they are installed beside shoal.\n"
-        "Examples:\n  shoal portable -o shoal.tar.gz\n  ssh rhel9 tar -xz -C /usr/local <shoal.tar.gz");
+        "It includes shoal-tracker and torrentgen if they are installed beside shoal.\n"
+        "Unpack it in any directory, such as /usr/local, and run bin/shoal.\n"
+        "Examples:\n  shoal portable\n  shoal portable -o /srv/www/shoal.tar.gz --force");
 }
 
 }  // namespace shoal::client
