@@ -6,8 +6,8 @@ Every host, including the sender, has a link of --rate in both directions. Every
 One copy is a plain TCP transfer to one host, measured with --copy-size and scaled to each size. The launch time is that of
 `ssh HOST true` on all hosts, --parallel at a time. The goal for push is 1.25 times one copy plus the launch time.
 
-rsync and sbcast send most copies over the sender's link, so they get the smaller --other-size: compare the column "÷ one copy".
-The time of sbcast excludes the allocation of its job.
+rsync sends every copy over the sender's link, and sbcast forwards whole blocks along a tree. Both take many times one copy, so they
+get the smaller --other-size: compare the column "÷ one copy". The time of sbcast excludes the allocation of its job.
 
 The defaults take about 8 minutes and 14 GB of disk. They give push 128 pieces; with fewer, hosts wait for their first piece for a
 larger share of the time. If "busy" exceeds 70 %, the machine may have limited the result: lower --rate.
