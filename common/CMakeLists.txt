@@ -12,6 +12,7 @@ add_library(shoal_common STATIC
   posix/file_lock.cpp
   posix/move_file.cpp
   posix/open_files.cpp
+  posix/portable_runtime.cpp
   posix/progress_line.cpp
   posix/reload_signal.cpp
   posix/rename.cpp

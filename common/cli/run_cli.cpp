@@ -22,6 +22,7 @@
 #include "common/cli/config_file.hpp"
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
+#include "common/posix/portable_runtime.hpp"
 #include "common/posix/standard_error.hpp"
 #include "common/text/url_secrets.hpp"
 
@@ -163,6 +164,7 @@ const std::vector<std::string>& own_arguments() {
 
 int run_cli(int argc, char** argv, std::string_view program, std::string_view description,
             const std::function<void(CLI::App&)>& setup) {
+    adapt_portable_runtime();
     CLI::App app{std::string(description), std::string(program)};
     std::shared_ptr<const ConfigFile> file;
     try {

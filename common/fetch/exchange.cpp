@@ -10,6 +10,7 @@
 
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
+#include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::fetch {
@@ -74,6 +75,10 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     if (const auto proxy = proxy_setting(request_.route, request_.url)) set(CURLOPT_PROXY, proxy->c_str());
     if (!request_.unix_socket.empty()) set(CURLOPT_UNIX_SOCKET_PATH, request_.unix_socket.c_str());
     if (request_.compressed) set(CURLOPT_ACCEPT_ENCODING, "");
+    if (const char* const authorities = portable_ca_file()) {
+        set(CURLOPT_CAINFO, authorities);
+        set(CURLOPT_PROXY_CAINFO, authorities);
+    }
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_HTTPHEADER, headers_.get());
     if (request_.method != "GET") {

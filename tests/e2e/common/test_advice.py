@@ -33,6 +33,11 @@ NEVER_PRINTED = [
     ("check_authority", "--ssl-ca", "shoal (share|publish)", "they do not set it"),
     ("check_options", "--announce --web-seed", "shoal publish", "its trackers were checked with the root, and it has no web seeds"),
     ("chosen_profile", "--format", ".*", "it is an option of the aws command"),
+    ("pack", "--create --file --directory --use-compress-program --no-name --format --dereference --hard-dereference --sort --mtime --owner "
+     "--group --numeric-owner --mode", ".*", "they are arguments of tar"),
+    ("shared_libraries", "--glibc-hwcaps-mask --list", ".*", "they are arguments of the dynamic loader"),
+    ("packages_of", "--search", ".*", "it is an argument of dpkg-query"),
+    ("library_licenses", "--show --showformat", ".*", "they are arguments of dpkg-query"),
     ("apply_tree_options", "--each", "shoal publish", "it always selects from one tree"),
     ("bad_piece_size", "--piece-size", "shoal publish", "it does not set a piece size"),
 ]
