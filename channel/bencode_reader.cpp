@@ -10,17 +10,17 @@ namespace shoal::channel {
 
 void BencodeReader::fail(std::string_view why) const {
     throw Error(ExitCode::kRefused, source_, fmt::format("{} (at byte {})", why, at_),
-                "fetch it again: it is damaged, of a newer version, or something else");
+                "the file is damaged, from a newer version or of another type; get a new copy");
 }
 
 void BencodeReader::expect(char c) {
-    if (at_ >= bytes_.size()) fail("it ends too early");
-    if (bytes_[at_] != c) fail(fmt::format("'{}' is missing", c));
+    if (at_ >= bytes_.size()) fail("the data is truncated");
+    if (bytes_[at_] != c) fail(fmt::format("expected '{}'", c));
     ++at_;
 }
 
 void BencodeReader::finish() const {
-    if (at_ != bytes_.size()) fail("something follows its end");
+    if (at_ != bytes_.size()) fail("unexpected data after the end");
 }
 
 std::int64_t BencodeReader::digits(char end) {
@@ -29,7 +29,7 @@ std::int64_t BencodeReader::digits(char end) {
     std::int64_t value = 0;
     const auto [stop, problem] = std::from_chars(first, last, value);
     if (problem != std::errc() || *first == '-' || (*first == '0' && stop - first > 1))
-        fail("a number is wrong");
+        fail("invalid number");
     at_ += static_cast<std::size_t>(stop - first);
     expect(end);
     return value;
@@ -38,7 +38,7 @@ std::int64_t BencodeReader::digits(char end) {
 std::string_view BencodeReader::string(std::size_t most) {
     const auto size = static_cast<std::uint64_t>(digits(':'));
     if (size > most) fail("a string is too long");
-    if (size > bytes_.size() - at_) fail("it ends too early");
+    if (size > bytes_.size() - at_) fail("the data is truncated");
     const std::string_view out = bytes_.substr(at_, size);
     at_ += size;
     return out;
@@ -58,11 +58,11 @@ bool BencodeReader::optional_key(std::string_view name) {
 
 void BencodeReader::key(std::string_view name) {
     if (!optional_key(name))
-        fail(fmt::format("'{}' is missing, or something unknown stands before it", name));
+        fail(fmt::format("the key '{}' is missing, or an unknown key precedes it", name));
 }
 
 void BencodeReader::refuse_newer_format() {
-    if (optional_key("format")) fail("its format is newer than this program");
+    if (optional_key("format")) fail("the format is newer than this program supports");
 }
 
 std::string_view BencodeReader::string_of(std::string_view name, std::size_t most) {

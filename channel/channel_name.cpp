@@ -14,8 +14,9 @@ std::string name_problem(std::string_view name) {
         const bool letter =
             (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
         if (!letter && c != '.' && c != '-' && c != '/')
-            return "holds something else than letters, digits, '.', '_', '-' and '/'";
-        if (!letter && before == '/') return fmt::format("has a part that is empty or begins with '{}'", c);
+            return "may contain only letters, digits, '.', '_', '-' and '/'";
+        if (!letter && before == '/')
+            return fmt::format("has a component that is empty or begins with '{}'", c);
         before = c;
     }
     return before == '/' ? "ends with '/'" : "";

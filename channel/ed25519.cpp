@@ -22,7 +22,8 @@ const unsigned char* bytes_of(std::string_view text) {
 /// Only memory that ran out, or a library built without the algorithm, leads here.
 void require(bool worked, std::string_view what) {
     if (!worked)
-        throw Error(ExitCode::kFailed, what, "OpenSSL cannot do it", "install OpenSSL 3 from Debian");
+        throw Error(ExitCode::kFailed, what, "the OpenSSL call failed",
+                    "check the free memory, and that Debian's OpenSSL 3 is installed");
 }
 
 KeyPointer secret_key(const Ed25519Seed& seed) {

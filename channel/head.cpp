@@ -15,22 +15,22 @@ constexpr std::string_view kHeadType = "shoal.head";
 constexpr std::int64_t kHeadFormat = 1;
 
 std::string problem_of(const Wave& wave) {
-    if (wave.share < 0 || wave.share > kBuckets) return "its wave's share is none";
-    if (wave.labels.size() > kMostLabels) return fmt::format("its wave has more than {} labels", kMostLabels);
+    if (wave.share < 0 || wave.share > kBuckets) return "the wave's percentage is out of range";
+    if (wave.labels.size() > kMostLabels) return fmt::format("the wave has more than {} labels", kMostLabels);
     for (std::size_t i = 0; i < wave.labels.size(); ++i) {
         if (const std::string problem = label_problem(wave.labels[i]); !problem.empty())
-            return "a label of its wave " + problem;
-        if (i > 0 && !(wave.labels[i - 1] < wave.labels[i])) return "the labels of its wave are not sorted";
+            return "a label of the wave " + problem;
+        if (i > 0 && !(wave.labels[i - 1] < wave.labels[i])) return "the wave's labels are not sorted";
     }
-    if (wave.others && wave.others->number < 1) return "its wave leaves the others no release";
+    if (wave.others && wave.others->number < 1) return "the wave has no release for the hosts outside it";
     return {};
 }
 
 std::string problem_of(const Head& head) {
     if (const std::string problem = name_problem(head.channel); !problem.empty())
-        return "the channel's name " + problem;
-    if (head.sequence < 1) return "its sequence is less than 1";
-    if (head.release < 1) return "its release is less than 1";
+        return "the channel name " + problem;
+    if (head.sequence < 1) return "the sequence number is less than 1";
+    if (head.release < 1) return "the release number is less than 1";
     return head.wave ? problem_of(*head.wave) : std::string();
 }
 
@@ -67,7 +67,7 @@ Wave read_wave(BencodeReader& in) {
     in.key("labels");
     in.begin_list();
     while (!in.at_end()) {
-        if (wave.labels.size() == kMostLabels) in.fail("its wave has too many labels");
+        if (wave.labels.size() == kMostLabels) in.fail("the wave has too many labels");
         wave.labels.emplace_back(in.string(kMaxLabelBytes));
     }
     in.end();
@@ -107,7 +107,7 @@ std::string write_item(const Ed25519Public& key, std::string_view salt, std::int
 SignedHead sign_head(const Head& head, const SecretKey& key) {
     if (const std::string problem = problem_of(head); !problem.empty())
         throw Error(ExitCode::kUsage, fmt::format("head {} of '{}'", head.sequence, head.channel), problem,
-                    "correct it");
+                    "correct the value and try again");
     return {head, key.public_key().key,
             ed25519_sign(signed_message(head.channel, head.sequence, value_of(head)), key.seed())};
 }
@@ -123,7 +123,7 @@ bool claims_to_be_head(std::string_view item) {
 SignedHead read_head(std::string_view bytes, std::string_view source) {
     BencodeReader in(bytes, std::string(source));
     SignedHead out;
-    if (bytes.size() >= kMaxHeadBytes) in.fail("it is too long for a head");
+    if (bytes.size() >= kMaxHeadBytes) in.fail("the data is too large for a channel head");
     in.begin_dict();
     out.key = in.bytes_of<32>("k");
     out.head.channel = in.string_of("salt", kMaxNameBytes);
@@ -134,10 +134,10 @@ SignedHead read_head(std::string_view bytes, std::string_view source) {
     out.head.digest = in.bytes_of<32>("digest");
     out.head.expires = in.number_of("expires");
     // An older program must not act on a head of which it knows only a part.
-    if (in.number_of("format") != kHeadFormat) in.fail("its format is newer than this program");
+    if (in.number_of("format") != kHeadFormat) in.fail("the format is newer than this program supports");
     if (in.optional_key("ih")) out.head.info_hash = in.fixed<20>();
     out.head.release = in.number_of("release");
-    if (in.string_of("type", kHeadType.size()) != kHeadType) in.fail("it is not a channel's head");
+    if (in.string_of("type", kHeadType.size()) != kHeadType) in.fail("not a channel head");
     if (in.optional_key("wave")) out.head.wave = read_wave(in);
     in.end();
     in.end();
@@ -152,11 +152,11 @@ std::string magnet_of(const Ed25519Public& key, std::string_view channel) {
 
 std::string head_problem(const SignedHead& head, const Root& root) {
     if (head.head.channel != root.name)
-        return fmt::format("the head is of channel '{}', not of '{}'", head.head.channel, root.name);
+        return fmt::format("the head belongs to channel '{}', not to '{}'", head.head.channel, root.name);
     if (!holds_key(root.head_keys, head.key))
-        return fmt::format("key {} may not sign heads of '{}'", hex(view(head.key)), root.name);
+        return fmt::format("key {} is not authorized to sign heads of '{}'", hex(view(head.key)), root.name);
     const std::string message = signed_message(head.head.channel, head.head.sequence, value_of(head.head));
-    if (!ed25519_verify(message, head.signature, head.key)) return "the head's signature is wrong";
+    if (!ed25519_verify(message, head.signature, head.key)) return "the head's signature is invalid";
     return {};
 }
 

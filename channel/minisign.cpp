@@ -117,7 +117,7 @@ std::string key_name(const KeyId& id) {
 
 FileSignature sign_file(std::string_view bytes, std::string_view trusted_comment, const SecretKey& key) {
     if (!one_clean_line(trusted_comment))
-        throw Error(ExitCode::kFailed, "trusted comment", "it is no single short line", "shorten it");
+        throw Error(ExitCode::kFailed, "trusted comment", "must be a single short line", "shorten it");
     FileSignature out;
     out.id = key.public_key().id;
     out.signature = ed25519_sign(view(blake2b(bytes)), key.seed());
@@ -141,11 +141,10 @@ PublicKey read_public_key(std::string_view text, std::string_view source) {
     constexpr std::size_t kSize = 2 + 8 + 32;
     const auto bytes = key_bytes(text, source, kSize);
     if (!bytes)
-        refuse_key(source, "it is not a public key of minisign's form",
-                   "name the .pub file that 'shoal key new' or 'minisign -G' has written");
+        refuse_key(source, "not a minisign public key",
+                   "pass the .pub file written by 'shoal key new' or 'minisign -G'");
     Fields fields(*bytes);
-    if (fields.take(2) != kPlain)
-        refuse_key(source, "it is not an Ed25519 key", "make one with 'shoal key new'");
+    if (fields.take(2) != kPlain) refuse_key(source, "not an Ed25519 key", "create one with 'shoal key new'");
     PublicKey out;
     fields.take(out.id);
     fields.take(out.key);
@@ -171,17 +170,17 @@ SecretKey read_secret_key(std::string_view text, std::string_view source) {
     constexpr std::size_t kSize = 2 + 2 + 2 + kSaltAndLimits + 8 + 32 + 32 + kChecksum;
     auto bytes = key_bytes(text, source, kSize);
     if (!bytes)
-        refuse_key(source, "it is not a secret key of minisign's form",
-                   "name the .key file that 'shoal key new' or 'minisign -G -W' has written");
+        refuse_key(source, "not a minisign secret key",
+                   "pass the .key file written by 'shoal key new' or 'minisign -G -W'");
     Fields fields(*bytes);
-    if (fields.take(2) != kPlain)
-        refuse_key(source, "it is not an Ed25519 key", "make one with 'shoal key new'");
+    if (fields.take(2) != kPlain) refuse_key(source, "not an Ed25519 key", "create one with 'shoal key new'");
     const std::string_view password = fields.take(2);
     if (password == kScrypt)
-        refuse_key(source, "it is encrypted with a password, which is not supported",
-                   "take the password off with 'minisign -C -W', or make a key with 'shoal key new'");
+        refuse_key(source, "password-protected keys are not supported",
+                   "remove the password with 'minisign -C -W', or create a key with 'shoal key new'");
     if (password != kNoPassword || fields.take(2) != kBlake2)
-        refuse_key(source, "it is protected in an unknown way", "make a key with 'shoal key new'");
+        refuse_key(source, "the key is encrypted with an unknown algorithm",
+                   "create a key with 'shoal key new'");
     fields.take(kSaltAndLimits);
     KeyId id{};
     Ed25519Seed seed{};
@@ -193,7 +192,8 @@ SecretKey read_secret_key(std::string_view text, std::string_view source) {
     forget(seed.data(), seed.size());
     forget(bytes->data(), bytes->size());
     if (out.public_key().key != stored)
-        refuse_key(source, "it is damaged: its two halves do not belong together", "restore it from a copy");
+        refuse_key(source, "the key is damaged (its public and secret parts do not match)",
+                   "restore it from a backup");
     return out;
 }
 
@@ -211,16 +211,16 @@ FileSignature read_signature(std::string_view text, std::string_view source) {
     const auto lines = lines_of(text, 4);
     if (!lines || !(*lines)[0].starts_with(kUntrusted) || !one_clean_line((*lines)[0]) ||
         !(*lines)[2].starts_with(kTrusted) || !one_clean_line((*lines)[2]))
-        refuse_signature(source, "it is not a signature of minisign's form", kAdvice);
+        refuse_signature(source, "not a minisign signature", kAdvice);
     const auto bytes = decoded((*lines)[1], kSize);
     const auto comment = decoded((*lines)[3], 64);
-    if (!bytes || !comment) refuse_signature(source, "it is not a signature of minisign's form", kAdvice);
+    if (!bytes || !comment) refuse_signature(source, "not a minisign signature", kAdvice);
     Fields fields(*bytes);
     const std::string_view kind = fields.take(2);
     if (kind == kPlain)
-        refuse_signature(source, "it is of minisign's old form, over the file instead of its digest",
+        refuse_signature(source, "minisign's legacy signature format is not supported",
                          "sign again without -l");
-    if (kind != kPrehashed) refuse_signature(source, "it is not an Ed25519 signature", kAdvice);
+    if (kind != kPrehashed) refuse_signature(source, "not an Ed25519 signature", kAdvice);
     FileSignature out;
     fields.take(out.id);
     fields.take(out.signature);

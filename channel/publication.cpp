@@ -31,7 +31,7 @@ Package read_release_part(BencodeReader& in, const Root& root, std::size_t most_
     in.finish();
     out.release = read_signed_release(release, signature, root, source);
     if (write_signature(out.release.signature) != signature)
-        in.fail("its signature is written in another way");
+        in.fail("the signature is not in canonical form");
     return out;
 }
 
@@ -52,13 +52,14 @@ Publication read_publication(std::string_view bytes, const Root& root, std::size
     in.begin_dict();
     const SignedHead head = read_head(in.string_of("head", kMaxHeadBytes), source);
     if (const std::string problem = head_problem(head, root); !problem.empty())
-        throw Error(ExitCode::kRefused, source, problem, "sign it with a key that the channel's root names");
+        throw Error(ExitCode::kRefused, source, problem,
+                    "sign it with a publisher key that is listed in the channel's root");
     Package package = read_release_part(in, root, most_manifest, source);
     if (head.head.newest() != package.release.name())
-        throw Error(ExitCode::kRefused, source, "its head names another release", "publish again");
+        throw Error(ExitCode::kRefused, source, "the head refers to a different release", "publish again");
     if (head.head.info_hash && !head.head.staged() &&
         head.head.info_hash != package.release.release.info_hash_v1)
-        throw Error(ExitCode::kRefused, source, "its head names another torrent", "publish again");
+        throw Error(ExitCode::kRefused, source, "the head refers to a different torrent", "publish again");
     return {head, std::move(package.release), std::move(package.manifest)};
 }
 
@@ -77,7 +78,7 @@ Package read_package(std::string_view bytes, const Root& root, std::size_t most_
     Package package = read_release_part(in, root, most_manifest, source);
     if (const std::string problem = manifest_problem(package.release.release, package.manifest);
         !problem.empty())
-        throw Error(ExitCode::kRefused, source, problem, "ask another tracker");
+        throw Error(ExitCode::kRefused, source, problem, "try another tracker");
     return package;
 }
 
@@ -101,7 +102,7 @@ Bundle read_bundle(std::string_view bytes, std::size_t most_manifest, std::strin
     if (in.optional_key("earlier roots")) {
         in.begin_list();
         while (!in.at_end()) {
-            if (bundle.earlier_roots.size() == kMostEarlierRoots) in.fail("it has too many roots");
+            if (bundle.earlier_roots.size() == kMostEarlierRoots) in.fail("the bundle has too many roots");
             bundle.earlier_roots.emplace_back(in.string(kMaxChannelFileBytes));
         }
         in.end();
@@ -109,7 +110,7 @@ Bundle read_bundle(std::string_view bytes, std::size_t most_manifest, std::strin
     in.refuse_newer_format();
     bundle.publication = in.string_of("publication", most_manifest + kMostOthers);
     bundle.root = in.string_of("root", kMaxChannelFileBytes);
-    if (in.string_of("type", kBundleType.size()) != kBundleType) in.fail("it is no channel's bundle");
+    if (in.string_of("type", kBundleType.size()) != kBundleType) in.fail("not a channel bundle");
     in.end();
     in.finish();
     return bundle;

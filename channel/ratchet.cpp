@@ -27,7 +27,8 @@ Ratchet::Ratchet(const Root& root, std::string_view state, std::string_view sour
 void Ratchet::read(std::string_view state, std::string_view source) {
     BencodeReader in(state, std::string(source));
     in.begin_dict();
-    if (in.string_of("channel", kMaxNameBytes) != root_.name) in.fail("it is of another channel");
+    if (in.string_of("channel", kMaxNameBytes) != root_.name)
+        in.fail("the saved state belongs to another channel");
     in.refuse_newer_format();
     in.key("keys");
     in.begin_list();
@@ -37,18 +38,18 @@ void Ratchet::read(std::string_view state, std::string_view source) {
         const Ed25519Public key = in.bytes_of<32>("key");
         const std::int64_t sequence = in.number_of("sequence");
         in.end();
-        if (!seen_.empty() && !(seen_.rbegin()->first < key)) in.fail("its keys are out of order");
+        if (!seen_.empty() && !(seen_.rbegin()->first < key)) in.fail("the keys are not sorted");
         seen_[key] = {sequence, digest};
     }
     in.end();
     const std::int64_t version = in.number_of("root");
-    if (in.string_of("type", kRatchetType.size()) != kRatchetType)
-        in.fail("it does not hold what was followed");
+    if (in.string_of("type", kRatchetType.size()) != kRatchetType) in.fail("not a channel's saved state");
     in.end();
     in.finish();
     if (version > root_.version)
         throw Error(ExitCode::kRefused, fmt::format("root {} of '{}'", root_.version, root_.name),
-                    fmt::format("root {} was followed before", version), "get the channel's newest file");
+                    fmt::format("the newer root {} has already been accepted", version),
+                    "get the latest .channel file");
 }
 
 std::string Ratchet::write() const {
@@ -86,12 +87,14 @@ Decision Ratchet::judge(const SignedHead& head, UnixSeconds now) const {
     const Sha256 digest = sha256(write_head(head));
     const std::int64_t sequence = head.head.sequence;
     if (sequence < highest())
-        return refuse(Verdict::kOlder, fmt::format("sequence {} was seen, this is {}", highest(), sequence));
+        return refuse(Verdict::kOlder,
+                      fmt::format("sequence {} has already been seen, and this head has sequence {}",
+                                  highest(), sequence));
     if (sequence == highest()) {
         const auto own = seen_.find(head.key);
         if (own != seen_.end() && own->second.sequence == sequence && own->second.digest == digest)
             return {Verdict::kKnown, {}};
-        return refuse(Verdict::kConflict, fmt::format("another head has sequence {} too", sequence));
+        return refuse(Verdict::kConflict, fmt::format("a different head also has sequence {}", sequence));
     }
     if (root_.expires <= now) return refuse(Verdict::kExpired, "the channel's root has expired");
     if (head.head.expires <= now)

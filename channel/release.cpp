@@ -18,14 +18,14 @@ constexpr std::int64_t kReleaseFormat = 1;
 
 std::string problem_of(const Release& release) {
     if (const std::string problem = name_problem(release.channel); !problem.empty())
-        return "the channel's name " + problem;
-    if (release.number < 1) return "its number is less than 1";
-    if (release.number == 1 && release.previous) return "it is the first one, and names one before it";
-    if (!release.info_hash_v1 && !release.info_hash_v2) return "it has no info-hash";
-    if (release.size < 1) return "it is empty";
+        return "the channel name " + problem;
+    if (release.number < 1) return "the release number is less than 1";
+    if (release.number == 1 && release.previous) return "the first release cannot have a previous release";
+    if (!release.info_hash_v1 && !release.info_hash_v2) return "the release has no info-hash";
+    if (release.size < 1) return "the release is empty";
     if (release.note.size() > kMaxNoteBytes)
-        return fmt::format("its note is longer than {} bytes", kMaxNoteBytes);
-    if (printable(release.note) != release.note) return "its note is no line of plain text";
+        return fmt::format("the note is longer than {} bytes", kMaxNoteBytes);
+    if (printable(release.note) != release.note) return "the note must be a single line of printable text";
     return {};
 }
 
@@ -33,7 +33,8 @@ std::string problem_of(const Release& release) {
 
 std::string write_release(const Release& release) {
     if (const std::string problem = problem_of(release); !problem.empty())
-        throw Error(ExitCode::kUsage, fmt::format("release {}", release.number), problem, "correct it");
+        throw Error(ExitCode::kUsage, fmt::format("release {}", release.number), problem,
+                    "correct the value and try again");
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
@@ -54,21 +55,21 @@ std::string write_release(const Release& release) {
 Release read_release(std::string_view bytes, std::string_view source) {
     BencodeReader in(bytes, std::string(source));
     Release out;
-    if (bytes.size() > kMaxReleaseBytes) in.fail("it is too long for a release");
+    if (bytes.size() > kMaxReleaseBytes) in.fail("the data is too large for a release");
     in.begin_dict();
     out.channel = in.string_of("channel", kMaxNameBytes);
     if (in.optional_key("chunk index")) out.chunk_index = in.fixed<32>();
-    if (in.number_of("format") != kReleaseFormat) in.fail("its format is newer than this program");
+    if (in.number_of("format") != kReleaseFormat) in.fail("the format is newer than this program supports");
     if (in.optional_key("info hash")) out.info_hash_v1 = in.fixed<20>();
     if (in.optional_key("info hash v2")) out.info_hash_v2 = in.fixed<32>();
     if (in.optional_key("note")) {
         out.note = in.string(kMaxNoteBytes);
-        if (out.note.empty()) in.fail("a note that is empty is left out");
+        if (out.note.empty()) in.fail("an empty note must be omitted");
     }
     out.number = in.number_of("number");
     if (in.optional_key("previous")) out.previous = in.fixed<32>();
     out.size = in.number_of("size");
-    if (in.string_of("type", kReleaseType.size()) != kReleaseType) in.fail("it is not a release");
+    if (in.string_of("type", kReleaseType.size()) != kReleaseType) in.fail("not a release");
     in.end();
     in.finish();
     if (const std::string problem = problem_of(out); !problem.empty()) in.fail(problem);
@@ -86,16 +87,17 @@ SignedRelease read_signed_release(std::string_view bytes, std::string_view signa
                                   std::string_view source) {
     SignedRelease out{read_release(bytes, source), std::string(bytes), read_signature(signature, source)};
     if (out.release.channel != root.name)
-        throw Error(ExitCode::kRefused, source,
-                    fmt::format("it is of channel '{}', not of '{}'", out.release.channel, root.name),
-                    "publish it in its own channel");
+        throw Error(
+            ExitCode::kRefused, source,
+            fmt::format("the release belongs to channel '{}', not to '{}'", out.release.channel, root.name),
+            "publish it to the channel that it was created for");
     const bool ours = std::any_of(root.publish_keys.begin(), root.publish_keys.end(),
                                   [&](const PublicKey& key) { return verifies(bytes, out.signature, key); });
     if (!ours)
         throw Error(ExitCode::kRefused, source,
-                    fmt::format("no publish key of '{}' has signed it (it names key {})", root.name,
-                                key_name(out.signature.id)),
-                    "sign it with a key that the channel's root names");
+                    fmt::format("not signed by a publisher key of '{}' (the signature is from key {})",
+                                root.name, key_name(out.signature.id)),
+                    "sign it with a publisher key that is listed in the channel's root");
     return out;
 }
 

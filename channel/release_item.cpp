@@ -39,7 +39,7 @@ SignedRelease read_release_item(std::string_view bytes, const Root& root, std::s
     in.end();
     in.end();
     in.finish();
-    if (sha256(release) != digest) in.fail("it holds another release than it is called after");
+    if (sha256(release) != digest) in.fail("the release does not match its digest");
     return read_signed_release(release, signature, root, source);
 }
 

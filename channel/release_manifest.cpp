@@ -26,10 +26,10 @@ std::string manifest_problem(const Release& release, std::string_view manifest) 
         return failure.what();
     }
     if (described.info_hash_v1 != release.info_hash_v1 || described.info_hash_v2 != release.info_hash_v2)
-        return "its manifest has another info-hash than its release";
-    if (described.size != release.size) return "its manifest has another size than its release";
+        return "the manifest's info-hash does not match the release";
+    if (described.size != release.size) return "the manifest's content size does not match the release";
     if (described.chunk_index != release.chunk_index)
-        return "its manifest has another chunk index than its release";
+        return "the manifest's chunk index does not match the release";
     return {};
 }
 

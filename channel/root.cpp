@@ -21,7 +21,7 @@ constexpr std::size_t kMostTrackers = 16;
 constexpr std::size_t kMostUrl = 1024;
 constexpr std::size_t kMostSignatures = 32;
 constexpr std::int64_t kMostKept = 1000;
-constexpr std::string_view kHowToSign = "'shoal channel sign FILE --root KEY.key' adds a signature";
+constexpr std::string_view kHowToSign = "add a signature with 'shoal channel sign FILE --root KEY.key'";
 
 bool by_key(const PublicKey& a, const PublicKey& b) {
     return a.key < b.key;
@@ -42,23 +42,23 @@ std::string problem_of(const Root& root) {
     for (const auto* const keys : {&root.root_keys, &root.publish_keys, &root.head_keys}) {
         if (keys->empty() || keys->size() > kMostKeys)
             return fmt::format("each role needs 1 to {} keys", kMostKeys);
-        if (!each_once(*keys)) return "a key stands twice in one role";
+        if (!each_once(*keys)) return "a key is listed twice for the same role";
     }
     if (root.threshold < 1 || root.threshold > static_cast<std::int64_t>(root.root_keys.size()))
-        return fmt::format("a threshold of {} does not fit {} root keys", root.threshold,
-                           root.root_keys.size());
+        return fmt::format("the threshold is {}, but must be between 1 and the number of root keys ({})",
+                           root.threshold, root.root_keys.size());
     if (root.version < 1) return "the version is less than 1";
     if (root.keep < 2 || root.keep > kMostKept)
-        return fmt::format("'keep' is not between 2 (the current release and the one before) and {}",
+        return fmt::format("'keep' must be between 2 (the current and the previous release) and {}",
                            kMostKept);
-    if (root.lifetime < 1) return "heads would expire at once";
+    if (root.lifetime < 1) return "the validity period of heads must be at least 1 second";
     if (root.trackers.empty() || root.trackers.size() > kMostTrackers)
-        return fmt::format("it needs 1 to {} trackers", kMostTrackers);
+        return fmt::format("a channel needs 1 to {} trackers", kMostTrackers);
     for (const std::string& url : root.trackers) {
         if (url.size() > kMostUrl || (!url.starts_with("http://") && !url.starts_with("https://")))
-            return "a tracker's URL is no http:// or https:// one";
+            return "a tracker URL is too long or does not begin with http:// or https://";
         if (std::any_of(url.begin(), url.end(), [](char c) { return c <= ' ' || c > '~'; }))
-            return "a tracker's URL holds a blank or a character that must be escaped";
+            return "a tracker URL contains a space or another character that must be escaped";
     }
     return {};
 }
@@ -96,7 +96,7 @@ std::vector<PublicKey> read_keys(BencodeReader& in, std::string_view name) {
     in.begin_list();
     while (!in.at_end()) {
         const auto bytes = in.fixed<8 + 32>();
-        if (keys.size() == kMostKeys) in.fail("it has too many keys");
+        if (keys.size() == kMostKeys) in.fail("the root has too many keys");
         PublicKey& key = keys.emplace_back();
         std::copy_n(bytes.begin(), key.id.size(), key.id.begin());
         std::copy_n(bytes.begin() + key.id.size(), key.key.size(), key.key.begin());
@@ -110,7 +110,7 @@ Root read_root(std::string_view bytes, std::string_view source) {
     Root root;
     in.begin_dict();
     root.expires = in.number_of("expires");
-    if (in.number_of("format") != kRootFormat) in.fail("its format is newer than this program");
+    if (in.number_of("format") != kRootFormat) in.fail("the format is newer than this program supports");
     root.head_keys = read_keys(in, "head");
     root.keep = in.number_of("keep");
     root.lifetime = in.number_of("lifetime");
@@ -121,11 +121,11 @@ Root read_root(std::string_view bytes, std::string_view source) {
     in.key("trackers");
     in.begin_list();
     while (!in.at_end()) {
-        if (root.trackers.size() == kMostTrackers) in.fail("it has too many trackers");
+        if (root.trackers.size() == kMostTrackers) in.fail("the root has too many trackers");
         root.trackers.emplace_back(in.string(kMostUrl));
     }
     in.end();
-    if (in.string_of("type", kRootType.size()) != kRootType) in.fail("it is not a channel's root");
+    if (in.string_of("type", kRootType.size()) != kRootType) in.fail("not a channel root");
     root.version = in.number_of("version");
     in.end();
     in.finish();
@@ -143,8 +143,8 @@ void require_signers(const SignedRoot& root, const Root& by, std::string_view so
     if (static_cast<std::int64_t>(signers) >= by.threshold) return;
     const bool unchanged = signers == root.signatures.size();
     throw Error(ExitCode::kRefused, source,
-                fmt::format("{} of {} root keys have signed it, {} must", signers, whose, by.threshold),
-                unchanged ? kHowToSign : "get the channel's file again from who made it");
+                fmt::format("signed by {} of {} root keys, but needs {}", signers, whose, by.threshold),
+                unchanged ? kHowToSign : "get a new copy of the .channel file from its author");
 }
 
 }  // namespace
@@ -153,7 +153,8 @@ SignedRoot sign_root(Root root, const std::vector<SecretKey>& keys) {
     for (auto* const role : {&root.root_keys, &root.publish_keys, &root.head_keys})
         std::sort(role->begin(), role->end(), by_key);
     if (const std::string problem = problem_of(root); !problem.empty())
-        throw Error(ExitCode::kUsage, fmt::format("channel '{}'", root.name), problem, "correct it");
+        throw Error(ExitCode::kUsage, fmt::format("channel '{}'", root.name), problem,
+                    "correct the value and try again");
     SignedRoot out;
     out.bytes = write_root(root);
     out.root = std::move(root);
@@ -194,16 +195,15 @@ SignedRoot read_unfinished_root(std::string_view bytes, std::string_view source)
     SignedRoot out;
     in.begin_dict();
     if (in.optional_key(kFormerRoot))
-        throw Error(ExitCode::kRefused, source, "not all root keys that must sign it have done so",
-                    kHowToSign);
+        throw Error(ExitCode::kRefused, source, "the root does not have all required signatures", kHowToSign);
     out.bytes = in.string_of("root", kMaxRootBytes);
     in.key("signatures");
     in.begin_list();
     while (!in.at_end()) {
-        if (out.signatures.size() == kMostSignatures) in.fail("it has too many signatures");
+        if (out.signatures.size() == kMostSignatures) in.fail("the root has too many signatures");
         const std::string_view text = in.string(kMostSignatureBytes);
         out.signatures.push_back(read_signature(text, source));
-        if (write_signature(out.signatures.back()) != text) in.fail("a signature is written in another way");
+        if (write_signature(out.signatures.back()) != text) in.fail("a signature is not in canonical form");
     }
     in.end();
     in.end();
@@ -220,12 +220,13 @@ SignedRoot read_signed_root(std::string_view bytes, std::string_view source) {
 
 void check_order(const Root& root, const Root& next) {
     if (next.name != root.name)
-        throw Error(ExitCode::kRefused, name_of(next), fmt::format("the channel is '{}'", root.name),
-                    "name the right channel");
-    if (next.version != root.version + 1)
         throw Error(ExitCode::kRefused, name_of(next),
-                    fmt::format("after root {} comes {}", root.version, root.version + 1),
-                    "send each root in its turn");
+                    fmt::format("expected a root of channel '{}'", root.name), "check the channel name");
+    if (next.version != root.version + 1)
+        throw Error(
+            ExitCode::kRefused, name_of(next),
+            fmt::format("the current root is {}, so the next one must be {}", root.version, root.version + 1),
+            "register the roots in order");
 }
 
 void check_successor(const SignedRoot& root, const SignedRoot& next) {

@@ -49,9 +49,10 @@ RootDraft::RootDraft(std::string_view bytes, std::string_view source) {
         // A finished file has signatures by keys of the root before, which is not at hand any more.
         const bool good = key == keys.end() ? !former_ : verifies(root_.bytes, signature, *key);
         if (!good)
-            throw Error(ExitCode::kRefused, source,
-                        fmt::format("key {} has signed something else", key_name(signature.id)),
-                        "get the channel's file again from who made it");
+            throw Error(
+                ExitCode::kRefused, source,
+                fmt::format("the signature of key {} does not match this root", key_name(signature.id)),
+                "get a new copy of the .channel file from its author");
     }
 }
 
@@ -71,8 +72,8 @@ void RootDraft::check_signer(const PublicKey& key) const {
     if (holds_key(root_.root.root_keys, key.key)) return;
     if (former_ && holds_key(former_->root.root_keys, key.key)) return;
     throw Error(ExitCode::kRefused, fmt::format("key {}", key_name(key.id)),
-                fmt::format("is no root key of '{}'", root_.root.name),
-                "'shoal channel show' names those that are");
+                fmt::format("not a root key of '{}'", root_.root.name),
+                "list the root keys with 'shoal channel show'");
 }
 
 void RootDraft::sign(const SecretKey& key) {

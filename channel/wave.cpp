@@ -17,11 +17,11 @@ std::int64_t bucket_of(std::string_view channel, std::string_view host) {
 
 std::string label_problem(std::string_view label) {
     if (label.empty() || label.size() > kMaxLabelBytes)
-        return fmt::format("has not between 1 and {} characters", kMaxLabelBytes);
+        return fmt::format("must have 1 to {} characters", kMaxLabelBytes);
     const bool plain = std::all_of(label.begin(), label.end(), [](unsigned char c) {
         return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-';
     });
-    return plain ? "" : "holds something else than letters, digits, '.', '_' and '-'";
+    return plain ? "" : "may contain only letters, digits, '.', '_' and '-'";
 }
 
 bool is_for_nobody(const Wave& wave) {

@@ -32,7 +32,7 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-step "Installing what is missing"
+step "Installing missing dependencies"
 "$repo/packaging/install-deps.sh"
 
 step "Building"
@@ -48,10 +48,10 @@ if [ -n "$content" ]; then
 else
     needed=$(((clients + 1) << 30))
 fi
-[ "$free" -gt "$needed" ] || die "$work: needs $((needed >> 20)) MiB, has $((free >> 20)) MiB: set TMPDIR to a folder with more room"
+[ "$free" -gt "$needed" ] || die "$work: needs $((needed >> 20)) MiB, has $((free >> 20)) MiB: set TMPDIR to a directory with more free space"
 
 if [ -z "$content" ]; then
-    step "Packing about 1 GiB of /usr as the file to move"
+    step "Packing about 1 GiB of /usr as the test file"
     content=$work/usr.tar
     # Sorted, so that a second run moves the same file; names with a newline are left out.
     { find /usr -xdev -type f -readable ! -name $'*\n*' -printf '%s %p\n' || true; } |
@@ -93,7 +93,7 @@ start_tracker() { # ADDR:PORT
 start_tracker 127.0.0.1:6969 || start_tracker 127.0.0.1:0 || { cat "$work/tracker.log" >&2; die "the tracker did not start"; }
 echo "shoal-tracker listens on $address"
 
-step "Making the manifest and seeding: shoal share"
+step "Creating the manifest and seeding: shoal share"
 torrent=$work/$(basename "$content").torrent
 start_logged "$work/origin.log" shoal share "$content" --tracker "http://$address/announce" -o "$torrent" --listen 127.0.0.1:0
 origin=$started
@@ -104,7 +104,7 @@ for _ in $(seq 6000); do
 done
 torrentgen show "$torrent"
 
-step "Downloading with $clients clients side by side: shoal get"
+step "Downloading with $clients clients in parallel: shoal get"
 client_pids=()
 for n in $(seq "$clients"); do
     mkdir "$work/client-$n"

@@ -15,7 +15,7 @@ case "${1:-}" in
 esac
 if [ $# -eq 1 ]; then PATH=$(realpath "$1"):$PATH; fi
 for tool in shoal shoal-tracker torrentgen; do
-    command -v "$tool" >/dev/null || die "$tool is not in PATH: name the folder, as in $0 build/release/bin"
+    command -v "$tool" >/dev/null || die "$tool is not in PATH: pass the directory of the programs, as in $0 build/release/bin"
 done
 command -v redis-server >/dev/null || die "redis-server is missing: apt-get install redis-server"
 
@@ -46,7 +46,7 @@ wait_for() {
         sleep 0.1
     done
     cat "$work/$1.log" >&2
-    die "$1 did not say '$2'"
+    die "$1 did not log '$2'"
 }
 
 step "Redis on ports 7001 (master) and 7002 (replica), Sentinel on 7003"
@@ -99,11 +99,11 @@ for number in $(seq "$clients"); do
 done
 echo "$clients clients finished within $((SECONDS - begun)) s, and all copies are identical to the original"
 
-step "What the tracker that is left says"
+step "Checking the remaining tracker"
 for _ in $(seq 100); do
     health=$(exec 3<>/dev/tcp/127.0.0.1/7012 && printf 'GET /healthz HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3)
     if [ "$health" = ok ]; then break; fi
     sleep 0.1
 done
 echo "/healthz: $health"
-[ "$health" = ok ] || die "it does not share its swarms with the new master"
+[ "$health" = ok ] || die "the remaining tracker does not share its swarms with the new master"

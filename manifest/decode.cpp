@@ -31,7 +31,7 @@ lt::bdecode_node decode(std::string_view bytes, std::string_view source_name, in
     const lt::span<const char> buffer(bytes.data(), static_cast<std::ptrdiff_t>(bytes.size()));
     lt::bdecode_node node = lt::bdecode(buffer, error, &position, depth, kMaxTokens);
     if (error == lt::bdecode_errors::unexpected_eof) {
-        throw bad_torrent(source_name, fmt::format("it is cut off after {} bytes", bytes.size()));
+        throw bad_torrent(source_name, fmt::format("it is truncated after {} bytes", bytes.size()));
     }
     if (error) throw bad_torrent(source_name, fmt::format("{} at byte {}", error.message(), position));
     // Line breaks come from editors and web forms. Nothing after the end is hashed, and libtorrent takes
@@ -40,7 +40,7 @@ lt::bdecode_node decode(std::string_view bytes, std::string_view source_name, in
     if (rest.find_first_not_of(kBlanks) != std::string_view::npos) {
         constexpr std::size_t kShown = 20;
         throw bad_torrent(source_name,
-                          fmt::format("{} bytes follow its end: '{}'{}", rest.size(),
+                          fmt::format("{} bytes of trailing data: '{}'{}", rest.size(),
                                       printable(rest.substr(0, kShown)), rest.size() > kShown ? " ..." : ""));
     }
     return node;
@@ -61,7 +61,7 @@ lt::entry as_it_stands(const lt::bdecode_node& node) {
 lt::bdecode_node StrictDict::find(std::string_view key, lt::bdecode_node::type_t type) const {
     lt::bdecode_node node = dict_.dict_find(lt::string_view(key.data(), key.size()));
     if (node && node.type() != type) {
-        throw bad_torrent(source_name_, fmt::format("'{}' is of the wrong type", key));
+        throw bad_torrent(source_name_, fmt::format("'{}' has the wrong type", key));
     }
     return node;
 }
@@ -80,7 +80,7 @@ std::optional<std::int64_t> StrictDict::integer(std::string_view key) const {
     std::int64_t value = 0;
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
     if (error == std::errc::result_out_of_range) {
-        throw bad_torrent(source_name_, fmt::format("'{}' is an overflow of 64 bits", key));
+        throw bad_torrent(source_name_, fmt::format("'{}' does not fit in 64 bits", key));
     }
     if (error != std::errc{} || end != digits.data() + digits.size() || digits != std::to_string(value)) {
         throw bad_torrent(source_name_, fmt::format("'{}' is not a number", key));

@@ -28,7 +28,7 @@ Tiers edited_trackers(Tiers tiers, const EditOptions& options) {
         for (auto& tier : tiers) found |= std::erase(tier, url) > 0;
         if (!found) {
             throw Error(ExitCode::kUsage, "--remove-announce " + printable(url),
-                        "the manifest has no such tracker", "see 'torrentgen show'");
+                        "the manifest has no such tracker", "list its trackers with 'torrentgen show'");
         }
     }
     tiers.insert(tiers.end(), options.add_trackers.begin(), options.add_trackers.end());
@@ -132,7 +132,7 @@ std::string edit_manifest(std::string_view bytes, std::string_view source_name, 
     if (!options.changes_info_hash() &&
         (after.info_hash_v1 != before.info_hash_v1 || after.info_hash_v2 != before.info_hash_v2)) {
         throw Error(ExitCode::kFailed, source_name, "the edit would have changed the info-hash",
-                    "report this");
+                    "this is a bug, please report it");
     }
     return out;
 }

@@ -18,8 +18,8 @@ std::vector<fs::path> find_manifests(const fs::path& folder) {
     }
     if (error) throw file_error(folder.string(), error.value());
     if (manifests.empty())
-        throw Error(ExitCode::kFileSystem, folder.string(), "holds no manifest",
-                    "name a .torrent, or a folder with some");
+        throw Error(ExitCode::kFileSystem, folder.string(), "the directory contains no manifests",
+                    "pass a .torrent file, or a directory that contains some");
     std::sort(manifests.begin(), manifests.end());
     return manifests;
 }

@@ -45,22 +45,21 @@ void check_url(const std::string& url, std::string_view what, std::initializer_l
                Findings& out) {
     const Url parts = split_url(url);
     if (std::find(schemes.begin(), schemes.end(), parts.scheme) == schemes.end()) {
-        out.push_back(fmt::format("{} {}: clients speak {}", what, url, fmt::join(schemes, ", ")));
+        out.push_back(fmt::format("{} {}: clients support only {}", what, url, fmt::join(schemes, ", ")));
     } else if (is_loopback(parts.host)) {
-        out.push_back(fmt::format("{} {}: only this machine reaches it", what, url));
+        out.push_back(fmt::format("{} {}: reachable only from this machine", what, url));
     }
 }
 
 void check_finding_peers(const Manifest& manifest, Findings& out) {
     if (manifest.is_private && !manifest.dht_nodes.empty()) {
-        out.push_back("private, yet it names DHT nodes: clients will not use them");
+        out.push_back("the torrent is private, so clients will ignore its DHT nodes");
     }
     if (manifest.trackers.empty() && manifest.is_private) {
-        out.push_back("private and no tracker: nobody can find a peer");
+        out.push_back("the torrent is private and has no tracker, so clients cannot find peers");
     } else if (manifest.trackers.empty() && manifest.dht_nodes.empty()) {
         out.push_back(
-            "no tracker and no DHT node: peers are found only where a public DHT or a peer's address is "
-            "known");
+            "no tracker and no DHT node: clients need a DHT bootstrap node or a peer address to find peers");
     }
     for (const auto& tier : manifest.trackers) {
         for (const std::string& url : tier) check_url(url, "tracker", {"http", "https", "udp"}, out);
@@ -73,16 +72,16 @@ void check_pieces(const Manifest& manifest, Findings& out) {
     constexpr std::uint32_t kBlock = 16384;
     constexpr std::uint32_t kLargePiece = 16u << 20;
     if (manifest.piece_count > kManyPieces) {
-        out.push_back(
-            fmt::format("{} pieces: every peer tells every other about each; larger pieces are lighter",
-                        manifest.piece_count));
+        out.push_back(fmt::format(
+            "{} pieces: peers notify each other of every piece, so larger pieces would reduce the overhead",
+            manifest.piece_count));
     }
     if (manifest.piece_size % kBlock != 0) {
-        out.push_back(fmt::format("pieces of {} are no multiple of 16KiB: many clients refuse them",
+        out.push_back(fmt::format("the piece size {} is not a multiple of 16KiB: many clients refuse it",
                                   format_exact_size(manifest.piece_size)));
     }
     if (manifest.piece_size > kLargePiece) {
-        out.push_back(fmt::format("pieces of {}: some clients refuse more than 16MiB",
+        out.push_back(fmt::format("the piece size is {}: some clients refuse more than 16MiB",
                                   format_exact_size(manifest.piece_size)));
     }
     std::uint64_t padding = 0;
@@ -94,22 +93,22 @@ void check_pieces(const Manifest& manifest, Findings& out) {
     }
     if (std::string remark = remark_on(manifest); !remark.empty()) out.push_back(std::move(remark));
     if (manifest.files_without_layer > 0) {
-        out.push_back(fmt::format("no piece layers for {} of its files: a download asks peers for them",
+        out.push_back(fmt::format("no piece layers for {} of its files: clients must fetch them from peers",
                                   manifest.files_without_layer));
     }
     if (manifest.info_hash_v1.empty()) {
-        out.push_back("v2 only: Transmission, aria2 and clients on libtorrent 1.x cannot read it");
+        out.push_back("v2 only: Transmission, aria2 and clients based on libtorrent 1.x cannot read it");
     } else if (!manifest.info_hash_v2.empty()) {
         out.push_back(
-            "hybrid: Transmission before 4.0 cannot read it, and aria2 before 1.37 takes it for another "
-            "swarm");
+            "hybrid: Transmission before 4.0 cannot read it, and aria2 before 1.37 computes a different "
+            "info-hash");
     }
 }
 
 std::optional<std::string> windows_problem(std::string_view name) {
     constexpr std::string_view kForbidden = "<>:\"|?*";
     if (const auto at = name.find_first_of(kForbidden); at != std::string_view::npos) {
-        return fmt::format("holds a '{}'", name[at]);
+        return fmt::format("contains '{}'", name[at]);
     }
     if (name.ends_with('.') || name.ends_with(' ')) return "ends with a dot or a space";
     const std::string stem = lower_case(name.substr(0, name.find('.')));
@@ -117,7 +116,7 @@ std::optional<std::string> windows_problem(std::string_view name) {
     const bool numbered = stem.size() == 4 && (stem.starts_with("com") || stem.starts_with("lpt")) &&
                           stem[3] >= '1' && stem[3] <= '9';
     if (numbered || std::find(kDevices.begin(), kDevices.end(), stem) != kDevices.end())
-        return "is a device's name";
+        return "is a reserved device name";
     return std::nullopt;
 }
 
@@ -155,14 +154,15 @@ void check_names(const Manifest& manifest, Findings& out) {
                 break;
             }
         }
-        if (file.path.size() > kLongPath) length.add(fmt::format("'{}' is long", printable(file.path)));
+        if (file.path.size() > kLongPath)
+            length.add(fmt::format("the path '{}' is long", printable(file.path)));
         const auto [other, is_new] = seen.emplace(lower_case(file.path), file.path);
         if (!is_new)
             same_letters.add(fmt::format("'{}' and '{}'", printable(other->second), printable(file.path)));
     }
-    windows.report("Windows refuses such a name", out);
-    length.report("Windows takes about 240 characters", out);
-    same_letters.report("they differ only in upper and lower case, clients on libtorrent rename one of them",
+    windows.report("Windows does not allow this name", out);
+    length.report("Windows allows only about 240 characters", out);
+    same_letters.report("the names differ only in case, so clients based on libtorrent rename one of them",
                         out);
 }
 

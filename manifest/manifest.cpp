@@ -85,7 +85,7 @@ Layers find_layers(const lt::bdecode_node& top, std::string_view source_name) {
         // libtorrent looks at the shape of every entry, also of those that no file needs.
         constexpr std::size_t kHashBytes = sizeof(hashing::Sha256Digest);
         if (root.size() != kHashBytes || text_of(layer).size() % kHashBytes != 0)
-            throw bad_torrent(source_name, "a piece layer or its root is not made of whole hashes");
+            throw bad_torrent(source_name, "a piece layer or its root has an invalid length");
         layers.emplace(view(root), text_of(layer));
     }
     return layers;
@@ -102,7 +102,7 @@ void refuse_foreign_layers(const Layers& layers, const ParsedInfo& parsed, std::
     const std::unordered_set<std::string_view> roots(parsed.roots.begin(), parsed.roots.end());
     for (const auto& [root, layer] : layers) {
         if (roots.count(root) == 0)
-            throw bad_torrent(source_name, "a piece layer belongs to none of its files");
+            throw bad_torrent(source_name, "a piece layer does not belong to any file");
     }
 }
 
@@ -136,7 +136,7 @@ std::size_t check_layers(const ParsedInfo& parsed, const lt::bdecode_node& top, 
         }
         if (layer->second.size() != pieces * sizeof root) {
             throw bad_torrent(source_name,
-                              fmt::format("the piece layer of '{}' has {} bytes, should have {}",
+                              fmt::format("the piece layer of '{}' has {} bytes instead of {}",
                                           printable(file.path), layer->second.size(), pieces * sizeof root));
         }
         std::vector<hashing::Sha256Digest> leaves;
@@ -185,17 +185,17 @@ Manifest parse_manifest(std::string_view bytes, std::string_view source_name) {
 
 std::string remark_on(const Manifest& manifest) {
     if (manifest.blanks_after_end == 0) return {};
-    return fmt::format(
-        "the torrent file of {} goes on after its end with {}: ignored", printable(manifest.name),
-        manifest.blanks_after_end == 1 ? "a line break or blank"
-                                       : fmt::format("{} line breaks or blanks", manifest.blanks_after_end));
+    return fmt::format("ignored {1} at the end of the torrent file of {0}", printable(manifest.name),
+                       manifest.blanks_after_end == 1
+                           ? "a line break or space"
+                           : fmt::format("{} line breaks or spaces", manifest.blanks_after_end));
 }
 
 Manifest parse_info(std::string_view info_dictionary, std::string_view source_name) {
     const lt::bdecode_node node =
         decode(info_dictionary, source_name, kMaxDepth - 1);  // a manifest is around it
     if (raw_bytes(node).size() != info_dictionary.size())
-        throw bad_torrent(source_name, "its info dictionary goes on after its end");
+        throw bad_torrent(source_name, "there is trailing data after its info dictionary");
     return parse_info_node(node, source_name).manifest;
 }
 

@@ -72,7 +72,7 @@ void walk_tree(const lt::bdecode_node& tree, const std::string& folder, ParsedFi
         const auto [key, node] = tree.dict_at(i);
         const std::string_view name = view(key);
         if (node.type() != lt::bdecode_node::dict_t) {
-            throw bad_torrent(source_name, "the file tree holds something that is not a dictionary");
+            throw bad_torrent(source_name, "an entry of the file tree is not a dictionary");
         }
         check_element(name, source_name);
         std::string path = folder.empty() ? std::string(name) : folder + "/" + std::string(name);
@@ -83,11 +83,12 @@ void walk_tree(const lt::bdecode_node& tree, const std::string& folder, ParsedFi
             continue;
         }
         if (node.dict_size() != 1 || leaf.type() != lt::bdecode_node::dict_t) {
-            throw bad_torrent(source_name, fmt::format("'{}' is a file and a folder", printable(path)));
+            throw bad_torrent(source_name,
+                              fmt::format("'{}' is both a file and a directory", printable(path)));
         }
         const StrictDict dict(leaf, source_name);
         FileEntry file = parse_entry(dict, source_name);
-        if (file.pad) throw bad_torrent(source_name, "padding in the file tree");
+        if (file.pad) throw bad_torrent(source_name, "the file tree contains a pad file");
         std::string_view root;
         if (file.size > 0) {
             root = dict.string("pieces root").value_or("");
@@ -133,7 +134,7 @@ ParsedFiles parse_v1_files(const lt::bdecode_node& list, std::string_view source
     for (int i = 0; i < list.list_size(); ++i) {
         const lt::bdecode_node node = list.list_at(i);
         if (node.type() != lt::bdecode_node::dict_t)
-            throw bad_torrent(source_name, "a file is no dictionary");
+            throw bad_torrent(source_name, "a file entry is not a dictionary");
         const StrictDict dict(node, source_name);
         FileEntry file = parse_entry(dict, source_name);
         // libtorrent takes the UTF-8 variant where there is one, so it is the one to check.
@@ -182,10 +183,11 @@ void check_paths_differ(const std::vector<FileEntry>& files, std::string_view so
     for (std::size_t i = 1; i < paths.size(); ++i) {
         const std::string_view before = paths[i - 1];
         if (paths[i] == before) {
-            throw bad_torrent(source_name, fmt::format("two files are called '{}'", printable(before)));
+            throw bad_torrent(source_name, fmt::format("two files have the path '{}'", printable(before)));
         }
         if (paths[i].starts_with(before) && paths[i][before.size()] == '/') {
-            throw bad_torrent(source_name, fmt::format("'{}' is a file and a folder", printable(before)));
+            throw bad_torrent(source_name,
+                              fmt::format("'{}' is both a file and a directory", printable(before)));
         }
     }
 }

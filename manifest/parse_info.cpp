@@ -25,7 +25,7 @@ void check_keys_differ(const lt::bdecode_node& dict, std::string_view source_nam
     std::sort(keys.begin(), keys.end());
     const auto twice = std::adjacent_find(keys.begin(), keys.end());
     if (twice != keys.end()) {
-        throw bad_torrent(source_name, fmt::format("'{}' is there twice", printable(*twice)));
+        throw bad_torrent(source_name, fmt::format("duplicate key '{}'", printable(*twice)));
     }
 }
 
@@ -33,7 +33,7 @@ std::uint32_t parse_piece_size(const StrictDict& info, bool v2, std::string_view
     const std::int64_t size = info.integer("piece length").value_or(0);
     // libtorrent's own limit, which keeps block counts inside an int.
     if (size <= 0 || size > std::numeric_limits<std::int32_t>::max() / 2) {
-        throw bad_torrent(source_name, "its piece length is missing or impossible");
+        throw bad_torrent(source_name, "its piece length is missing or out of range");
     }
     const auto bytes = static_cast<std::uint32_t>(size);
     if (v2 && (bytes < hashing::kBlockBytes || !std::has_single_bit(bytes))) {
@@ -47,7 +47,7 @@ std::uint64_t checked_total(const std::vector<FileEntry>& files, std::string_vie
     std::uint64_t total = 0;
     for (const FileEntry& file : files) {
         total += file.size;  // each is below 2^48, so one addition cannot wrap
-        if (total > kMaxTorrentBytes) throw bad_torrent(source_name, "larger than 256 TiB");
+        if (total > kMaxTorrentBytes) throw bad_torrent(source_name, "its content is larger than 256 TiB");
     }
     if (total == 0) throw bad_torrent(source_name, "it has no content");
     return total;
@@ -74,8 +74,8 @@ void check_hybrid(const std::vector<FileEntry>& v1, const std::vector<FileEntry>
             }
             if (file.size > 0) {
                 if (offset % piece_size != 0) {
-                    throw bad_torrent(source_name,
-                                      fmt::format("'{}' does not start a piece", printable(file.path)));
+                    throw bad_torrent(source_name, fmt::format("'{}' does not start at a piece boundary",
+                                                               printable(file.path)));
                 }
                 end = next_piece + file.size;
                 next_piece = (end + piece_size - 1) / piece_size * piece_size;
@@ -89,7 +89,7 @@ void check_hybrid(const std::vector<FileEntry>& v1, const std::vector<FileEntry>
     const bool all_filled = padding == gaps && offset == next_piece;
     const bool last_open = padding + 1 == gaps && offset == end;
     if (!all_filled && !last_open)
-        throw bad_torrent(source_name, "the padding in its v1 file list is not that of v2");
+        throw bad_torrent(source_name, "the padding in its v1 file list does not match the v2 layout");
 }
 
 /// v2 alone: each file has pieces of its own.
@@ -133,11 +133,11 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
     const bool v2 = version == 2;
     // libtorrent refuses it, and others would see another torrent than we do.
     if (!v2 && node.dict_find("file tree"))
-        throw bad_torrent(source_name, "it has a file tree (v2) and no meta version 2");
+        throw bad_torrent(source_name, "it has a v2 file tree, but its meta version is not 2");
     const lt::bdecode_node file_list = info.list("files");
     const bool has_length = info.integer("length").has_value();
     const bool v1 = !v2 || file_list || has_length;
-    if (file_list && has_length) throw bad_torrent(source_name, "both a single file and a list of files");
+    if (file_list && has_length) throw bad_torrent(source_name, "it has both a single file and a file list");
 
     ParsedInfo out;
     Manifest& manifest = out.manifest;
@@ -162,7 +162,7 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
         if (v1) {
             check_hybrid(files.files, of_tree.files, manifest.piece_size, source_name);
             if (manifest.single_file && tree.dict_size() != 1)
-                throw bad_torrent(source_name, "it is one file for v1 and a folder for v2");
+                throw bad_torrent(source_name, "it is a single file in v1 but a directory in v2");
             auto root = of_tree.roots.begin();
             for (const FileEntry& file : files.files) {
                 files.roots.push_back(file.pad ? std::string_view() : *root++);
@@ -187,23 +187,24 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
     if (v1) {
         out.pieces = info.string("pieces").value_or("");
         if (out.pieces.size() % 20 != 0) {
-            throw bad_torrent(source_name, fmt::format("its piece hashes have {} bytes, {} pieces need {}",
-                                                       out.pieces.size(), pieces, pieces * 20));
+            throw bad_torrent(source_name,
+                              fmt::format("its piece hashes have {} bytes, but {} pieces need {}",
+                                          out.pieces.size(), pieces, pieces * 20));
         }
         if (out.pieces.size() / 20 != pieces) {
-            throw bad_torrent(source_name,
-                              fmt::format("{} piece hashes for {} pieces", out.pieces.size() / 20, pieces));
+            throw bad_torrent(source_name, fmt::format("it has {} piece hashes for {} pieces",
+                                                       out.pieces.size() / 20, pieces));
         }
         manifest.info_hash_v1 = hashing::hex_digest(hashing::Algorithm::kSha1, raw_bytes(node));
     } else if (const auto stray = node.dict_find_string("pieces")) {
         // libtorrent counts them though no v1 file list uses them.
         if (static_cast<std::uint64_t>(stray.string_length()) != pieces * 20)
-            throw bad_torrent(source_name, "it has v1 piece hashes that fit none of its files");
+            throw bad_torrent(source_name, "it has v1 piece hashes that do not match its files");
     }
     if (v2) manifest.info_hash_v2 = hashing::hex_digest(hashing::Algorithm::kSha256, raw_bytes(node));
     // A v2 file whose layer is missing needs no hashes for its pieces, and could be said to have billions.
     if (pieces > kMaxManifestBytes / sizeof(hashing::Sha1Digest))
-        throw bad_torrent(source_name, "more pieces than a torrent can have hashes");
+        throw bad_torrent(source_name, "it has too many pieces");
     manifest.piece_count = static_cast<std::uint32_t>(pieces);
     for (const FileEntry& file : files.files) {
         if (!file.pad) manifest.total_size += file.size;

@@ -24,11 +24,11 @@ std::optional<std::string> name_problem(std::string_view name) {
     if (name.size() > kMaxNameBytes) return fmt::format("is longer than {} bytes", kMaxNameBytes);
     while (!name.empty()) {
         const std::uint32_t c = take_code_point(name);
-        if (c == kNoCodePoint) return "is not UTF-8";
-        if (c == 0) return "holds a NUL";
-        if (c < 0x20) return "holds a control character";
-        if (c == '/' || c == '\\') return fmt::format("holds a '{}'", static_cast<char>(c));
-        if (is_direction_mark(c)) return "holds a character that changes the direction of writing";
+        if (c == kNoCodePoint) return "is not valid UTF-8";
+        if (c == 0) return "contains a NUL byte";
+        if (c < 0x20) return "contains a control character";
+        if (c == '/' || c == '\\') return fmt::format("contains '{}'", static_cast<char>(c));
+        if (is_direction_mark(c)) return "contains a bidirectional control character";
     }
     return std::nullopt;
 }

@@ -139,9 +139,9 @@ std::string describe(const FileDifference& difference) {
     if (difference.state == FileState::kMissing) return path + " is missing";
     if (difference.state == FileState::kExtra) return path + " is not in the manifest";
     if (difference.state == FileState::kUnreadable)
-        return fmt::format("{} can't be read ({})", path, difference.detail);
+        return fmt::format("{} cannot be read ({})", path, difference.detail);
     return fmt::format("{} {}", path,
-                       difference.detail.empty() ? "has other content" : printable(difference.detail));
+                       difference.detail.empty() ? "has different content" : printable(difference.detail));
 }
 
 PathSet directories_of(const std::vector<FileEntry>& files, const std::vector<TreeEntry>& entries) {

@@ -27,7 +27,7 @@ fs::path find_root(const Manifest& manifest, const fs::path& path) {
     if (::stat(path.c_str(), &status) != 0) throw file_error(printable(path.string()), errno);
     if (!manifest.single_file && !S_ISDIR(status.st_mode)) {
         throw Error(ExitCode::kFileSystem, printable(path.string()),
-                    "a file, but the manifest describes a folder", "name the folder");
+                    "this is a file, but the manifest describes a directory", "pass the directory");
     }
     return find_content(manifest, path);
 }

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Builds the Debian packages shoal, shoal-tracker and torrentgen, and a signed apt repository that holds them.
-#   packaging/build-debs.sh [--out FOLDER] [--key KEY]
-# FOLDER (build/debs) gets the packages, their .changes, and repository/, which any web server can serve.
-# KEY signs the repository: a key of your gpg, by its id or address. Without it, one is made in FOLDER/keys, without a pass
+#   packaging/build-debs.sh [--out DIR] [--key KEY]
+# DIR (build/debs) gets the packages, their .changes, and repository/, which any web server can serve.
+# KEY signs the repository: a key of your gpg, by its id or address. Without it, one is made in DIR/keys, without a pass
 # phrase, and used again: good for a try, and as safe as that folder.
 set -euo pipefail
 
@@ -12,13 +12,13 @@ out=$repo/build/debs
 key=
 
 die() { echo "build-debs: $*" >&2; exit "${status:-1}"; }
-usage() { status=2 die "$1: usage: $0 [--out FOLDER] [--key KEY]"; }
+usage() { status=2 die "$1: usage: $0 [--out DIR] [--key KEY]"; }
 while [ $# -gt 0 ]; do
     case "$1" in
         -h | --help) sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
-        --out) [ $# -ge 2 ] || usage "--out needs a folder"; out=$2; shift 2 ;;
+        --out) [ $# -ge 2 ] || usage "--out needs a directory"; out=$2; shift 2 ;;
         --key) [ $# -ge 2 ] || usage "--key needs a key"; key=$2; shift 2 ;;
-        *) usage "$1 is not understood" ;;
+        *) usage "unknown argument $1" ;;
     esac
 done
 
@@ -70,7 +70,7 @@ gpg --batch --yes --local-user "$key" --armor --detach-sign --output "dists/$sui
 gpg --batch --yes --export "$key" >shoal-archive-keyring.gpg
 
 echo "packages:   $out/*.deb"
-echo "repository: $repository, for machines whose /etc/apt/sources.list.d/shoal.sources says"
+echo "repository: $repository, for machines whose /etc/apt/sources.list.d/shoal.sources contains"
 cat <<END
     Types: deb
     URIs: file:$repository

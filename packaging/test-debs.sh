@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Installs, runs, upgrades and purges the packages on bare Debian systems, and looks at them with lintian.
-#   packaging/test-debs.sh [--out FOLDER] [--no-build]
-# FOLDER (build/debs) is that of build-debs.sh, which is run first. Two systems are made by mmdebstrap from this machine's own package
-# sources and kept in FOLDER/test: one without systemd, whose units start-as-systemd starts, and one that boots systemd in systemd-nspawn.
+#   packaging/test-debs.sh [--out DIR] [--no-build]
+# DIR (build/debs) is that of build-debs.sh, which is run first. Two systems are made by mmdebstrap from this machine's own package
+# sources and kept in DIR/test: one without systemd, whose units start-as-systemd starts, and one that boots systemd in systemd-nspawn.
 # Needs root and some minutes. Every line that begins with '#' is a command; what it printed follows. Ends with 0 where all is well.
 set -euo pipefail
 
@@ -14,9 +14,9 @@ die() { echo "test-debs: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
     case "$1" in
         -h | --help) sed -n '2,7s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
-        --out) [ $# -ge 2 ] || { status=2 die "--out needs a folder"; }; out=$2; shift 2 ;;
+        --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
         --no-build) build=; shift ;;
-        *) status=2 die "$1 is not understood: usage: $0 [--out FOLDER] [--no-build]" ;;
+        *) status=2 die "unknown argument $1: usage: $0 [--out DIR] [--no-build]" ;;
     esac
 done
 [ "$(id -u)" -eq 0 ] || die "needs root, for chroots and namespaces"
@@ -56,11 +56,11 @@ step() { printf '\n== %s\n' "$*"; }
 check() { # TEXT COMMAND...
     local text=$1
     shift
-    "$@" >"$work/check.log" 2>&1 || { cat "$work/check.log" >&2; die "NOT SO: $text"; }
+    "$@" >"$work/check.log" 2>&1 || { cat "$work/check.log" >&2; die "check failed: $text"; }
     echo "ok: $text"
 }
 gone() { [ ! -e "$1" ] && [ ! -L "$1" ]; }
-none_of() { # PATTERN FOLDER: no file of that name
+none_of() { # PATTERN DIR: no file of that name
     [ -z "$(find "$2" -name "$1" 2>/dev/null)" ]
 }
 
@@ -219,7 +219,7 @@ wait_for() { # TEXT COMMAND...: for a minute
         if "$@" >/dev/null 2>&1; then echo "ok: $text"; return 0; fi
         sleep 0.2
     done
-    die "NOT SO after a minute: $text"
+    die "check failed after a minute: $text"
 }
 curl_inside() { nsenter --target "$leader" --net curl -fsS "$@"; }
 has() { inside sh -c "$1" | grep -q "$2"; }
@@ -309,7 +309,7 @@ test_booted() {
 # ---------------------------------------------------------------------------------------------------------------------
 
 step "lintian"
-lintian --fail-on error,warning --info --tag-display-limit 0 "$out"/*.changes && echo "lintian: nothing to say"
+lintian --fail-on error,warning --info --tag-display-limit 0 "$out"/*.changes && echo "lintian: no findings"
 test_libtorrent_bounds
 make_next_version
 test_bare
@@ -320,4 +320,4 @@ for package in "$out"/*.deb; do
     printf '%-45s %9s bytes, installed %7s KiB\n' "$(basename "$package")" "$(stat -c %s "$package")" "$(dpkg-deb --field "$package" Installed-Size)"
 done
 cat "$work/times"
-echo "All is well."
+echo "All checks passed."

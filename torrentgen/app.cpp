@@ -8,8 +8,8 @@
 namespace shoal::torrentgen {
 
 int run_app(int argc, char** argv) {
-    return run_cli(argc, argv, "torrentgen", "Make, show, verify and edit BitTorrent manifests",
-                   [](CLI::App& app) {
+    return run_cli(argc, argv, "torrentgen",
+                   "Create, show, verify and edit BitTorrent manifests (.torrent files)", [](CLI::App& app) {
                        app.require_subcommand(1);
                        setup_create(app);
                        setup_show(app);

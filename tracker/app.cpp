@@ -20,9 +20,9 @@ namespace shoal::tracker {
 namespace {
 
 constexpr const char* kServing = "Serving";
-constexpr const char* kAccess = "Who may use it";
-constexpr const char* kAnswers = "What peers get";
-constexpr const char* kOperator = "What the operator sees";
+constexpr const char* kAccess = "Access and limits";
+constexpr const char* kAnswers = "Announce responses";
+constexpr const char* kOperator = "Administration";
 
 void add_file(CLI::App& app, const std::string& name, std::optional<std::filesystem::path>& file,
               const std::string& help, const char* group) {
@@ -41,63 +41,63 @@ void add_number(CLI::App& app, const std::string& name, Number& number, const st
 
 void add_serving(CLI::App& app, Config& config) {
     add_endpoints(app, "--listen", config.listen,
-                  "Address for HTTP and UDP; again for another one; port 0: any free port "
-                  "(default: 0.0.0.0:6969, and [::]:6969 where there is IPv6)")
+                  "Listen address for HTTP and UDP; repeatable; port 0 picks a free port (default: "
+                  "0.0.0.0:6969, and [::]:6969 if IPv6 is available)")
         ->group(kServing);
     app.add_option("--db", config.database,
-                   "Where swarms outlive a restart; ':memory:' for nowhere; default: swarms.db in "
-                   "$STATE_DIRECTORY, else shoal-tracker.db")
+                   "Database file; ':memory:' disables persistence (default: swarms.db in $STATE_DIRECTORY "
+                   "if that is set, otherwise shoal-tracker.db)")
         ->type_name("FILE")
         ->group(kServing);
     app.add_option_function<std::string>(
            "--shared", [&config](const std::string& text) { config.shared = text; },
-           "Share the swarms with the other trackers that use this Redis: "
-           "redis://[:PASSWORD@]HOST[:PORT][,...][/DB], "
-           "or redis+sentinel://[:PASSWORD@]HOST[:PORT][,...]/NAME[/DB]; "
-           "rediss in place of redis: over TLS; with a password better in a file")
+           "Share swarms with other trackers through Redis: redis://[:PASSWORD@]HOST[:PORT][,...][/DB] or "
+           "redis+sentinel://[:PASSWORD@]HOST[:PORT][,...]/NAME[/DB]. Use rediss instead of redis for TLS, "
+           "and --shared-file if the URL has a password")
         ->type_name("URL")
         ->group(kServing);
     add_file(
         app, "--shared-file", config.shared_file,
-        "A file that holds this URL; default: the credential shoal-tracker.shared of the service manager, "
-        "if any",
+        "File that contains the Redis URL (default: the systemd credential shoal-tracker.shared, if present)",
         kServing);
     add_file(app, "--shared-ca", config.shared_ca,
-             "With rediss://: who may sign that Redis' certificate, PEM; default: whom the system trusts",
+             "CA certificates (PEM) for verifying a rediss:// server (default: the system's trust store)",
              kServing);
     app.add_flag("--shared-optional", config.shared_optional,
-                 "Begin alone where that Redis cannot be used, and share from when it can")
+                 "Start even if Redis is unavailable, and share swarms once it is available")
         ->group(kServing);
-    app.add_option("--threads", config.threads, "Threads that answer; 0: one a core")
+    app.add_option("--threads", config.threads, "Number of worker threads; 0 means one per core")
         ->check(CLI::Range(0u, 256u))
         ->capture_default_str()
         ->group(kServing);
-    app.add_flag("--no-udp", config.no_udp, "Answer over HTTP only")->group(kServing);
-    add_file(app, "--tls-cert", config.tls_certificate, "Speak HTTPS: the certificate and its chain, PEM",
+    app.add_flag("--no-udp", config.no_udp, "Disable the UDP tracker protocol")->group(kServing);
+    add_file(app, "--tls-cert", config.tls_certificate, "Serve HTTPS with this certificate chain (PEM)",
              kServing);
-    add_file(app, "--tls-key", config.tls_key, "The certificate's private key, PEM", kServing);
-    add_number(app, "--max-connections", config.max_connections, "HTTP connections at a time", kServing);
-    add_size(app, "--max-header-size", config.max_header_size, "Longest request line with its headers")
+    add_file(app, "--tls-key", config.tls_key, "Private key of the certificate (PEM)", kServing);
+    add_number(app, "--max-connections", config.max_connections, "Maximum number of open HTTP connections",
+               kServing);
+    add_size(app, "--max-header-size", config.max_header_size,
+             "Maximum size of a request line and its headers")
         ->group(kServing);
-    add_duration(app, "--idle-timeout", config.idle_timeout, "When to close a connection that is silent")
+    add_duration(app, "--idle-timeout", config.idle_timeout, "Close connections that are idle for this long")
         ->group(kServing);
 }
 
 void add_access(CLI::App& app, Config& config) {
-    add_file(app, "--allow-list", config.allow_list,
-             "Serve only the info-hashes in this file (one a line), and those registered through the API",
-             kAccess);
     add_file(
-        app, "--key-file", config.key_file,
-        "Serve only announces to /announce/KEY with a key of this file, one 'KEY NAME' a line; default: the "
-        "credential shoal-tracker.keys, if any",
+        app, "--allow-list", config.allow_list,
+        "Serve only the info-hashes in this file (one on each line) and those registered through the API",
         kAccess);
+    add_file(app, "--key-file", config.key_file,
+             "Require a key in the announce URL (/announce/KEY); each line of the file is 'KEY NAME' "
+             "(default: the systemd credential shoal-tracker.keys, if present)",
+             kAccess);
     add_file(app, "--token-file", config.token_file,
-             "Let only who has a token of this file read who follows a channel, and publish, one 'ROLE TOKEN "
-             "NAME' a line; default: the credential shoal-tracker.tokens, if any",
+             "Require a token to publish or to list a channel's hosts; each line of the file is 'ROLE TOKEN "
+             "NAME' (default: the systemd credential shoal-tracker.tokens, if present)",
              kAccess);
     app.add_option("--trusted-proxy", config.trusted_proxies,
-                   "Believe X-Forwarded-For from this address or network; again for another one")
+                   "Trust X-Forwarded-For from this address or network; repeatable")
         ->type_name("CIDR")
         ->allow_extra_args(false)
         ->group(kAccess);
@@ -108,36 +108,39 @@ void add_access(CLI::App& app, Config& config) {
                if (!config.external_address)
                    throw CLI::ValidationError("--external-address", "'" + text + "' is not an IP address");
            },
-           "This machine's address as other machines see it: handed out for peers that announce from "
-           "loopback")
+           "Address of this machine as other machines see it; it replaces the address of peers that announce "
+           "from loopback")
         ->type_name("ADDR")
         ->group(kAccess);
-    add_number(app, "--max-requests-per-second", config.requests_per_second, "Of one address; 0: no limit",
-               kAccess);
-    add_number(app, "--max-swarms", config.max_swarms, "0: no cap", kAccess);
-    add_number(app, "--max-total-peers", config.max_total_peers, "Of all swarms; 0: no cap", kAccess);
-    add_number(app, "--max-peers-per-swarm", config.max_peers_per_swarm, "0: no cap", kAccess);
-    add_number(app, "--max-peers-per-address", config.max_peers_per_address, "In one swarm; 0: no cap",
-               kAccess);
+    add_number(app, "--max-requests-per-second", config.requests_per_second,
+               "Request rate limit for each client address; 0 means no limit", kAccess);
+    add_number(app, "--max-swarms", config.max_swarms, "Maximum number of swarms; 0 means no limit", kAccess);
+    add_number(app, "--max-total-peers", config.max_total_peers,
+               "Maximum number of peers in all swarms; 0 means no limit", kAccess);
+    add_number(app, "--max-peers-per-swarm", config.max_peers_per_swarm,
+               "Maximum number of peers in one swarm; 0 means no limit", kAccess);
+    add_number(app, "--max-peers-per-address", config.max_peers_per_address,
+               "Maximum number of peers with the same address in one swarm; 0 means no limit", kAccess);
 }
 
 void add_answers(CLI::App& app, Config& config) {
-    add_duration(app, "--interval", config.interval, "How often peers announce")->group(kAnswers);
+    add_duration(app, "--interval", config.interval, "Announce interval")->group(kAnswers);
     add_duration(app, "--max-interval", config.max_interval,
-                 "How rarely the seeds of a swarm that nobody joins any more may announce")
+                 "Maximum announce interval for the seeds of an idle swarm")
         ->group(kAnswers);
-    add_number(app, "--numwant", config.numwant, "Peers in an answer to who does not say how many", kAnswers);
-    add_number(app, "--max-peers", config.max_peers, "Most peers in one answer, up to 256", kAnswers);
+    add_number(app, "--numwant", config.numwant, "Default number of peers in a response", kAnswers);
+    add_number(app, "--max-peers", config.max_peers, "Maximum number of peers in a response, up to 256",
+               kAnswers);
     app.add_option("--site", config.sites,
-                   "Machines that are near each other, and get more of each other; again for another site")
+                   "Define a site; its hosts are preferred as each other's peers; repeatable")
         ->type_name("NAME=CIDR[,CIDR]")
         ->allow_extra_args(false)
         ->group(kAnswers);
-    add_number(app, "--site-share", config.site_share, "Share of an answer that comes from one's own site",
-               kAnswers);
+    add_number(app, "--site-share", config.site_share,
+               "Share of a response that is taken from the peer's own site", kAnswers);
     app.add_option("--tracker-id", config.tracker_id,
-                   "A name that clients say again as 'trackerid': lets a load balancer in front of several "
-                   "trackers send each client to the one it knows")
+                   "ID that clients send back as 'trackerid', so that a load balancer can route each client "
+                   "to the same tracker")
         ->type_name("NAME")
         ->group(kAnswers);
 }
@@ -145,18 +148,19 @@ void add_answers(CLI::App& app, Config& config) {
 void add_operator(CLI::App& app, Config& config) {
     app.add_option_function<std::string>(
            "--admin-token", [&config](const std::string& text) { config.admin_token = text; },
-           "Lets who has it register torrents, by the API; better in a file")
+           "Admin API token, for registering torrents; prefer --admin-token-file")
         ->type_name("TOKEN")
         ->group(kOperator);
     add_file(app, "--admin-token-file", config.admin_token_file,
-             "A file that holds this token; default: the credential shoal-tracker.admin-token, if any",
+             "File that contains the admin API token (default: the systemd credential "
+             "shoal-tracker.admin-token, if present)",
              kOperator);
-    app.add_option("--log-format", config.log_format, "text or json")
+    app.add_option("--log-format", config.log_format, "Log format")
         ->check(CLI::IsMember({"text", "json"}))
         ->capture_default_str()
         ->group(kOperator);
-    app.add_flag("-v,--verbose", config.verbose, "Log more")->group(kOperator);
-    app.add_flag("--check-config", config.check_config, "Check options and the files they name, and exit")
+    app.add_flag("-v,--verbose", config.verbose, "Log debug messages")->group(kOperator);
+    app.add_flag("--check-config", config.check_config, "Validate the configuration and exit")
         ->configurable(false)
         ->group(kOperator);
 }
@@ -180,7 +184,7 @@ int run_app(int argc, char** argv) {
     // systemd's StateDirectory=, where the program runs as a service.
     if (const char* state = std::getenv("STATE_DIRECTORY"); state != nullptr && *state != '\0')
         config.database = (std::filesystem::path(state) / "swarms.db").string();
-    return run_cli(argc, argv, "shoal-tracker", "A small BitTorrent tracker that keeps its swarms",
+    return run_cli(argc, argv, "shoal-tracker", "A small BitTorrent tracker with persistent swarms",
                    [&config](CLI::App& app) {
                        app.allow_config_extras(CLI::config_extras_mode::error);
                        add_serving(app, config);

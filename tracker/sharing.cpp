@@ -45,8 +45,7 @@ void Sharing::take(const ChannelRecord& record, const std::vector<ReleaseRecord>
     try {
         if (tables_.channels.merge(record, releases)) tables_.on_channel(record.name);
     } catch (const Error& failure) {
-        log::warning("Redis holds a channel that is damaged",
-                     {{"channel", record.name}, {"error", failure.what()}});
+        log::warning("a channel in Redis is damaged", {{"channel", record.name}, {"error", failure.what()}});
     }
 }
 
@@ -61,9 +60,10 @@ void Sharing::start(bool optional) {
         const bool refused = failure.kind() == RedisFailure::Kind::kRefused;
         if (!optional)
             throw Error(refused ? ExitCode::kUsage : ExitCode::kFailed, name, failure.what(),
-                        refused ? "see docs/shared-tracker.md"
-                                : "start it, mend --shared, or begin without it: --shared-optional");
-        log::warning("Redis cannot be used, beginning alone", {{"error", failure.what()}});
+                        refused
+                            ? "see docs/shared-tracker.md"
+                            : "start Redis, correct --shared, or pass --shared-optional to start without it");
+        log::warning("Redis is unavailable, starting without it", {{"error", failure.what()}});
     }
     journal_.start();
     follower_.start();
@@ -72,7 +72,7 @@ void Sharing::start(bool optional) {
 void Sharing::stop() {
     follower_.stop();
     const auto not_told = [](const std::string& error) {
-        log::warning("the last changes could not be told to the other trackers", {{"error", error}});
+        log::warning("the last changes could not be sent to the other trackers", {{"error", error}});
     };
     if (!journal_.stop()) return not_told(journal_.state().error);
     try {

@@ -27,23 +27,23 @@ std::string_view advice(int error_number) {
             return "check the path";
         case EACCES:
         case EPERM:
-            return "check the permissions, or run as a user who may";
+            return "check the permissions, or run as a user who has access";
         case ENOSPC:
         case EDQUOT:
-            return "free some space or choose another folder, then run the same command again";
+            return "free some space or choose another directory, then run the same command again";
         case EROFS:
-            return "choose a folder on a writable file system";
+            return "choose a directory on a writable file system";
         case EEXIST:
-            return "choose another name, or move it away";
+            return "choose another name, or move the existing file away";
         case EMFILE:
         case ENFILE:
-            return "raise the limit of open files (ulimit -n)";
+            return "raise the open file limit (ulimit -n)";
         case EISDIR:
-            return "name a file, not a folder";
+            return "specify a file, not a directory";
         case ENOTDIR:
-            return "a part of the path is a file, not a folder";
+            return "a component of the path is a file, not a directory";
         case EIO:
-            return "the disk reported an error, see the kernel log";
+            return "check the kernel log for disk errors";
         default:
             return "";
     }
@@ -57,8 +57,8 @@ Error::Error(ExitCode code, std::string_view what_failed, std::string_view why, 
 
 Error file_error(std::string_view path, int error_number) {
     if (path.empty())
-        return {ExitCode::kFileSystem, "''", "an empty path names nothing",
-                "is a variable of the script not set?", error_number};
+        return {ExitCode::kFileSystem, "''", "the path is empty", "check for an unset shell variable",
+                error_number};
     return {ExitCode::kFileSystem, path, std::generic_category().message(error_number), advice(error_number),
             error_number};
 }

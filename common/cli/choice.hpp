@@ -25,7 +25,7 @@ void add_choice(CLI::App& command, const std::string& name, Target& target,
                 const auto found = std::find_if(choices.begin(), choices.end(),
                                                 [&](const auto& choice) { return choice.first == text; });
                 if (found == choices.end()) {
-                    throw CLI::ValidationError(name, fmt::format("'{}' is none of {}", text, words));
+                    throw CLI::ValidationError(name, fmt::format("'{}' is not one of {}", text, words));
                 }
                 target = found->second;
             },

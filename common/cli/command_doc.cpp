@@ -110,8 +110,8 @@ std::string generate_document(const CommandDoc& program, const std::string& what
         names += command.name + "\n";
     }
     if (what == "commands") return names;
-    throw Error(ExitCode::kUsage, "--generate " + what, "there is no such document",
-                "commands, man, man-COMMAND, bash, zsh or fish");
+    throw Error(ExitCode::kUsage, "--generate " + what, "unknown document",
+                "use commands, man, man-COMMAND, bash, zsh or fish");
 }
 
 }  // namespace shoal

@@ -99,7 +99,7 @@ class OptionSetter {
         for (const CLI::App* one : commands_of(program_)) names.push_back(one->get_name());
         if (names.empty())
             return unknown(setting.line, fmt::format("there is no table '{}'", setting.table),
-                           "write the keys outside of it");
+                           "move its keys to the top level");
         if (is_table_of_a_program(setting.table))
             return findings_.warn(
                 setting.line, fmt::format("[{}] belongs to another program, so it is ignored", setting.table),
@@ -121,7 +121,7 @@ class OptionSetter {
         } else {
             findings_.warn(setting.line, fmt::format("'{}' is not the long name of an option", setting.key),
                            option->get_lnames().empty()
-                               ? "give it on the command line"
+                               ? "pass it on the command line"
                                : fmt::format("write '{}'", option->get_lnames().front()));
         }
         return option;
@@ -132,7 +132,7 @@ class OptionSetter {
         if (option == nullptr) return;
         if (!option->get_configurable())
             findings_.refuse(setting.line, fmt::format("'{}' cannot be set in a file", setting.key),
-                             "give it on the command line");
+                             "pass it on the command line");
         const std::vector<std::string> values =
             is_flag(*option) ? flag_of(setting) : values_of(*option, setting);
         if (option->count() > 0 || environment_sets(*option) || values.empty()) return;
@@ -153,22 +153,22 @@ class OptionSetter {
 
     /// Advice for a key that `app` does not know: where it belongs, or what was meant.
     std::string advice(CLI::App& app, const std::string& key) const {
-        if (has_key(program_, key)) return "write it above all [tables]";
+        if (has_key(program_, key)) return "move it above the first [table]";
         std::vector<std::string> tables;
         for (CLI::App* command : commands_of(program_)) {
             if (!has_key(*command, key)) continue;
-            if (command->parsed()) return fmt::format("write it below a line [{}]", command->get_name());
+            if (command->parsed()) return fmt::format("move it to the table [{}]", command->get_name());
             tables.push_back(command->get_name());
         }
-        if (!tables.empty()) return fmt::format("write it below a line [{}]", fmt::join(tables, "] or ["));
+        if (!tables.empty()) return fmt::format("move it to the table [{}]", fmt::join(tables, "] or ["));
         if (const auto meant = nearest(key, keys_of(app))) return fmt::format("did you mean '{}'?", *meant);
-        return "a key is the long name of an option without its dashes, see --help";
+        return "a key is an option's long name without the leading dashes; see --help";
     }
 
     std::vector<std::string> flag_of(const ConfigSetting& setting) {
         const std::optional<bool> on =
             setting.values.size() == 1 ? ini_flag(setting.values.front()) : std::nullopt;
-        const std::string why = fmt::format("'{}' is switched on or off", setting.key);
+        const std::string why = fmt::format("'{}' takes a boolean", setting.key);
         constexpr std::string_view kAdvice = "write true or false, without quotes";
         if (!on) findings_.refuse(setting.line, why, kAdvice);
         if (!setting.is_boolean) findings_.warn(setting.line, why, kAdvice);
@@ -177,12 +177,12 @@ class OptionSetter {
 
     std::vector<std::string> values_of(const CLI::Option& option, const ConfigSetting& setting) {
         if (setting.is_boolean)
-            findings_.warn(setting.line, fmt::format("'{}' takes a text or a number", setting.key),
-                           "write a text in \"quotes\"");
+            findings_.warn(setting.line, fmt::format("'{}' takes a string or a number", setting.key),
+                           "put strings in \"quotes\"");
         if (option.get_items_expected_max() > 1) return setting.values;
         const std::string why = fmt::format("'{}' takes one value", setting.key);
         const std::string_view advice =
-            setting.is_list ? "write it without the brackets" : "write it once, and a text in \"quotes\"";
+            setting.is_list ? "remove the brackets" : "set it only once, and put strings in \"quotes\"";
         if (setting.values.size() > 1) findings_.refuse(setting.line, why, advice);
         if (setting.is_list) findings_.warn(setting.line, why, advice);
         return setting.values;
@@ -205,7 +205,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const 
     bytes.resize(static_cast<std::size_t>(input.gcount()));
     if (input.bad()) throw file_error(file, EIO);
     if (bytes.size() > kMaxBytes)
-        throw Error(ExitCode::kUsage, file, "larger than 1 MiB", "is this the file you meant?");
+        throw Error(ExitCode::kUsage, file, "the file is larger than 1 MiB", "check the path");
     places_.clear();
     warnings_.clear();
     ConfigFindings findings(file, warnings_);

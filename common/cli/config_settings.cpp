@@ -61,13 +61,13 @@ class SettingsReader {
 
   private:
     static constexpr std::string_view kSyntax =
-        R"(write it as TOML, texts in quotes: key = "text", key = 5, key = true, key = ["a", "b"])";
+        R"(use TOML syntax, with strings in quotes: key = "text", key = 5, key = true, key = ["a", "b"])";
 
     static constexpr std::size_t kMaxKeyBytes = 256;
 
     [[noreturn]] void refuse_long_key() const {
         findings_.refuse(line_, fmt::format("a key is longer than {} bytes", kMaxKeyBytes),
-                         "a key is the long name of an option");
+                         "a key is an option's long name");
     }
 
     void read_toml(std::string_view text) {
@@ -89,11 +89,12 @@ class SettingsReader {
         for (const toml::table* table = &root; table != nullptr && !table->empty();) {
             const auto first = table->cbegin();
             table_ += fmt::format("{}{}", table_.empty() ? "" : ".", first->first.str());
-            if (first->second.is_array()) findings_.warn(line_, "this is an array of tables", "write [NAME]");
+            if (first->second.is_array())
+                findings_.warn(line_, "an array of tables is not expected here", "write [NAME]");
             table = first->second.as_table();
         }
         if (equal_ignoring_case(table_, "default")) {
-            findings_.warn(line_, "[default] is no command", "write its keys above all [tables]");
+            findings_.warn(line_, "[default] is not a command", "move its keys above the first [table]");
             table_.clear();
         } else {
             add({line_, table_, "", {}});
@@ -115,12 +116,12 @@ class SettingsReader {
             } else if (const auto* flag = value.as_boolean()) {
                 setting.values.emplace_back(flag->get() ? "true" : "false");
             } else if (value.is_value() && !text.ends_with(']') && !text.ends_with('}')) {
-                findings_.warn(line_, fmt::format("'{}' takes no TOML date or time", key),
-                               "write it in quotes");
+                findings_.warn(line_, fmt::format("'{}' does not take a TOML date or time", key),
+                               "put the value in quotes");
                 setting.values.emplace_back(trimmed(text.substr(text.find('=') + 1)));
             } else {
-                findings_.refuse(line_, fmt::format("'{}' takes a text or a number", key),
-                                 "write a text in \"quotes\"");
+                findings_.refuse(line_, fmt::format("'{}' takes a string or a number", key),
+                                 "put strings in \"quotes\"");
             }
         };
         if (const toml::array* list = node.as_array()) {
@@ -134,7 +135,7 @@ class SettingsReader {
     /// @return whether the statement has one of the forms that version 0.1 read
     bool read_ini(std::string_view text) {
         if (text.starts_with(';')) {
-            findings_.warn(line_, "this comment is not TOML", "begin it with '#'");
+            findings_.warn(line_, "this comment is not valid TOML", "begin it with '#'");
             return true;
         }
         constexpr std::string_view kKeyCharacters =
@@ -146,7 +147,7 @@ class SettingsReader {
         if (!values || key.empty() || key.ends_with('.') ||
             key.find_first_not_of(kKeyCharacters) != std::string_view::npos)
             return false;
-        findings_.warn(line_, fmt::format("the value of '{}' is not TOML", key), kSyntax);
+        findings_.warn(line_, fmt::format("the value of '{}' is not valid TOML", key), kSyntax);
         std::string table = table_;
         if (const std::size_t dot = key.find('.'); table.empty() && dot != std::string_view::npos) {
             table = key.substr(0, dot);
@@ -166,7 +167,7 @@ class SettingsReader {
         const bool consecutive = last.table == setting.table && last.key == setting.key;
         findings_.warn(line_,
                        fmt::format("'{}' is repeated{}", setting.key, consecutive ? "" : " and ignored"),
-                       R"(write it once, several values as ["a", "b"])");
+                       R"(set it only once, with multiple values as ["a", "b"])");
         if (consecutive) last.values.insert(last.values.end(), setting.values.begin(), setting.values.end());
     }
 

@@ -180,7 +180,7 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
     for (const OptionDoc& option : command.options)
         if (!is_of_every_command(option)) options.push_back(first_long_name(option));
     const std::string hint =
-        fmt::format("'{} help {}{}' explains one. Options: {}", command.program,
+        fmt::format("Run '{} help {}{}' for details. Options: {}", command.program,
                     command.name.empty() ? "" : command.name + " ", word, fmt::join(options, ", "));
     return usage(command) + paragraph(command.description) + "\n" + rows_text(rows) + "\n" + paragraph(hint) +
            examples(command);
@@ -265,8 +265,8 @@ std::string did_you_mean(const std::string& word, const std::vector<std::string>
 
 void use_help_pages(CLI::App& app) {
     app.formatter(std::make_shared<Pages>());
-    app.set_help_flag("-h,--help", "Show the options that are used most");
-    app.set_help_all_flag("--help-all", "Explain all options");
+    app.set_help_flag("-h,--help", "Show the most common options");
+    app.set_help_all_flag("--help-all", "Show all options");
 }
 
 void show_in_help(CLI::App& command, std::vector<std::string> options) {
@@ -298,7 +298,7 @@ std::string short_help(const CommandDoc& command, const std::vector<std::string>
     }
     text += rows_text(rows);
     if (!others.empty())
-        text += paragraph(fmt::format("Also, explained by --help-all: {}", fmt::join(others, ", ")));
+        text += paragraph(fmt::format("More options (see --help-all): {}", fmt::join(others, ", ")));
     return text + examples(command);
 }
 
@@ -323,11 +323,10 @@ std::string full_help(const CommandDoc& command) {
     }
     if (command.commands.empty() && !command.options.empty()) {
         const std::string name = command.name.substr(0, command.name.find(' '));  // without the action
-        text +=
-            "\n" + paragraph(fmt::format(
-                       "Every option can be a key of the --config file (TOML, section [{}]) or a "
-                       "variable: --an-option is {}.",
-                       name.empty() ? "none" : name, environment_name(command.program, name, "an-option")));
+        text += "\n" + paragraph(fmt::format("Every option can also be set in the --config file (TOML, {}) "
+                                             "or in the environment, where --an-option is {}.",
+                                             name.empty() ? "at the top level" : "table [" + name + "]",
+                                             environment_name(command.program, name, "an-option")));
     }
     return text + notes_and_examples(command);
 }
@@ -348,7 +347,7 @@ std::string unknown_word(const CLI::App& app) {
     const std::vector<std::string> commands = command_names(app);
     if (chosen.empty() && !commands.empty())
         return fmt::format("there is no command '{}'", words.front()) + did_you_mean(word, commands);
-    return fmt::format("'{}' is one argument too many", words.front());
+    return fmt::format("unexpected argument '{}'", words.front());
 }
 
 std::vector<std::string> without_help_command(std::vector<std::string> words) {

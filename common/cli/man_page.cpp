@@ -105,24 +105,24 @@ void add_footer(std::string& page, const std::string& footer) {
 
 constexpr std::string_view kConfiguration =
     ".SH CONFIGURATION\n"
-    "Every option can come from the TOML file that \\fB\\-\\-config\\fR names, under its long name in the "
-    "section "
-    "[\\fICOMMAND\\fR], and from the environment variable shown with it.\n"
-    "The command line wins over the environment, the environment over the file.\n"
-    "Sizes are written like 5MiB, 5MB or 1G, rates like 300MB/s or 40Gbit/s, durations like 30s or 10m.\n";
+    "Every option can also be set by the environment variable shown with it, or in the TOML file given with "
+    "\\fB\\-\\-config\\fR, under its long name in the table [\\fICOMMAND\\fR].\n"
+    "The command line overrides the environment, which overrides the file.\n"
+    "Sizes are written like 5MiB, 5MB or 1G, rates like 300MB/s or 40Gbit/s, and durations like 30s or "
+    "10m.\n";
 
 constexpr std::string_view kExitStatus =
     ".SH EXIT STATUS\n"
-    ".TP\n0\nDone.\n"
-    ".TP\n1\nFailed for a reason that has no number of its own.\n"
-    ".TP\n2\nUsage or configuration.\n"
-    ".TP\n3\nNot a valid torrent or magnet link.\n"
-    ".TP\n4\nTimed out, or nobody there.\n"
-    ".TP\n5\nFile system: no space, no permission, not found, exists already.\n"
+    ".TP\n0\nSuccess.\n"
+    ".TP\n1\nAny failure that is not listed below.\n"
+    ".TP\n2\nInvalid usage or configuration.\n"
+    ".TP\n3\nInvalid torrent or magnet link.\n"
+    ".TP\n4\nTimeout, or no peer or server is reachable.\n"
+    ".TP\n5\nFile system error, such as a full disk, a denied permission or a missing file.\n"
     ".TP\n6\nContent does not match the manifest.\n"
-    ".TP\n7\nA rollout was stopped, because hosts have failed.\n"
-    ".TP\n8\nA rollout's deadline has passed, and hosts are missing.\n"
-    ".TP\n9\nOf a channel: a signature, a key, an expiry or a sequence is refused.\n"
+    ".TP\n7\nA rollout was stopped because hosts failed.\n"
+    ".TP\n8\nA rollout reached its deadline before all hosts had the release.\n"
+    ".TP\n9\nA channel's signature, key, expiry time or sequence number was refused.\n"
     ".TP\n130\nInterrupted.\n";
 
 }  // namespace

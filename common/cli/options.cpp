@@ -24,7 +24,8 @@ CLI::Option* add_parsed(CLI::App& app, const std::string& name, Target& target, 
             const auto value = parse(text);
             if (!value)
                 throw CLI::ValidationError(
-                    long_name(name), fmt::format("'{}' is not understood, write it like {}", text, example));
+                    long_name(name),
+                    fmt::format("invalid value '{}', expected a value such as {}", text, example));
             target = *value;
         },
         help);
@@ -46,7 +47,7 @@ constexpr const char* kEndpointExample = "0.0.0.0:6969, [::]:6969 or :6969";
 CLI::Validator not_empty() {
     return CLI::Validator(
         [](const std::string& text) {
-            return text.empty() ? std::string("is empty: give it a value, or leave the option out")
+            return text.empty() ? std::string("the value is empty: specify one, or omit the option")
                                 : std::string();
         },
         "");
@@ -86,8 +87,9 @@ CLI::Option* add_endpoints(CLI::App& app, const std::string& name, std::vector<E
             for (const auto& text : texts) {
                 const auto endpoint = Endpoint::parse(text);
                 if (!endpoint) {
-                    throw CLI::ValidationError(name, fmt::format("'{}' is not understood, write it like {}",
-                                                                 text, kEndpointExample));
+                    throw CLI::ValidationError(
+                        name, fmt::format("invalid value '{}', expected a value such as {}", text,
+                                          kEndpointExample));
                 }
                 endpoints.push_back(*endpoint);
             }

@@ -47,11 +47,10 @@ void require_compiled_libtorrent_version() {
     const std::string compiled = release_name(LIBTORRENT_VERSION);
     const std::string loaded = loaded_libtorrent_version();
     if (loaded == compiled) return;
-    throw Error(
-        ExitCode::kFailed, "libtorrent",
-        fmt::format("version {} is loaded, but this program was built for {}", loaded, compiled),
-        fmt::format("rebuild shoal, install its packages for this system, or go back to libtorrent {}",
-                    compiled));
+    throw Error(ExitCode::kFailed, "libtorrent",
+                fmt::format("version {} is loaded, but this program was built for {}", loaded, compiled),
+                fmt::format("rebuild shoal, install its packages for this system, or reinstall libtorrent {}",
+                            compiled));
 }
 
 void report(std::string_view program, std::string_view text) {
@@ -85,7 +84,7 @@ void add_generator(CLI::App& app) {
     app.add_option_function<std::string>(
            "--generate",
            [&app](const std::string& what) { throw Generated{generate_document(describe(app), what)}; },
-           "Print a man page or completion")
+           "Print a manual page or a shell completion script")
         ->configurable(false)
         ->group("");  // for the build, not for people
 }
@@ -192,7 +191,7 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
         report(program, told.what());
         return static_cast<int>(told.code());
     } catch (const std::exception& error) {
-        report(program, fmt::format("unexpected failure: {}", error.what()));
+        report(program, fmt::format("unexpected error: {}", error.what()));
         return static_cast<int>(ExitCode::kFailed);
     }
 }

@@ -25,11 +25,11 @@ constexpr int kBacklog = 4096;  // the kernel lowers it to net.core.somaxconn
     if (error_number == EADDRINUSE) {
         advice = "stop the program that uses it, or choose another port";
     } else if (error_number == EACCES) {
-        advice = "ports below 1024 need root or CAP_NET_BIND_SERVICE, or choose a higher one";
+        advice = "choose a port from 1024 up, or run as root or with CAP_NET_BIND_SERVICE";
     } else if (error_number == EADDRNOTAVAIL) {
-        advice = "this machine has no such address, see `ip address`";
+        advice = "this machine does not have that address; see 'ip address'";
     } else if (error_number == EAFNOSUPPORT) {
-        advice = "this machine has no IPv6, listen on an IPv4 address";
+        advice = "IPv6 is not available, so listen on an IPv4 address";
     }
     throw Error(ExitCode::kFailed, fmt::format("cannot listen on {}", endpoint.to_string()),
                 std::generic_category().message(error_number), advice);
@@ -121,7 +121,7 @@ int listen_on_path(const std::filesystem::path& path) {
     if (!bound || ::listen(fd, kBacklog) != 0) {
         ::close(fd);
         fail_on_path(number, number == EADDRINUSE ? "stop the program that uses it, or choose another path"
-                                                  : "check the folder and its permissions");
+                                                  : "check the directory and its permissions");
     }
     return fd;
 }

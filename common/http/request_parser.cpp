@@ -124,9 +124,9 @@ std::string_view refusal_text(int status) {
         case 431:
             return "the request line or the headers are too large\n";
         case 500:
-            return "the server failed\n";
+            return "internal server error\n";
         case 503:
-            return "too much is being sent here at a time: try again later\n";
+            return "the server is busy with other uploads: try again later\n";
         default:
             return "this is not a valid HTTP/1.0 or HTTP/1.1 request\n";
     }

@@ -39,15 +39,17 @@ std::shared_ptr<boost::asio::ssl::context> make_tls_context(const TlsFiles& file
     boost::system::error_code error;
     context->use_certificate_chain(boost::asio::buffer(chain), error);
     if (error) {
-        throw Error(ExitCode::kUsage, files.certificate.native(), error.message(),
-                    "it must hold the certificate and its chain as PEM");
+        throw Error(ExitCode::kUsage, files.certificate.native(),
+                    "cannot load the certificate (" + error.message() + ")",
+                    "the file must contain the certificate and its chain in PEM format");
     }
     // Without this OpenSSL asks for a pass phrase on the terminal.
     context->set_password_callback([](std::size_t, ssl::context::password_purpose) { return std::string(); });
     context->use_private_key(boost::asio::buffer(key), ssl::context::pem, error);
     if (error) {
-        throw Error(ExitCode::kUsage, files.key.native(), error.message(),
-                    "it must hold the certificate's private key as PEM, without a pass phrase");
+        throw Error(
+            ExitCode::kUsage, files.key.native(), "cannot load the private key (" + error.message() + ")",
+            "the file must contain the certificate's private key in PEM format, without a passphrase");
     }
     return context;
 }

@@ -109,13 +109,13 @@ void write_process(Page& page) {
         const auto of = [](const timeval& time) {
             return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
         };
-        page.metric("process_cpu_seconds_total", "counter", "Processor time, of user and system.");
+        page.metric("process_cpu_seconds_total", "counter", "Total user and system CPU time.");
         page.ratio({}, of(used.ru_utime) + of(used.ru_stime));
     }
     page.gauge("process_open_fds", "Open file descriptors.", open_files());
     rlimit limit{};
     if (::getrlimit(RLIMIT_NOFILE, &limit) == 0)
-        page.gauge("process_max_fds", "How many file descriptors may be open.", limit.rlim_cur);
+        page.gauge("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur);
 }
 
 std::uint64_t resident_bytes() {

@@ -44,8 +44,8 @@ std::string read_file(const std::filesystem::path& path, std::size_t max_bytes) 
         if (n == 0) return content;
         content.append(buffer.data(), static_cast<std::size_t>(n));
         if (content.size() > max_bytes) {
-            throw Error(ExitCode::kFileSystem, name, fmt::format("larger than {}", format_size(max_bytes)),
-                        "is this the file you meant?");
+            throw Error(ExitCode::kFileSystem, name,
+                        fmt::format("the file is larger than {}", format_size(max_bytes)), "check the path");
         }
     }
 }

@@ -18,9 +18,9 @@ void allow_many_open_files(std::size_t most) {
     // Below this a start fails somewhere, and SQLite tells that as a file which may not be opened.
     constexpr std::size_t kLeast = 64;
     if (const std::size_t allowed = open_files_allowed(); allowed < kLeast)
-        throw Error(ExitCode::kFailed, "too few open files are allowed",
-                    fmt::format("{}, and it needs {} or more", allowed, kLeast),
-                    "raise the limit (ulimit -n, or LimitNOFILE= of a service)");
+        throw Error(ExitCode::kFailed, "the open file limit is too low",
+                    fmt::format("it is {}, but at least {} are needed", allowed, kLeast),
+                    "raise it with 'ulimit -n', or with LimitNOFILE= in the systemd unit");
 }
 
 std::size_t open_files_allowed() {

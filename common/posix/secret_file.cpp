@@ -24,7 +24,8 @@ std::string read_secret(const std::filesystem::path& path) {
     struct stat info {};
     if (::stat(path.c_str(), &info) != 0) throw file_error(path.string(), errno);
     if ((info.st_mode & S_IROTH) != 0)
-        throw Error(ExitCode::kUsage, path.string(), "everybody on this machine may read it", "chmod 600 it");
+        throw Error(ExitCode::kUsage, path.string(), "the file is readable by all users",
+                    "restrict it with 'chmod 600'");
     constexpr std::size_t kMaxBytes = 64U << 10U;
     const std::string text = read_text_file(path, kMaxBytes);
     std::string_view first_line;
@@ -41,8 +42,8 @@ std::string read_secret(const std::filesystem::path& path) {
         ambiguous = true;
     }
     if (secret.empty())
-        throw Error(ExitCode::kUsage, path.string(), "holds nothing but blank lines and comments",
-                    "write the secret in a line of its own");
+        throw Error(ExitCode::kUsage, path.string(), "the file contains only blank lines and comments",
+                    "put the secret on a line of its own");
     if (ambiguous)
         log::warning("several lines could be the secret: only the first one without a leading '#' is used",
                      {{"file", path.string()}});

@@ -27,7 +27,7 @@ void append_utf8(std::string& out, std::uint32_t code_point) {
 std::string utf8_of_utf16(std::string_view bytes, std::string_view source) {
     const std::size_t high_byte = bytes.starts_with('\xfe') ? 0 : 1;
     const auto damaged = [source] {
-        return Error(ExitCode::kUsage, source, "it is damaged UTF-16", "save it as UTF-8");
+        return Error(ExitCode::kUsage, source, "the file is not valid UTF-16", "save it as UTF-8");
     };
     const auto take_unit = [&] {
         if (bytes.size() < 2) throw damaged();
@@ -68,9 +68,10 @@ std::string decode_text(std::string_view bytes, std::string_view source) {
     const std::string converted = is_utf16(bytes) ? utf8_of_utf16(bytes, source) : std::string();
     if (is_utf16(bytes)) bytes = converted;
     if (bytes.find('\0') != std::string_view::npos)
-        throw Error(ExitCode::kUsage, source,
-                    "it contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte order mark",
-                    "save it as UTF-8 text");
+        throw Error(
+            ExitCode::kUsage, source,
+            "the file contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte order mark",
+            "save it as UTF-8 text");
     std::string text;
     text.reserve(bytes.size());
     while (!bytes.empty()) {

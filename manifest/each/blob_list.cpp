@@ -70,14 +70,15 @@ class Finder {
                 blob.trouble =
                     Error(ExitCode::kFileSystem, entry.path().string(),
                           "a symbolic link cannot be a torrent of its own",
-                          "send its target with --symlinks follow-outside, or leave it out with --exclude");
+                          "include its target with --symlinks follow-outside, or skip it with --exclude");
         }
         blob.path = entry.path().string();
         blob.single_file = !folder;
         blob.whole = folder && !filter_.include.empty() && filter_.takes_file(name);
         if (const auto problem = manifest::name_problem(name)) {
-            blob.trouble = Error(ExitCode::kFileSystem, blob.path, fmt::format("the name {}", *problem),
-                                 "other clients would rename it: rename it, or leave it out with --exclude");
+            blob.trouble =
+                Error(ExitCode::kFileSystem, blob.path, fmt::format("the name {}", *problem),
+                      "other clients would change the name, so rename it or skip it with --exclude");
         }
         blob.name = std::move(name);
         if (!blob.trouble && !(folder ? look_inside(blob) : look_at_file(blob))) return;

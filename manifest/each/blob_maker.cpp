@@ -54,7 +54,7 @@ std::optional<Error> read_whole(const Blob& blob, std::byte* out) {
         return std::nullopt;
     }
     return Error(ExitCode::kFileSystem, blob.path, "the file changed while it was hashed",
-                 "run again when nothing writes to the content");
+                 "try again when nothing is writing to it");
 }
 
 }  // namespace

@@ -55,7 +55,7 @@ class Run {
                              text);
         if (stopped_) {
             throw Error(ExitCode::kInterrupted, "hashing", "interrupted",
-                        "the manifests that were made are in their place: run again to go on");
+                        "the finished manifests are kept; run the command again to continue");
         }
     }
 

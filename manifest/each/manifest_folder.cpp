@@ -41,8 +41,8 @@ ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), ow
     hidden_ = FileLock(open_directory(own_));
     if (files_.get() < 0 || hidden_.descriptor() < 0) throw file_error(folder_.string(), errno);
     if (hidden_.state() == FileLock::State::kBusy) {
-        throw Error(ExitCode::kFileSystem, folder_.string(), "another torrentgen is writing to it",
-                    "wait until that one is done");
+        throw Error(ExitCode::kFileSystem, folder_.string(),
+                    "another torrentgen process is writing to this directory", "wait for it to finish");
     }
     remove_waiting();
     was_empty_ = holds_only(folder_, own_);

@@ -40,23 +40,25 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
         command.add_flag("--" + name, flags.on, on + (whole_tree_by_default ? " (default)" : ""));
         command.add_flag("--no-" + name, flags.off, off + (whole_tree_by_default ? "" : " (default)"));
     };
-    command.add_option("--include", options.include, "Take only paths that match; repeatable")
+    command.add_option("--include", options.include, "Include only matching paths; repeatable")
         ->type_name("GLOB")
         ->allow_extra_args(false);
     command
         .add_option("--exclude", options.exclude,
-                    "Leave out what matches: '*.o' a name at any depth, 'a/b/*' a path; repeatable")
+                    "Exclude matching paths; '*.o' matches a name at any depth, and 'a/b/*' matches a path; "
+                    "repeatable")
         ->type_name("GLOB")
         ->allow_extra_args(false);
     command
-        .add_option("--from-list", options.from_list,
-                    "Take only these paths below PATH, one on each line; - is standard input")
+        .add_option(
+            "--from-list", options.from_list,
+            "Include only the paths listed in FILE; one on each line, relative to PATH; - is standard input")
         ->type_name("FILE");
     add_switch("whole-tree", options.whole_tree,
-               "Take dot files, symbolic links, empty directories and executable bits",
-               "Take only regular files with visible names, unless other options add more");
-    add_switch("hidden", options.hidden, "Take names that start with a dot",
-               "Leave out names that start with a dot");
+               "Include dot files, symbolic links, empty directories and executable bits",
+               "Include only regular files with visible names, unless other options add more");
+    add_switch("hidden", options.hidden, "Include names that start with a dot",
+               "Exclude names that start with a dot");
     add_switch("executable", options.executable, "Record which files are executable (BEP 47)",
                "Do not record which files are executable");
     add_choice<Symlinks>(command, "--symlinks", options.symlinks,
@@ -64,8 +66,8 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
                           {"follow", Symlinks::kFollow},
                           {"keep", Symlinks::kKeep},
                           {"follow-outside", Symlinks::kFollowOutside}},
-                         "Leave symbolic links out, send their targets, keep them as links (BEP 47), or send "
-                         "only the targets that are outside PATH",
+                         "How to handle symbolic links: skip them, follow them, keep them as links (BEP 47), "
+                         "or follow only those that point outside PATH",
                          whole_tree_by_default ? "keep" : "skip");
 }
 
@@ -73,10 +75,11 @@ void apply_tree_options(const TreeOptions& options, Selects selects, manifest::C
     const bool listed = !options.from_list.empty();
     if (selects == Selects::kEach && listed)
         throw Error(ExitCode::kUsage, "--from-list", "cannot be combined with --each",
-                    "choose with --include and --exclude");
+                    "select entries with --include and --exclude");
     if (selects == Selects::kUrl && (listed || !options.include.empty() || !options.exclude.empty()))
-        throw Error(ExitCode::kUsage, create.content.string(), "is one file: there is nothing to choose from",
-                    "leave out --include, --exclude and --from-list");
+        throw Error(ExitCode::kUsage, create.content.string(),
+                    "file filters need a directory, but this is a single file",
+                    "remove --include, --exclude and --from-list");
     create.whole_tree = options.whole_tree.value_or(options.whole_tree_by_default);
     create.hidden = options.hidden.value_or(create.whole_tree);
     create.executable = options.executable.value_or(create.whole_tree);

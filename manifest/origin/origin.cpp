@@ -26,19 +26,20 @@ bool is_s3(const std::string& url) {
 
 Origin open_http(const OriginOptions& options) {
     if (options.presign)
-        throw Error(ExitCode::kUsage, "--presign", "signs URLs of s3:// alone",
-                    "name the object as s3://BUCKET/KEY, or give a URL that is signed already");
+        throw Error(ExitCode::kUsage, "--presign", "applies only to s3:// URLs",
+                    "specify the object as s3://BUCKET/KEY, or pass a URL that is already signed");
     const std::string& url = options.url;
     const auto host = url.find("://") + 3;
     const auto path = std::min(url.find_first_of("/?#", host), url.size());
     if (path == host)
-        throw Error(ExitCode::kUsage, url, "names no server", "write it like https://host/file");
+        throw Error(ExitCode::kUsage, url, "the URL has no host", "use the form https://host/file");
     if (url.substr(host, path - host).find('@') != std::string::npos)
-        throw Error(ExitCode::kUsage, "the URL of the content",
-                    "holds a name or a password, and the manifest would publish it",
-                    "give a URL that everybody may read, or one that is signed for a while");
+        throw Error(ExitCode::kUsage, "the content URL",
+                    "contains a user name or password, which the manifest would publish",
+                    "use a public or presigned URL");
     if (url.find('#') != std::string::npos)
-        throw Error(ExitCode::kUsage, url, "has a part behind '#', which no server sees", "leave it out");
+        throw Error(ExitCode::kUsage, url, "the URL has a fragment, which is never sent to the server",
+                    "remove the '#' and everything after it");
     const std::string without_query = url.substr(0, std::min(url.find('?'), url.size()));
     const auto slash = without_query.rfind('/');
     Origin origin;
@@ -46,8 +47,9 @@ Origin open_http(const OriginOptions& options) {
     if (slash >= host && slash + 1 < without_query.size())
         origin.name = without_query.substr(slash + 1);
     else
-        throw Error(ExitCode::kUsage, url, "names a folder",
-                    "name one file; of a folder make the torrent from a copy, with --web-seed");
+        throw Error(ExitCode::kUsage, url, "the URL refers to a directory",
+                    "pass the URL of one file, or create the torrent from a local copy of the directory with "
+                    "--web-seed");
     origin.name = percent_decoded(origin.name).value_or(origin.name);
     return origin;
 }
@@ -62,23 +64,24 @@ bool can_be_presigned(const std::string& url) {
 void presign(Origin& origin, const S3Store& store, std::chrono::milliseconds time, std::int64_t now) {
     constexpr std::chrono::milliseconds kMost = std::chrono::hours(7 * 24);
     if (store.key.id.empty())
-        throw Error(ExitCode::kUsage, "--presign", "needs a key to sign with", store.no_key_advice);
+        throw Error(ExitCode::kUsage, "--presign", "signing a URL needs an access key", store.no_key_advice);
     if (time < std::chrono::seconds(1) || time > kMost)
-        throw Error(ExitCode::kUsage, "--presign", "a signature is valid for 1 second to 7 days",
-                    "write it like 7d");
+        throw Error(ExitCode::kUsage, "--presign", "the duration must be between 1 second and 7 days",
+                    "use a value such as 7d");
     if (!can_be_presigned(origin.url))
         throw Error(ExitCode::kUsage, "--presign",
-                    "a signed URL with a port in it is refused to hosts, who ask without naming the port",
-                    "leave out --presign to go on without a web seed, or reach the object store at port 443 "
-                    "or 80 (leave it out of the endpoint)");
+                    "a signed URL cannot have a port, because clients omit it from the Host header and the "
+                    "signature then fails",
+                    "remove --presign to continue without a web seed, or use an endpoint on port 443 or 80 "
+                    "and omit the port");
     const auto valid = std::chrono::duration_cast<std::chrono::seconds>(time);
     origin.web_seed = presigned_url(origin.url, store, now, valid);
     const char* const end =
         store.key.session_token.empty()
-            ? "ends"
-            : "ends with the temporary credentials that made it, often within hours, and at the latest";
+            ? "expires"
+            : "expires with the temporary credentials that signed it, often within hours, and at the latest";
     origin.warnings.push_back(
-        fmt::format("the web seed's signature {} in {}: hosts that come later need other peers", end,
+        fmt::format("the web seed's signature {} in {}: after that, hosts can download only from peers", end,
                     format_duration(valid)));
 }
 
@@ -128,12 +131,12 @@ Reading find_reading(const Origin& origin, bool kept, const std::function<bool()
         return {&origin, version, Access::kKey, true};
     } catch (const Refused& refused) {
         if (!refused.is_final() || origin.sigv4.empty() || origin.web_seed != origin.url) throw;
-        refusal = "the web seed answers those who have no key " + refused.answer();
+        refusal = "the object is not public, and an anonymous request returned " + refused.answer();
     }
     const Version version = look(origin, Access::kKey, stopped);
     if (!kept && can_be_presigned(origin.url))
         throw Error(ExitCode::kFailed, origin.label, refusal,
-                    "make the object public, or pass --presign 7d for a URL that is signed for so long");
+                    "make the object public, or pass --presign 7d for a signed URL that is valid for 7 days");
     return {&origin, version, Access::kKey, false};
 }
 
@@ -184,7 +187,7 @@ manifest::CreatedManifest create_manifest(manifest::CreateOptions options, const
     if (reading.is_web_seed) options.web_seeds.insert(options.web_seeds.begin(), source.web_seed);
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-        throw file_error("a pair of sockets", errno);
+        throw file_error("cannot create a socket pair", errno);
     FileDescriptor reader(ends[0]);
     std::atomic<bool> over = false;
     std::exception_ptr failed;
@@ -221,7 +224,8 @@ manifest::CreatedManifest create_manifest(manifest::CreateOptions options, const
         require_same(source, version, look(source, Access::kWebSeed, stopped));
     } else {
         created.warnings.push_back(fmt::format(
-            "{} is private, so it is no web seed: hosts get it only from {}{}", source.label,
+            "{} is private, so it is not used as a web seed: hosts can download it only from {}{}",
+            source.label,
             tee ? "this machine and each other" : "a machine that seeds a copy, as 'shoal share' does",
             can_be_presigned(source.url) ? "; --presign 7d lets them read it from the store" : ""));
     }

@@ -63,17 +63,16 @@ std::string answer_text(const std::string& reason, const std::string& body) {
 }
 
 std::string advice_for(const Origin& origin, long status, const std::string& code) {
-    if (is_transient(status))
-        return "it is overloaded or failing, also after several attempts: run again later";
+    if (is_transient(status)) return "the server still fails after several attempts; try again later";
     if (code == "ExpiredToken" || code == "InvalidToken" || code == "TokenRefreshRequired")
         return "renew the temporary credentials";
     if (code == "PermanentRedirect" || code == "AuthorizationHeaderMalformed")
-        return "name the bucket's region with --s3-region";
-    if (code == "RequestTimeTooSkewed") return "set this machine's clock";
+        return "specify the bucket's region with --s3-region";
+    if (code == "RequestTimeTooSkewed") return "correct this machine's clock";
     if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch")
-        return "check the key, and that the endpoint and the region are its own";
+        return "check the access key, and that it belongs to this endpoint and region";
     if ((status == 401 || status == 403) && !origin.no_key_advice.empty()) return origin.no_key_advice;
-    return "check the name, and who may read it";
+    return "check the URL and its access permissions";
 }
 
 fetch::HttpRequest request_for(const Origin& origin, Access access) {
@@ -97,8 +96,8 @@ bool keep_beginning(std::string& body, std::string_view bytes) {
 void require_plain(const Origin& origin, const fetch::HttpHead& head) {
     if (head.content_encoding.empty() || head.content_encoding == "identity") return;
     throw Error(ExitCode::kFailed, origin.label,
-                fmt::format("is sent with Content-Encoding {}", printable(head.content_encoding)),
-                "a web seed must give the file's own bytes: switch that off at the server");
+                fmt::format("the server uses Content-Encoding {}", printable(head.content_encoding)),
+                "a web seed must send the file unchanged, so disable compression on the server");
 }
 
 Version version_of_range(const Origin& origin, const fetch::HttpHead& head) {
@@ -106,8 +105,8 @@ Version version_of_range(const Origin& origin, const fetch::HttpHead& head) {
     const std::string total = slash == std::string::npos ? "" : head.content_range.substr(slash + 1);
     const auto length = parse_number<std::uint64_t>(total);
     if (!length)
-        throw Error(ExitCode::kFailed, origin.label, "the server names no length of the file",
-                    "a web seed must say how long it is: 'Content-Range: bytes 0-0/LENGTH'");
+        throw Error(ExitCode::kFailed, origin.label, "the server does not report the file's size",
+                    "a web seed must send 'Content-Range: bytes 0-0/LENGTH'");
     return {*length, head.etag, head.last_modified};
 }
 
@@ -124,16 +123,16 @@ std::uint64_t check_content(const Origin& origin, const Version& expected, const
     if (!head.content_range.starts_with(fmt::format("bytes {}-", asked_from)))
         throw Error(
             ExitCode::kFailed, origin.label,
-            fmt::format("was asked for from byte {} on, and the server sends '{}'", asked_from,
+            fmt::format("requested the range from byte {}, but the server sent '{}'", asked_from,
                         head.content_range),
-            "a web seed must answer Range requests (BEP 19): use another server or download the file");
+            "web seeds need Range requests (BEP 19), so use another server or download the file first");
     return asked_from;
 }
 
 }  // namespace
 
 Refused::Refused(const Origin& origin, long status, const std::string& reason, const std::string& body)
-    : Error(ExitCode::kFailed, origin.label, "the server answers " + answer_text(reason, body),
+    : Error(ExitCode::kFailed, origin.label, "the server returned " + answer_text(reason, body),
             advice_for(origin, status, error_code(body))),
       answer_(answer_text(reason, body)),
       is_final_(!is_transient(status)) {}
@@ -158,24 +157,24 @@ Version look(const Origin& origin, Access access, const std::function<bool()>& s
     }
     if (head.status == kNoRange)
         throw Error(ExitCode::kFailed, origin.label,
-                    "there is nothing in it to share, or the server gives no ranges",
-                    "name a file with at least one byte");
+                    "the file is empty, or the server does not support Range requests",
+                    "pass the URL of a file with at least one byte");
     if (head.status != kOk && head.status != kPartialContent)
         throw Refused(origin, head.status, head.reason, body);
     require_plain(origin, head);
     if (head.status == kOk)
         throw Error(
-            ExitCode::kFailed, origin.label, "the server gives no ranges, only the whole file",
-            "a web seed must answer Range requests (BEP 19): use another server or download the file");
+            ExitCode::kFailed, origin.label, "the server ignores Range requests and sends the whole file",
+            "web seeds need Range requests (BEP 19), so use another server or download the file first");
     return version_of_range(origin, head);
 }
 
 void require_same(const Origin& origin, const Version& before, const Version& now) {
     const auto changed = [&](const std::string& what, const std::string& old, const std::string& other) {
         throw Error(ExitCode::kMismatch, origin.label,
-                    fmt::format("changed while it was read: {} was {}, and is {}", what, printable(old),
-                                printable(other)),
-                    "run again when nothing writes to it");
+                    fmt::format("the file changed while it was read: {} was {} and is now {}", what,
+                                printable(old), printable(other)),
+                    "try again when nothing is writing to it");
     };
     if (before.length != now.length)
         changed("its length", std::to_string(before.length), std::to_string(now.length));
@@ -232,13 +231,13 @@ void download(const Origin& origin, Access access, const Version& expected,
         }
         if (!wanted || (has_content && received == expected.length)) return;
         if (head.status == kPreconditionFailed || head.status == kNoRange)
-            throw Error(ExitCode::kMismatch, origin.label, "changed while it was read",
-                        "run again when nothing writes to it");
+            throw Error(ExitCode::kMismatch, origin.label, "the file changed while it was read",
+                        "try again when nothing is writing to it");
         if ((has_content ? received < expected.length : is_transient(head.status)) && retries.wait())
             continue;
         if (has_content)
             throw Error(ExitCode::kNoPeer, origin.label,
-                        fmt::format("{} bytes came of {}", received, expected.length), "run again");
+                        fmt::format("received only {} of {} bytes", received, expected.length), "try again");
         throw Refused(origin, head.status, head.reason, body);
     }
 }

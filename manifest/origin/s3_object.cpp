@@ -36,7 +36,7 @@ std::string sha256(std::string_view text) {
     std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
     unsigned size = 0;
     if (EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha256(), nullptr) != 1)
-        throw Error(ExitCode::kFailed, "SHA-256", "OpenSSL does not do it");
+        throw Error(ExitCode::kFailed, "SHA-256", "the OpenSSL call failed");
     return {reinterpret_cast<const char*>(digest.data()), size};
 }
 
@@ -46,7 +46,7 @@ std::string hmac(const std::string& key, std::string_view text) {
     if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
              reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data(),
              &size) == nullptr)
-        throw Error(ExitCode::kFailed, "HMAC", "OpenSSL does not do it");
+        throw Error(ExitCode::kFailed, "HMAC", "the OpenSSL call failed");
     return {reinterpret_cast<const char*>(digest.data()), size};
 }
 
@@ -73,7 +73,9 @@ AwsProfile chosen_profile(std::string& advice) {
     const std::string name = named.empty() ? "default" : named;
     const std::string credentials = aws_file("AWS_SHARED_CREDENTIALS_FILE", "credentials");
     const std::string config = aws_file("AWS_CONFIG_FILE", "config");
-    advice = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile that has a key";
+    advice =
+        "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set AWS_PROFILE to a profile that has an access "
+        "key";
     std::optional<AwsProfile> profile;
     try {
         profile = read_aws_profile(name, credentials, config);
@@ -90,12 +92,12 @@ AwsProfile chosen_profile(std::string& advice) {
     const bool has_key = profile->contains("aws_access_key_id") && profile->contains("aws_secret_access_key");
     if (has_key && !profile->contains("role_arn")) return *profile;
     profile->erase("aws_access_key_id");
-    advice = fmt::format("give the profile '{}' both aws_access_key_id and aws_secret_access_key", name);
+    advice = fmt::format("set both aws_access_key_id and aws_secret_access_key in the profile '{}'", name);
     for (const char* setting : {"role_arn", "sso_session", "sso_start_url", "credential_process"}) {
         if (!profile->contains(setting)) continue;
         advice = fmt::format(
-            "the profile '{}' gets its key by {}, which only AWS's tools do: first run "
-            "eval \"$(aws configure export-credentials --format env)\"",
+            "the profile '{}' uses {}, which only the AWS tools support: first run eval \"$(aws configure "
+            "export-credentials --format env)\"",
             name, setting);
     }
     return *profile;
@@ -118,8 +120,8 @@ S3Store s3_store_of_environment() {
                  variable({"AWS_SESSION_TOKEN"})};
     if (store.key.id.empty() != store.key.secret.empty()) {
         throw Error(ExitCode::kUsage, store.key.id.empty() ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY",
-                    "is not set, while the other half of the key is",
-                    "set both, or neither for an object that everybody may read");
+                    "not set, although the other variable of the access key is",
+                    "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither for a public object");
     }
     if (store.key.id.empty() && profile.contains("aws_access_key_id")) {
         store.key = {profile["aws_access_key_id"], profile["aws_secret_access_key"],
@@ -134,15 +136,16 @@ S3Object parse_s3_url(const std::string& url) {
     const auto slash = url.find('/', kScheme.size());
     const bool right = url.starts_with(kScheme) && slash != std::string::npos && slash > kScheme.size() &&
                        slash + 1 < url.size();
-    if (!right) throw Error(ExitCode::kUsage, url, "names no object", "write it like s3://BUCKET/KEY");
+    if (!right)
+        throw Error(ExitCode::kUsage, url, "the URL has no object key", "use the form s3://BUCKET/KEY");
     if (url.ends_with('/'))
-        throw Error(ExitCode::kUsage, url, "names a folder of a bucket",
-                    "name one object; web seeds of many are made of a copy, with --web-seed");
+        throw Error(ExitCode::kUsage, url, "the URL refers to a prefix, not an object",
+                    "pass the URL of one object, or create the torrent from a local copy with --web-seed");
     S3Object object{url.substr(kScheme.size(), slash - kScheme.size()), url.substr(slash + 1)};
     constexpr std::string_view kInBuckets =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
     if (object.bucket.find_first_not_of(kInBuckets) != std::string::npos)
-        throw Error(ExitCode::kUsage, url, "this is no name of a bucket", "write it like s3://BUCKET/KEY");
+        throw Error(ExitCode::kUsage, url, "not a valid bucket name", "use the form s3://BUCKET/KEY");
     return object;
 }
 
@@ -157,8 +160,8 @@ std::string object_url(const S3Object& object, const S3Store& store) {
     std::string endpoint = store.endpoint;
     while (endpoint.ends_with('/')) endpoint.pop_back();
     if (!fetch::is_http(endpoint))
-        throw Error(ExitCode::kUsage, "the S3 endpoint " + store.endpoint, "is no HTTP URL",
-                    "write it like https://minio.fleet:9000");
+        throw Error(ExitCode::kUsage, "the S3 endpoint " + store.endpoint, "not an HTTP or HTTPS URL",
+                    "use a URL such as https://minio.fleet:9000");
     return fmt::format("{}/{}/{}", endpoint, object.bucket, key);
 }
 

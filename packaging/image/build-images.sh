@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds two container images from the Debian packages, without a daemon: shoal (with torrentgen) and shoal-tracker.
-#   packaging/image/build-images.sh [--out FOLDER]
-# FOLDER (build/debs) is that of build-debs.sh, which has to be run before. FOLDER/images gets of each an OCI layout (NAME/) and an
+#   packaging/image/build-images.sh [--out DIR]
+# DIR (build/debs) is that of build-debs.sh, which has to be run before. DIR/images gets of each an OCI layout (NAME/) and an
 # archive for `docker load` and `podman load` (NAME.tar), whose format can hold the health check. Needs root.
 # In them are the program, the libraries that it needs, curl for the health check, and nothing else: no shell, no package manager.
 set -euo pipefail
@@ -12,8 +12,8 @@ die() { echo "build-images: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
     case "$1" in
         -h | --help) sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
-        --out) [ $# -ge 2 ] || { status=2 die "--out needs a folder"; }; out=$2; shift 2 ;;
-        *) status=2 die "$1 is not understood: usage: $0 [--out FOLDER]" ;;
+        --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
+        *) status=2 die "unknown argument $1: usage: $0 [--out DIR]" ;;
     esac
 done
 [ "$(id -u)" -eq 0 ] || die "needs root, for the owners of files"

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs the images of build-images.sh with runc as a cluster would: an account without rights, a root that cannot be written to, no
 # capabilities; a tracker, an origin and a follower that move a file.
-#   packaging/image/test-images.sh [--out FOLDER]
-# FOLDER (build/debs) is that of build-debs.sh. Needs root.
+#   packaging/image/test-images.sh [--out DIR]
+# DIR (build/debs) is that of build-debs.sh. Needs root.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -11,8 +11,8 @@ die() { echo "test-images: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
     case "$1" in
         -h | --help) sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
-        --out) [ $# -ge 2 ] || { status=2 die "--out needs a folder"; }; out=$2; shift 2 ;;
-        *) status=2 die "$1 is not understood: usage: $0 [--out FOLDER]" ;;
+        --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
+        *) status=2 die "unknown argument $1: usage: $0 [--out DIR]" ;;
     esac
 done
 [ "$(id -u)" -eq 0 ] || die "needs root, for namespaces"
@@ -39,7 +39,7 @@ step() { printf '\n== %s\n' "$*"; }
 check() { # TEXT COMMAND...
     local text=$1
     shift
-    "$@" >"$work/check.log" 2>&1 || { cat "$work/check.log" "$work"/*.log >&2; die "NOT SO: $text"; }
+    "$@" >"$work/check.log" 2>&1 || { cat "$work/check.log" "$work"/*.log >&2; die "check failed: $text"; }
     echo "ok: $text"
 }
 wait_for() { # TEXT COMMAND...: for a minute
@@ -50,11 +50,11 @@ wait_for() { # TEXT COMMAND...: for a minute
         sleep 0.2
     done
     cat "$work"/*.log >&2
-    die "NOT SO after a minute: $text"
+    die "check failed after a minute: $text"
 }
 
 # One container NAME of an image: what the image says, with a network address and a state folder of its own.
-start() { # NAME IMAGE STATE-FOLDER ADDRESS
+start() { # NAME IMAGE STATE-DIR ADDRESS
     local name=$1 image=$2 state=$3 address=$4
     ip netns add "$network-$name"
     ip -n "$network-$name" link set lo up
@@ -143,4 +143,4 @@ for name in shoal-tracker shoal; do
     printf '%-14s %s MiB unpacked, %s MiB to transfer\n' "$name" "$(du -sm "$work/$([ $name = shoal ] && echo origin || echo tracker)/rootfs" | cut -f 1)" \
         "$(du -sm "$images/$name" | cut -f 1)"
 done
-echo "All is well."
+echo "All checks passed."

@@ -70,7 +70,7 @@ TEST(BencodeReader, TellsWhereItStopped) {
         number("i1x");
         FAIL();
     } catch (const Error& error) {
-        EXPECT_THAT(error.what(), HasSubstr("it: 'e' is missing (at byte 2)"));
+        EXPECT_THAT(error.what(), HasSubstr("it: expected 'e' (at byte 2)"));
         EXPECT_EQ(error.code(), ExitCode::kRefused);
     }
 }

@@ -78,27 +78,27 @@ TEST(Head, EveryChangedBitIsRefused) {
 }
 
 TEST(Head, NeedsAHeadKeyAndItsOwnChannel) {
-    EXPECT_THAT(head_problem(signed_head(1, 1), plain_root()), HasSubstr("may not sign heads"));
+    EXPECT_THAT(head_problem(signed_head(1, 1), plain_root()), HasSubstr("is not authorized to sign heads"));
     Root other = plain_root();
     other.name = "camera/other";
-    EXPECT_THAT(head_problem(signed_head(1), other), HasSubstr("not of 'camera/other'"));
+    EXPECT_THAT(head_problem(signed_head(1), other), HasSubstr("not to 'camera/other'"));
     SignedHead stolen = signed_head(1, 1);
     stolen.key = key(2).public_key().key;
-    EXPECT_THAT(head_problem(stolen, plain_root()), HasSubstr("signature is wrong"));
+    EXPECT_THAT(head_problem(stolen, plain_root()), HasSubstr("signature is invalid"));
 }
 
 TEST(Head, RefusesWhatMakesNoSense) {
     EXPECT_THAT(refusal([] { signed_head(0); }, ExitCode::kUsage), HasSubstr("sequence"));
-    EXPECT_THAT(refusal([] { read_head(std::string(1000, 'd'), "it"); }), HasSubstr("too long"));
+    EXPECT_THAT(refusal([] { read_head(std::string(1000, 'd'), "it"); }), HasSubstr("too large"));
     const auto refused = [](const Wave& wave) {
         Head head = signed_head(1).head;
         head.wave = wave;
         return refusal([&] { sign_head(head, key(2)); }, ExitCode::kUsage);
     };
-    EXPECT_THAT(refused({kBuckets + 1, {}, ReleaseName()}), HasSubstr("share"));
+    EXPECT_THAT(refused({kBuckets + 1, {}, ReleaseName()}), HasSubstr("percentage"));
     EXPECT_THAT(refused({0, {"b", "a"}, {}}), HasSubstr("not sorted"));
-    EXPECT_THAT(refused({0, {"a b"}, {}}), HasSubstr("holds something else"));
-    EXPECT_THAT(refused({0, {}, ReleaseName{0, {}}}), HasSubstr("leaves the others no release"));
+    EXPECT_THAT(refused({0, {"a b"}, {}}), HasSubstr("may contain only letters"));
+    EXPECT_THAT(refused({0, {}, ReleaseName{0, {}}}), HasSubstr("no release for the hosts outside it"));
 }
 
 }  // namespace

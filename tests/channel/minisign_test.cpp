@@ -96,12 +96,12 @@ TEST(Minisign, RefusesWhatIsNoKey) {
           "untrusted comment: x\nRWR6AFggmmL1yMViM09y1j5VoFOSOfuYUuwC2vy64HOZWszswQxts0J\n", kSecretFile,
           kSignatureFile}) {
         EXPECT_THAT(refusal([&] { read_public_key(text, "a.pub"); }, ExitCode::kUsage),
-                    HasSubstr("a.pub: it is not a public key"))
+                    HasSubstr("a.pub: not a minisign public key"))
             << text;
     }
     for (const std::string text : {"", kPublicFile, kSignatureFile}) {
         EXPECT_THAT(refusal([&] { read_secret_key(text, "a.key"); }, ExitCode::kUsage),
-                    HasSubstr("a.key: it is not a secret key"))
+                    HasSubstr("a.key: not a minisign secret key"))
             << text;
     }
 }
@@ -121,7 +121,7 @@ TEST(Minisign, SaysWhyAnEncryptedKeyIsNotTaken) {
     EXPECT_THAT(
         refusal([&] { read_secret_key("untrusted comment: x\n" + encode_base64(bytes) + "\n", "a.key"); },
                 ExitCode::kUsage),
-        HasSubstr("encrypted with a password"));
+        HasSubstr("password-protected keys"));
 }
 
 TEST(Minisign, RefusesTheOldFormAndCommentsThatAreNoLine) {
@@ -132,7 +132,7 @@ TEST(Minisign, RefusesTheOldFormAndCommentsThatAreNoLine) {
     std::string text = kSignatureFile;
     const std::size_t line = text.find('\n') + 1;
     text.replace(line, text.find('\n', line) - line, encode_base64(bytes));
-    EXPECT_THAT(refusal([&] { read_signature(text, "it"); }), HasSubstr("old form"));
+    EXPECT_THAT(refusal([&] { read_signature(text, "it"); }), HasSubstr("legacy signature format"));
     EXPECT_THROW(sign_file("x", "two\nlines", key(1)), Error);
 }
 

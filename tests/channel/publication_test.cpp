@@ -45,20 +45,20 @@ TEST(Publication, LimitsTheManifest) {
 }
 
 TEST(Publication, NeedsAHeadOfItsOwnRelease) {
-    EXPECT_THAT(refusal([] { read_back(publication(1)); }), HasSubstr("may not sign heads"));
+    EXPECT_THAT(refusal([] { read_back(publication(1)); }), HasSubstr("is not authorized to sign heads"));
     Publication mixed = publication();
     mixed.release = sign_release(plain_release(2), key(2));
-    EXPECT_THAT(refusal([&] { read_back(mixed); }), HasSubstr("names another release"));
+    EXPECT_THAT(refusal([&] { read_back(mixed); }), HasSubstr("refers to a different release"));
     Publication torrent = publication();
     torrent.head.head.info_hash.emplace().fill(8);
     torrent.head = sign_head(torrent.head.head, key(2));
-    EXPECT_THAT(refusal([&] { read_back(torrent); }), HasSubstr("names another torrent"));
+    EXPECT_THAT(refusal([&] { read_back(torrent); }), HasSubstr("refers to a different torrent"));
     torrent.head.head.info_hash = torrent.release.release.info_hash_v1;
     torrent.head = sign_head(torrent.head.head, key(2));
     EXPECT_EQ(read_back(torrent).head.head, torrent.head.head);
     Publication unsigned_release = publication();
     unsigned_release.release.signature = sign_file(unsigned_release.release.bytes, "x", key(3));
-    EXPECT_THAT(refusal([&] { read_back(unsigned_release); }), HasSubstr("no publish key"));
+    EXPECT_THAT(refusal([&] { read_back(unsigned_release); }), HasSubstr("not signed by a publisher key"));
 }
 
 TEST(Package, IsAReleaseThatItsPublisherHasSignedWithItsOwnManifest) {
@@ -66,7 +66,7 @@ TEST(Package, IsAReleaseThatItsPublisherHasSignedWithItsOwnManifest) {
     const auto read = [](std::string_view bytes) { read_package(bytes, plain_root(), 100, "it"); };
     EXPECT_THAT(refusal([&] { read(write_package(release, "no manifest")); }), HasSubstr("the manifest"));
     EXPECT_THAT(refusal([&] { read(write_package(sign_release(plain_release(), key(3)), "")); }),
-                HasSubstr("no publish key"));
+                HasSubstr("not signed by a publisher key"));
     EXPECT_THAT(refusal([&] { read(write_publication(publication())); }), HasSubstr("it"));
 }
 
@@ -76,7 +76,8 @@ TEST(Bundle, GivesBackWhatWasPutIntoItAndNothingElse) {
     const Bundle read = read_bundle(bytes, 0, "it");
     EXPECT_EQ(read.root, bundle.root);
     EXPECT_EQ(read.publication, bundle.publication);
-    EXPECT_THAT(refusal([&] { read_bundle(bytes + "e", 0, "it"); }), HasSubstr("follows its end"));
+    EXPECT_THAT(refusal([&] { read_bundle(bytes + "e", 0, "it"); }),
+                HasSubstr("unexpected data after the end"));
     EXPECT_THAT(refusal([] { read_bundle("d4:type12:shoal.bundlee", 0, "it"); }), HasSubstr("'publication'"));
 }
 

@@ -27,7 +27,7 @@ TEST(Ratchet, TheHighestSequenceWins) {
     EXPECT_EQ(ratchet.offer(signed_head(5), kNow).verdict, Verdict::kKnown);
     const Decision older = ratchet.offer(signed_head(4), kNow);
     EXPECT_EQ(older.verdict, Verdict::kOlder);
-    EXPECT_EQ(older.why, "sequence 5 was seen, this is 4");
+    EXPECT_EQ(older.why, "sequence 5 has already been seen, and this head has sequence 4");
     EXPECT_EQ(ratchet.offer(signed_head(9), kNow).verdict, Verdict::kNew);
     EXPECT_EQ(ratchet.highest(), 9);
 }
@@ -100,7 +100,7 @@ TEST(Ratchet, DoesNotGoBackToAnOlderRoot) {
     next.version = 2;
     const std::string state = Ratchet(next, "", "state").write();
     EXPECT_THAT(refusal([&] { Ratchet(plain_root(), state, "state"); }),
-                HasSubstr("root 2 was followed before"));
+                HasSubstr("root 2 has already been accepted"));
 }
 
 TEST(Ratchet, RefusesADamagedState) {

@@ -49,11 +49,12 @@ TEST(Release, NeedsAPublishKeyAndItsOwnChannel) {
             read_signed_release(release.bytes, write_signature(release.signature), plain_root(), "release 1");
         });
     };
-    EXPECT_THAT(taken(sign_release(plain_release(), key(1))), HasSubstr("no publish key of 'camera/latest'"))
+    EXPECT_THAT(taken(sign_release(plain_release(), key(1))),
+                HasSubstr("not signed by a publisher key of 'camera/latest'"))
         << "a root key publishes nothing";
     Release other = plain_release();
     other.channel = "camera/other";
-    EXPECT_THAT(taken(sign_release(other, key(2))), HasSubstr("it is of channel 'camera/other'"));
+    EXPECT_THAT(taken(sign_release(other, key(2))), HasSubstr("belongs to channel 'camera/other'"));
 }
 
 TEST(Release, RefusesWhatMakesNoSense) {
@@ -64,7 +65,8 @@ TEST(Release, RefusesWhatMakesNoSense) {
     };
     EXPECT_THAT(refused([](Release& release) { release.info_hash_v1.reset(); }), HasSubstr("info-hash"));
     EXPECT_THAT(refused([](Release& release) { release.number = 0; }), HasSubstr("number"));
-    EXPECT_THAT(refused([](Release& release) { release.previous.emplace(); }), HasSubstr("one before it"));
+    EXPECT_THAT(refused([](Release& release) { release.previous.emplace(); }),
+                HasSubstr("cannot have a previous release"));
     EXPECT_THAT(refused([](Release& release) { release.size = 0; }), HasSubstr("empty"));
     EXPECT_THAT(refused([](Release& release) { release.note = "\x1b[31m"; }), HasSubstr("note"));
     EXPECT_THAT(refused([](Release& release) { release.note = "\xff"; }), HasSubstr("note"));

@@ -77,13 +77,15 @@ TEST(RootDraft, TakesTheOldRootAlongUntilItsKeysHaveSigned) {
 TEST(RootDraft, RefusesForeignKeysAndRoots) {
     const SignedRoot first = sign_root(plain_root(), {key(1)});
     RootDraft draft(plain_root(), std::nullopt);
-    EXPECT_THAT(refusal([&] { draft.sign(key(2)); }), HasSubstr("is no root key of 'camera/latest'"))
+    EXPECT_THAT(refusal([&] { draft.sign(key(2)); }), HasSubstr("not a root key of 'camera/latest'"))
         << "a publisher's";
-    EXPECT_THAT(refusal([&] { RootDraft(plain_root(), first); }), HasSubstr("after root 1 comes 2"));
+    EXPECT_THAT(refusal([&] { RootDraft(plain_root(), first); }),
+                HasSubstr("the current root is 1, so the next one must be 2"));
     Root other = plain_root();
     other.version = 2;
     other.name = "camera/other";
-    EXPECT_THAT(refusal([&] { RootDraft(other, first); }), HasSubstr("the channel is 'camera/latest'"));
+    EXPECT_THAT(refusal([&] { RootDraft(other, first); }),
+                HasSubstr("expected a root of channel 'camera/latest'"));
 }
 
 TEST(RootDraft, EveryChangedBitIsRefused) {

@@ -42,7 +42,7 @@ TEST(Root, NeedsAsManyOfItsKeysAsItSays) {
     SignedRoot short_of_one = sign_root(root, {key(1), key(3)});
     short_of_one.signatures.pop_back();
     EXPECT_THAT(refusal([&] { read_back(short_of_one); }),
-                HasSubstr("1 of its own root keys have signed it, 2 must"));
+                HasSubstr("signed by 1 of its own root keys, but needs 2"));
     short_of_one.signatures.push_back(short_of_one.signatures.front());
     EXPECT_THAT(refusal([&] { read_back(short_of_one); }), HasSubstr("1 of its own"))
         << "one key that signs twice is one key";
@@ -58,12 +58,12 @@ TEST(Root, ANewOneNeedsTheOldOnesKeys) {
     next.root_keys = {key(5).public_key()};
     check_successor(first, sign_root(next, {key(5), key(1)}));
     EXPECT_THAT(refusal([&] { check_successor(first, sign_root(next, {key(5)})); }),
-                HasSubstr("0 of the old root's root keys have signed it"));
+                HasSubstr("signed by 0 of the old root's root keys"));
     next.version = 3;
     EXPECT_THAT(refusal([&] {
                     check_successor(first, sign_root(next, {key(5), key(1)}));
                 }),
-                HasSubstr("after root 1 comes 2"));
+                HasSubstr("the current root is 1, so the next one must be 2"));
     next.version = 1;
     EXPECT_NE(refusal([&] { check_successor(first, sign_root(next, {key(5), key(1)})); }), "it was taken");
     next.version = 2;
@@ -71,7 +71,7 @@ TEST(Root, ANewOneNeedsTheOldOnesKeys) {
     EXPECT_THAT(refusal([&] {
                     check_successor(first, sign_root(next, {key(5), key(1)}));
                 }),
-                HasSubstr("the channel is 'camera/latest'"));
+                HasSubstr("expected a root of channel 'camera/latest'"));
 }
 
 TEST(Root, RefusesWhatMakesNoSense) {
@@ -84,7 +84,7 @@ TEST(Root, RefusesWhatMakesNoSense) {
     EXPECT_THAT(refused([](Root& root) { root.keep = 1; }), HasSubstr("'keep'"));
     EXPECT_THAT(refused([](Root& root) { root.threshold = 2; }), HasSubstr("threshold"));
     EXPECT_THAT(refused([](Root& root) { root.threshold = 0; }), HasSubstr("threshold"));
-    EXPECT_THAT(refused([](Root& root) { root.lifetime = 0; }), HasSubstr("expire"));
+    EXPECT_THAT(refused([](Root& root) { root.lifetime = 0; }), HasSubstr("validity period"));
     EXPECT_THAT(refused([](Root& root) { root.trackers.clear(); }), HasSubstr("trackers"));
     EXPECT_THAT(refused([](Root& root) { root.trackers = {"udp://a:1"}; }), HasSubstr("URL"));
     EXPECT_THAT(refused([](Root& root) { root.trackers = {"http://a/\nb"}; }), HasSubstr("URL"));

@@ -90,10 +90,10 @@ TEST(WalkContent, RefusesLinksThatLeadInACircleOrOutside) {
 TEST(WalkContent, RefusesNamesThatClientsRename) {
     TemporaryFolder folder;
     write(folder / "root" / "a\\b", "1");
-    expect_file_error([&] { walk(folder / "root"); }, "the name holds a '\\'");
+    expect_file_error([&] { walk(folder / "root"); }, "the name contains '\\'");
     EXPECT_THAT(paths(walk(folder / "root", Symlinks::kSkip, {{}, {"a*"}, false})), ElementsAre());
     write(folder / "other" / "\xff", "1");
-    expect_file_error([&] { walk(folder / "other"); }, "\\xff: the name is not UTF-8");
+    expect_file_error([&] { walk(folder / "other"); }, "\\xff: the name is not valid UTF-8");
 }
 
 TEST(WalkContent, TakesOnlyWhatIsListed) {

@@ -129,7 +129,7 @@ TEST(CreateManifest, RefusesOptionsThatMakeNoSense) {
     expect_error(options, ExitCode::kUsage, "is not HOST:PORT");
     options = good;
     options.name = "../up";
-    expect_error(options, ExitCode::kUsage, "holds a '/'");
+    expect_error(options, ExitCode::kUsage, "contains '/'");
     options = good;
     options.name = "..";
     expect_error(options, ExitCode::kUsage, "is '..'");

@@ -39,8 +39,8 @@ TEST(Lint, FindsSwarmsThatNobodyFinds) {
     manifest.dht_nodes = {"router:6881"};
     EXPECT_THAT(lint(manifest), IsEmpty());
     manifest.is_private = true;
-    EXPECT_THAT(lint(manifest), ElementsAre(HasSubstr("private, yet it names DHT nodes"),
-                                            HasSubstr("nobody can find a peer")));
+    EXPECT_THAT(lint(manifest), ElementsAre(HasSubstr("private, so clients will ignore its DHT nodes"),
+                                            HasSubstr("clients cannot find peers")));
 }
 
 TEST(Lint, FindsUrlsThatClientsCannotUse) {
@@ -48,19 +48,19 @@ TEST(Lint, FindsUrlsThatClientsCannotUse) {
     manifest.trackers = {
         {"wss://tracker/"}, {"HTTP://localhost:1/announce"}, {"http://[::1]:1/a", "udp://user@127.0.0.9:1"}};
     manifest.web_seeds = {"file:///etc"};
-    EXPECT_THAT(
-        lint(manifest),
-        ElementsAre(HasSubstr("tracker wss://tracker/: clients speak http, https, udp"),
-                    HasSubstr("localhost:1/announce: only this machine"),
-                    HasSubstr("[::1]:1/a: only this machine"), HasSubstr("127.0.0.9:1: only this machine"),
-                    HasSubstr("web seed file:///etc: clients speak http, https")));
+    EXPECT_THAT(lint(manifest),
+                ElementsAre(HasSubstr("tracker wss://tracker/: clients support only http, https, udp"),
+                            HasSubstr("localhost:1/announce: reachable only from this machine"),
+                            HasSubstr("[::1]:1/a: reachable only from this machine"),
+                            HasSubstr("127.0.0.9:1: reachable only from this machine"),
+                            HasSubstr("web seed file:///etc: clients support only http, https")));
 }
 
 TEST(Lint, FindsPiecesThatAreManyOddOrHuge) {
     Manifest manifest = ordinary();
     manifest.piece_count = 20'001;
     manifest.piece_size = 5'000'000;
-    EXPECT_THAT(lint(manifest), ElementsAre(HasSubstr("20001 pieces"), HasSubstr("no multiple of 16KiB")));
+    EXPECT_THAT(lint(manifest), ElementsAre(HasSubstr("20001 pieces"), HasSubstr("not a multiple of 16KiB")));
     manifest = ordinary();
     manifest.piece_size = 32u << 20;
     EXPECT_THAT(lint(manifest), ElementsAre(HasSubstr("more than 16MiB")));
@@ -76,21 +76,21 @@ TEST(Lint, FindsPiecesThatAreManyOddOrHuge) {
 
 TEST(Lint, FindsNamesThatWindowsRefuses) {
     for (const auto* path : {"a:b", "what?", "dir./x", "x ", "CON", "nul.txt", "d/Com1.log", "a|b"}) {
-        EXPECT_THAT(lint(with_file(path)), ElementsAre(HasSubstr("Windows refuses"))) << path;
+        EXPECT_THAT(lint(with_file(path)), ElementsAre(HasSubstr("Windows does not allow"))) << path;
     }
     for (const auto* path : {"console", "com", "com10", "a.b", ".x", "com0"}) {
         EXPECT_THAT(lint(with_file(path)), IsEmpty()) << path;
     }
     Manifest renamed = ordinary();
     renamed.name = "what?";
-    EXPECT_THAT(lint(renamed), ElementsAre(HasSubstr("'what?' holds a '?': Windows refuses")));
+    EXPECT_THAT(lint(renamed), ElementsAre(HasSubstr("'what?' contains '?': Windows does not allow")));
     renamed.single_file = true;  // its one file is called what the manifest is
     renamed.files.front().path = renamed.name;
-    EXPECT_THAT(lint(renamed), ElementsAre(HasSubstr("'what?' holds a '?': Windows refuses")));
+    EXPECT_THAT(lint(renamed), ElementsAre(HasSubstr("'what?' contains '?': Windows does not allow")));
     std::string path(200, 'd');
     path += '/';
     path.append(60, 'f');
-    EXPECT_THAT(lint(with_file(path)), ElementsAre(HasSubstr("Windows takes about 240")));
+    EXPECT_THAT(lint(with_file(path)), ElementsAre(HasSubstr("Windows allows only about 240")));
 }
 
 TEST(Lint, FindsNamesThatDifferOnlyInCase) {

@@ -106,19 +106,19 @@ TEST(ParseManifest, RefusesWhatIsNotOneWholeValue) {
     for (std::size_t size = 1; size < good.size(); ++size) {
         EXPECT_THROW(parse_manifest(std::string_view(good).substr(0, size), "x"), Error) << size;
     }
-    expect_bad(good.substr(0, good.size() - 1), "cut off");
-    expect_bad(good + "x", "1 bytes follow its end: 'x'");
+    expect_bad(good.substr(0, good.size() - 1), "truncated");
+    expect_bad(good + "x", "1 bytes of trailing data: 'x'");
     expect_bad(good + "\r\n<html>and so on and on</html>",
-               "31 bytes follow its end: '\\x0d\\x0a<html>and so on an' ...");
+               "31 bytes of trailing data: '\\x0d\\x0a<html>and so on an' ...");
     EXPECT_EQ(remark_on(parse_manifest(good, "x")), "");
     for (const char* blanks : {"\n", "\r\n", " \t\n"}) {
         const Manifest manifest = parse_manifest(good + blanks, "x");
         EXPECT_EQ(manifest.info_hash_v1, parse_manifest(good, "x").info_hash_v1);
-        EXPECT_THAT(remark_on(manifest), HasSubstr("goes on after its end"));
+        EXPECT_THAT(remark_on(manifest), HasSubstr("at the end of the torrent file"));
     }
     expect_bad("d4:info5:hellooe", "");
     expect_bad("de", "no info dictionary");
-    expect_bad("d4:infoi1ee", "'info' is of the wrong type");
+    expect_bad("d4:infoi1ee", "'info' has the wrong type");
     expect_bad("d4:info" + std::string(200'000, 'l') + std::string(200'000, 'e') + "e", "");
 }
 
@@ -130,10 +130,10 @@ TEST(ParseManifest, RefusesUnsafePaths) {
     expect_bad(multi({file({"."})}), "unsafe path");
     expect_bad(multi({file({""})}), "is empty");
     expect_bad(multi({file({"a", "", "b"})}), "is empty");
-    expect_bad(multi({file({"a\0b"s})}), "holds a NUL");
-    expect_bad(multi({file({"a\\b"})}), "holds a '\\'");
+    expect_bad(multi({file({"a\0b"s})}), "contains a NUL");
+    expect_bad(multi({file({"a\\b"})}), "contains '\\'");
     expect_bad(multi({file({"a\nb"})}), "control character");
-    expect_bad(multi({file({"\xff"})}), "not UTF-8");
+    expect_bad(multi({file({"\xff"})}), "not valid UTF-8");
     expect_bad(multi({"d6:lengthi5ee"s}), "no path");
     expect_bad(multi({"d6:lengthi5e4:pathlee"s}), "no path");
     expect_bad(multi({"d6:lengthi5e4:path1:ae"s}), "wrong type");
@@ -147,8 +147,8 @@ TEST(ParseManifest, RefusesUnsafePaths) {
 }
 
 TEST(ParseManifest, RefusesPathsThatCollide) {
-    expect_bad(multi({file({"a"}), file({"b"}), file({"a"})}), "two files are called 'a'");
-    expect_bad(multi({file({"a", "b"}), file({"a"})}), "'a' is a file and a folder");
+    expect_bad(multi({file({"a"}), file({"b"}), file({"a"})}), "two files have the path 'a'");
+    expect_bad(multi({file({"a", "b"}), file({"a"})}), "'a' is both a file and a directory");
     EXPECT_NO_THROW(parse_manifest(multi({file({"a", "b"}), file({"a.b"}), file({"ab"})}), "x"));
 }
 
@@ -156,7 +156,7 @@ TEST(ParseManifest, RefusesSizesAndCountsThatDoNotFit) {
     expect_bad(single("i-5e"), "negative length");
     expect_bad(single("i0e"), "no content");
     expect_bad(single("i9223372036854775807e"), "larger than 16 TiB");
-    expect_bad(single("i9223372036854775808e"), "overflow");
+    expect_bad(single("i9223372036854775808e"), "does not fit in 64 bits");
     expect_bad(single("i99999999999999999999999e"), "overflow");
     expect_bad(single("i05e"), "not a number");
     expect_bad(single("i-0e"), "not a number");
@@ -166,7 +166,7 @@ TEST(ParseManifest, RefusesSizesAndCountsThatDoNotFit) {
     expect_bad(single("i5e", "f", "i4294967297e"), "piece length");
     expect_bad(single("i5e", "f", "i16384e", 0), "0 piece hashes for 1 pieces");
     expect_bad(single("i5e", "f", "i16384e", 40), "2 piece hashes for 1 pieces");
-    expect_bad(single("i5e", "f", "i16384e", 21), "its piece hashes have 21 bytes, 1 pieces need 20");
+    expect_bad(single("i5e", "f", "i16384e", 21), "its piece hashes have 21 bytes, but 1 pieces need 20");
     expect_bad(single("i17592186028031e", "f", "i16384e"), "piece hashes");
     const auto of_16_tib = [](std::string_view length) {
         // The largest pieces that libtorrent 2.0.11 accepts.
@@ -187,12 +187,12 @@ TEST(ParseManifest, RefusesSizesAndCountsThatDoNotFit) {
 TEST(ParseManifest, RefusesAmbiguousDictionaries) {
     expect_bad(
         "d4:infod6:lengthi5e6:lengthi6e4:name1:f12:piece lengthi16384e6:pieces20:hhhhhhhhhhhhhhhhhhhhee",
-        "'length' is there twice");
+        "duplicate key 'length'");
     expect_bad("d4:infod5:filesl" + file({"a"}) +
                    "e6:lengthi5e4:name1:f12:piece lengthi16384e6:pieces20:hhhhhhhhhhhhhhhhhhhhee",
-               "both a single file and a list");
+               "both a single file and a file list");
     expect_bad("d4:infod12:meta versioni3e4:name1:fee", "meta version 3 is unknown");
-    expect_bad("d4:infod9:file treede4:name1:fee", "a file tree (v2) and no meta version 2");
+    expect_bad("d4:infod9:file treede4:name1:fee", "a v2 file tree, but its meta version is not 2");
     const std::string unsorted =
         "d4:infod4:name1:f6:lengthi5e12:meta versioni1e12:piece "
         "lengthi16384e6:pieces20:hhhhhhhhhhhhhhhhhhhhee";
@@ -219,7 +219,7 @@ class ParseV2 : public ::testing::Test {
 
 TEST_F(ParseV2, RefusesDamagedTrees) {
     const std::string v2 = make(Format::kV2);
-    expect_bad(replaced(v2, "d6:lengthi100000e", "d6:lengthi200000e"), "has 224 bytes, should have 416");
+    expect_bad(replaced(v2, "d6:lengthi100000e", "d6:lengthi200000e"), "has 224 bytes instead of 416");
     expect_bad(replaced(v2, "5:emptyd0:d", "5:../..d0:d"), "unsafe path");
     expect_bad(replaced(v2, "12:piece lengthi16384e", "12:piece lengthi16385e"), "power of two");
     expect_bad(replaced(v2, "12:piece lengthi16384e", "12:piece lengthi8192e"), "power of two");
@@ -227,7 +227,7 @@ TEST_F(ParseV2, RefusesDamagedTrees) {
     expect_bad(replaced(v2, "9:file tree", "9:file trie"), "no file tree");
     std::string foreign = v2;
     foreign[foreign.find("12:piece layersd32:") + 19 + 31] ^= 1;
-    expect_bad(foreign, "a piece layer belongs to none of its files");
+    expect_bad(foreign, "a piece layer does not belong to any file");
     std::string number = v2;
     const auto layer = number.find("12:piece layersd32:") + 19 + 32;
     const auto colon = number.find(':', layer);
@@ -249,11 +249,12 @@ TEST_F(ParseV2, RefusesAMalformedLayerThatNoFileNeeds) {
     };
     const std::string whole = "32:" + root + "32:" + root;
     EXPECT_EQ(parse_manifest(with_layers(whole), "x").piece_count, 1u);
-    expect_bad(with_layers("32:" + root + "5:short"), "not made of whole hashes");
-    expect_bad(with_layers(whole + "32:" + root + "5:again"), "not made of whole hashes");
+    expect_bad(with_layers("32:" + root + "5:short"), "a piece layer or its root has an invalid length");
+    expect_bad(with_layers(whole + "32:" + root + "5:again"),
+               "a piece layer or its root has an invalid length");
     // A pad file has no root, which an empty key must not stand for.
     expect_bad(replaced(make(Format::kHybrid), "12:piece layersd", "12:piece layersd0:0:"),
-               "not made of whole hashes");
+               "a piece layer or its root has an invalid length");
 }
 
 /// A v2 torrent of one file, without its piece layer.
@@ -266,7 +267,7 @@ std::string v2_without_layer(std::string_view length) {
 
 TEST(ParseManifest, TakesNoMemoryForPiecesThatNobodyHashed) {
     // 170 bytes that would have taken 35 GB.
-    expect_bad(v2_without_layer("17592186028031"), "more pieces than a torrent can have hashes");
+    expect_bad(v2_without_layer("17592186028031"), "too many pieces");
     const Manifest large = parse_manifest(v2_without_layer("137438953472"), "x");
     EXPECT_EQ(large.piece_count, 8u << 20);
     EXPECT_EQ(large.files_without_layer, 1u);

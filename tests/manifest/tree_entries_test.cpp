@@ -52,8 +52,8 @@ TEST(TreeEntries, CannotLeadOutsideTheContent) {
 
 TEST(TreeEntries, CannotConflictWithOtherPaths) {
     using ::testing::HasSubstr;
-    EXPECT_THAT(refusal_of({{"d", "."}}), HasSubstr("'d' is a file and a folder"));
-    EXPECT_THAT(refusal_of({{"l/below", ""}}), HasSubstr("'l' is a file and a folder"));
+    EXPECT_THAT(refusal_of({{"d", "."}}), HasSubstr("'d' is both a file and a directory"));
+    EXPECT_THAT(refusal_of({{"l/below", ""}}), HasSubstr("'l' is both a file and a directory"));
     EXPECT_THAT(refusal_of({{"d/f", "."}}), HasSubstr("two files"));
     EXPECT_THAT(refusal_of({{"l", "elsewhere"}}), HasSubstr("two files"));
     EXPECT_THAT(refusal_of({{"l", "d"}, {"l", "./d"}}), HasSubstr("two files"));

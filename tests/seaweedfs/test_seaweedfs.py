@@ -88,7 +88,7 @@ class SeaweedFs(OriginTest):
         sharing = self.start("share", f"s3://private/{NAME}", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", cwd=self.folder,
                              env={**CLEAN, "AWS_CONFIG_FILE": str(self.folder / "config"), "AWS_PROFILE": "lab"})
         peer = sharing.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
-        self.assertIn("is private, so it is no web seed", sharing.output())
+        self.assertIn("is private, so it is not used as a web seed", sharing.output())
         self.assert_downloads(self.folder / f"{NAME}.torrent", "--peer", peer)
 
     def test_a_signed_url_is_a_web_seed(self):

@@ -84,7 +84,7 @@ TEST_F(JournalTest, TellsWhyTheLastChangesAreLost) {
     SQLite::Database other((folder / "db").native(), SQLite::OPEN_READWRITE);
     other.exec("BEGIN IMMEDIATE");
     EXPECT_FALSE(journal.stop());
-    EXPECT_EQ(journal.state().error, "database is locked: end what other programs do in it");
+    EXPECT_EQ(journal.state().error, "database is locked: close other programs that have the database open");
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ TEST(ReadRegistration, SaysWhatIsWrong) {
     EXPECT_EQ(refusal(good), "taken");
     for (std::size_t cut = 0; cut < good.size(); ++cut)
         EXPECT_NE(refusal(good.substr(0, cut)), "taken") << cut;
-    EXPECT_THAT(refusal(good + "x"), HasSubstr("the body: not a valid torrent: 1 bytes follow its end"));
+    EXPECT_THAT(refusal(good + "x"), HasSubstr("the body: not a valid torrent: 1 bytes of trailing data"));
     EXPECT_EQ(read_registration(good + "\n").info_hashes, read_registration(good).info_hashes)
         << "an editor's line break means nothing";
     EXPECT_THAT(
@@ -85,7 +85,7 @@ TEST(ReadRegistration, SaysWhatIsWrong) {
         HasSubstr("unsafe path: '..'"));
     EXPECT_THAT(refusal("d4:infod6:lengthi5e4:name4:\u202e1"
                         "12:piece lengthi16384e6:pieces20:aaaaaaaaaaaaaaaaaaaaee"),
-                HasSubstr("direction of writing"));
+                HasSubstr("bidirectional control character"));
     EXPECT_THAT(refusal(std::string(100'000, 'l')), HasSubstr("not a bencoded dictionary"));
 }
 

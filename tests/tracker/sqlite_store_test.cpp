@@ -258,7 +258,7 @@ TEST(SqliteStore, LeavesOtherProgramsFilesAsTheyAre) {
         const auto before = contents(folder);
         ASSERT_EQ(before.size(), 1u);
         const std::string error = error_of([&] { SqliteStore(folder / "a b%20?#.db"); });
-        EXPECT_NE(error.find("a b%20?#.db: it is another program's database"), std::string::npos)
+        EXPECT_NE(error.find("a b%20?#.db: the database belongs to another program"), std::string::npos)
             << sql << error;
         EXPECT_NE(error.find("--db"), std::string::npos) << error;
         EXPECT_EQ(contents(folder), before) << sql;
@@ -300,7 +300,7 @@ TEST(SqliteStore, RefusesADamagedFileWithAdvice) {
         const auto before = contents(folder);
         const std::string error = error_of([&] { SqliteStore(folder / "db"); });
         EXPECT_NE(error.find((folder / "db").native() + ": "), std::string::npos) << error;
-        EXPECT_NE(error.find("it is damaged: put a copy in its place"), std::string::npos) << error;
+        EXPECT_NE(error.find("the database is damaged: restore a backup"), std::string::npos) << error;
         EXPECT_EQ(contents(folder), before);
     }
 }
@@ -313,7 +313,7 @@ TEST(SqliteStore, RefusesRowsThatMakeNoSense) {
         SQLite::Database((folder / "db").native(), SQLite::OPEN_READWRITE).exec(sql);
         SqliteStore store(folder / "db");
         const std::string error = error_of([&] { load(store, kNow); });
-        EXPECT_NE(error.find("it is damaged"), std::string::npos) << sql << ": " << error;
+        EXPECT_NE(error.find("the database is damaged"), std::string::npos) << sql << ": " << error;
     }
 }
 
@@ -361,9 +361,9 @@ TEST(SqliteStore, SaysWhyADeletedFileCannotBeWrittenAnew) {
     std::filesystem::remove_all(folder / "sub");
     for (const UnixSeconds now : {kNow, kNow + 1, kNow + 5}) {
         const std::string failure = failure_of(store, sample(), now);
-        EXPECT_NE(failure.find("the file was deleted, and cannot be written anew: "), std::string::npos)
+        EXPECT_NE(failure.find("the file was deleted and cannot be recreated: "), std::string::npos)
             << failure;
-        EXPECT_NE(failure.find("its folder"), std::string::npos) << failure;
+        EXPECT_NE(failure.find("its directory"), std::string::npos) << failure;
     }
     std::filesystem::create_directory(folder / "sub");
     EXPECT_NE(failure_of(store, sample(), kNow + 9), "") << "not tried all the time";
@@ -391,7 +391,7 @@ TEST(SqliteStore, DoesNotTouchWhatIsPutInItsPlace) {
     std::filesystem::rename(folder / "other", folder / "db");
     const std::string other = contents(folder)["db"];
     EXPECT_FALSE(store.in_place());
-    EXPECT_NE(failure_of(store, sample(), kNow).find("was replaced while the tracker ran"),
+    EXPECT_NE(failure_of(store, sample(), kNow).find("was replaced while the tracker was running"),
               std::string::npos);
     EXPECT_EQ(contents(folder)["db"], other);
     EXPECT_NE(error_of([&] { SqliteStore(folder / "db"); }).find("another tracker"), std::string::npos)
@@ -406,10 +406,10 @@ TEST(SqliteStore, GivesAdviceThatFitsTheCause) {
     const auto advice = [](int code) {
         return explain(SQLite::Exception("why", code), "/var/lib/x.db").advice;
     };
-    EXPECT_NE(advice(SQLITE_FULL).find("free some space"), std::string::npos);
-    EXPECT_NE(advice(SQLITE_READONLY).find("its folder"), std::string::npos);
-    EXPECT_NE(advice(SQLITE_READONLY_DIRECTORY).find("its folder"), std::string::npos);
-    EXPECT_NE(advice(SQLITE_CANTOPEN).find("its folder"), std::string::npos);
+    EXPECT_NE(advice(SQLITE_FULL).find("free some disk space"), std::string::npos);
+    EXPECT_NE(advice(SQLITE_READONLY).find("its directory"), std::string::npos);
+    EXPECT_NE(advice(SQLITE_READONLY_DIRECTORY).find("its directory"), std::string::npos);
+    EXPECT_NE(advice(SQLITE_CANTOPEN).find("its directory"), std::string::npos);
     EXPECT_NE(advice(SQLITE_BUSY).find("other programs"), std::string::npos);
     EXPECT_NE(advice(SQLITE_IOERR_WRITE).find("kernel log"), std::string::npos);
     EXPECT_NE(advice(SQLITE_CORRUPT).find("sqlite3 /var/lib/x.db .recover"), std::string::npos);

@@ -47,10 +47,10 @@ struct CreateOptions {
 };
 
 constexpr const char* kFooter =
-    "By default, dot files, symbolic links, empty folders and executable bits are left out with a warning;\n"
-    "--whole-tree takes them all. Files are sorted, and neither date nor host is recorded: the same content\n"
-    "gives the same bytes on every machine.\n"
-    "\n"
+    "By default, dot files, symbolic links, empty directories and executable bits are\n"
+    "skipped with a warning; --whole-tree includes them. Files are sorted, and no\n"
+    "date or host name is recorded, so the same content gives the same manifest on\n"
+    "every machine.\n\n"
     "Examples:\n"
     "  torrentgen create model.bin -a http://tracker:6969/announce\n"
     "  torrentgen create dataset/ -a http://a/announce,http://b/announce\n"
@@ -71,7 +71,8 @@ std::string similar_hash(const std::string& torrent) {
 void check_output(const CreateOptions& options) {
     if (options.output == "-") {
         if (options.json) {
-            throw Error(ExitCode::kUsage, "--json", "standard output is taken by -o -",
+            throw Error(ExitCode::kUsage, "--json",
+                        "cannot be combined with '-o -', because both write to standard output",
                         "write the manifest to a file");
         }
         return;
@@ -90,12 +91,12 @@ std::optional<origin::Origin> origin_of(const CreateOptions& options) {
     const std::string content = options.create.content.string();
     if (!origin::is_remote(content)) {
         if (!options.s3.presign) return std::nullopt;
-        throw Error(ExitCode::kUsage, "--presign", "signs URLs of s3:// alone",
-                    "name s3://BUCKET/KEY as PATH");
+        throw Error(ExitCode::kUsage, "--presign", "applies only to s3:// URLs",
+                    "pass s3://BUCKET/KEY as PATH, or remove --presign");
     }
     if (options.dry_run)
-        throw Error(ExitCode::kUsage, "--dry-run", "lists files of this machine, not what a server has",
-                    "leave it out");
+        throw Error(ExitCode::kUsage, "--dry-run",
+                    "cannot be used with a URL, because it lists only local files", "remove --dry-run");
     return origin::open_origin({content, options.s3.endpoint, options.s3.region, options.s3.presign},
                                static_cast<std::int64_t>(std::time(nullptr)));
 }
@@ -115,13 +116,15 @@ void run_each(const CreateOptions& options) {
     const auto refuse = [](bool given, const char* option, const char* why, const char* what_to_do) {
         if (given) throw Error(ExitCode::kUsage, option, why, what_to_do);
     };
-    refuse(options.output.empty() || options.output == "-", "--each", "writes many manifests",
-           "name the folder for them with -o");
-    refuse(!create.name.empty(), "--name", "is one name, and --each makes many manifests", "leave it out");
-    refuse(options.dry_run, "--dry-run", "cannot be had with --each", "leave it out");
-    refuse(create.chunk_index, "--chunk-index", "cannot be had with --each", "leave it out");
+    refuse(options.output.empty() || options.output == "-", "--each",
+           "needs an output directory for the manifests", "specify one with -o");
+    refuse(!create.name.empty(), "--name",
+           "cannot be combined with --each, which names each manifest after its content", "remove --name");
+    refuse(options.dry_run, "--dry-run", "cannot be combined with --each", "remove one of the two options");
+    refuse(create.chunk_index, "--chunk-index", "cannot be combined with --each",
+           "remove one of the two options");
     refuse(create.content == "-" || origin::is_remote(create.content.string()), "--each",
-           "takes the files and folders in a folder of this machine", "name that folder as PATH");
+           "cannot be used with a URL or standard input", "pass a local directory as PATH");
     run_create_each({create, options.output, options.force}, options.json);
 }
 
@@ -137,14 +140,16 @@ void run_create(CreateOptions options) {
     if (options.each) return run_each(options);
     const bool from_stdin = options.create.content == "-";
     if (from_stdin && (options.dry_run || options.tree.from_list == "-")) {
-        throw Error(ExitCode::kUsage, "PATH -", "standard input can be read only once, for its content",
-                    "name a file");
+        throw Error(
+            ExitCode::kUsage, "PATH -",
+            "standard input can be read only once, so it cannot be used with --dry-run or '--from-list -'",
+            "pass a file or directory as PATH");
     }
     const std::optional<origin::Origin> origin = origin_of(options);
     if (origin && options.create.name.empty()) options.create.name = origin->name;
     if (options.dry_run) return print_plan(manifest::plan_manifest(options.create), options.json);
     if (from_stdin && options.create.name.empty()) {
-        throw Error(ExitCode::kUsage, "PATH -", "standard input has no name", "give one with --name");
+        throw Error(ExitCode::kUsage, "PATH -", "standard input has no name", "specify one with --name");
     }
     if (options.output.empty()) {
         options.output = manifest::choose_name(options.create) + ".torrent";
@@ -168,39 +173,40 @@ void run_create(CreateOptions options) {
 void setup_create(CLI::App& app) {
     const auto options = std::make_shared<CreateOptions>();
     auto& create = options->create;
-    CLI::App* command = app.add_subcommand("create", "Make a manifest from a file or folder");
+    CLI::App* command = app.add_subcommand("create", "Create a manifest from a file or directory");
     command->footer(kFooter);
     command
         ->add_option("path", create.content,
-                     "The file or folder to share; also http(s)://... or s3://BUCKET/KEY, which becomes a "
-                     "web seed; - is a "
-                     "file on standard input, see --name")
+                     "File or directory to share; an http(s):// or s3://BUCKET/KEY URL also becomes a web "
+                     "seed, and - reads one file from standard input (needs --name)")
         ->required()
         ->type_name("PATH");
     command->add_flag("--each", options->each,
-                      "A manifest for each file and folder in PATH; into the folder -o, and what is "
-                      "unchanged since the last "
-                      "run is kept");
-    command->add_option("-o,--output", options->output, "Where to write; - is standard output")
+                      "Create one manifest for each entry of PATH; -o names the output directory, and "
+                      "entries that have not changed since the last run are skipped");
+    command->add_option("-o,--output", options->output, "Output file; - is standard output")
         ->type_name("FILE")
         ->default_str("NAME.torrent");
     add_list(*command, "-a,--announce,--tracker", options->announce, "URL",
-             "Tracker URL; each -a is a tier, commas separate the trackers of one tier");
+             "Tracker URL; each -a adds a tier, and commas separate the trackers within a tier");
     add_list(*command, "-w,--web-seed", create.web_seeds, "URL",
-             "URL that serves the content over HTTP; repeatable");
+             "HTTP URL that serves the content; repeatable");
     add_list(*command, "--dht-node,--node,--dht-bootstrap", create.dht_nodes, "HOST:PORT",
-             "Where to enter the DHT; repeatable");
-    add_size(*command, "-p,--piece-size", create.piece_size,
-             "A multiple of 16KiB; v2 and hybrid: a power of two [5MiB, v2 and hybrid 4MiB]");
+             "DHT bootstrap node; repeatable");
+    add_size(
+        *command, "-p,--piece-size", create.piece_size,
+        "Piece size, a multiple of 16KiB; v2 and hybrid need a power of two [5MiB; 4MiB for v2 and hybrid]");
     add_choice<manifest::Format>(
         *command, "--format", create.format,
         {{"v1", manifest::Format::kV1}, {"hybrid", manifest::Format::kHybrid}, {"v2", manifest::Format::kV2}},
-        "The kind of manifest (v2: BEP 52)");
-    command->add_flag("--private", create.is_private, "No DHT and no peer exchange (BEP 27)");
-    command->add_option("-n,--name", create.name, "What a download is called [the name of PATH]")
+        "Manifest format (v2 is BEP 52)");
+    command->add_flag("--private", create.is_private, "Disable the DHT and peer exchange (BEP 27)");
+    command
+        ->add_option("-n,--name", create.name, "Name of the downloaded file or directory [the name of PATH]")
         ->type_name("NAME");
-    command->add_option("-c,--comment", create.comment, "Free text in the manifest")->type_name("TEXT");
-    command->add_option("--source", create.source, "Free text that makes a different info-hash")
+    command->add_option("-c,--comment", create.comment, "Comment to store in the manifest")
+        ->type_name("TEXT");
+    command->add_option("--source", create.source, "Source tag, which changes the info-hash")
         ->type_name("TEXT");
     command
         ->add_option_function<std::string>(
@@ -209,23 +215,23 @@ void setup_create(CLI::App& app) {
                 constexpr std::size_t kMaxBytes = 1u << 20;
                 create.ssl_ca = read_file(file, kMaxBytes);
             },
-            "Only peers with a certificate of this authority may have the content: its certificate (PEM)")
+            "CA certificate (PEM); only peers with a certificate signed by this CA can download the content")
         ->type_name("FILE");
     add_tree_options(*command, options->tree);
     add_list(*command, "--similar", options->similar, "TORRENT",
-             "A torrent that shares files with this one (BEP 38); repeatable");
+             "Torrent that has files in common with this one (BEP 38); repeatable");
     add_list(*command, "--collection", create.collections, "NAME",
-             "A collection that it belongs to (BEP 38); repeatable");
+             "Collection that the torrent belongs to (BEP 38); repeatable");
     command->add_flag("--chunk-index", create.chunk_index,
-                      "Say how the content is cut into chunks: who has an older version fetches little more "
-                      "than what has changed");
-    command->add_option("--date", options->date, "Record a date: now, or seconds since 1970")
+                      "Add an index of content-defined chunks, so that hosts with an older version download "
+                      "little more than the changed data");
+    command->add_option("--date", options->date, "Creation date to record: 'now' or a Unix timestamp")
         ->type_name("now|EPOCH");
     add_threads(*command, create.threads);
     add_s3_options(*command, options->s3);
     command->add_flag("-f,--force", options->force, "Replace an existing output file");
-    command->add_flag("--dry-run", options->dry_run, "List what would be taken; hash and write nothing");
-    command->add_flag("--json", options->json, "Print one JSON document");
+    command->add_flag("--dry-run", options->dry_run, "List the selected files without hashing or writing");
+    command->add_flag("--json", options->json, "Print the result as JSON");
     show_in_help(*command, {"--each", "--output", "--announce", "--web-seed", "--piece-size", "--format",
                             "--private", "--include", "--exclude", "--force", "--dry-run", "--json"});
     command->callback([options] { run_create(*options); });

@@ -74,7 +74,7 @@ class Report {
         }
         fmt::print("{}: {}\n", printable(folder), text);
         if (count(Outcome::kGone) > 0) {
-            print_warnings({fmt::format("{}: the content of {} is gone; --json names them", folder,
+            print_warnings({fmt::format("{}: the content of {} no longer exists; --json lists them", folder,
                                         count_of(count(Outcome::kGone), "manifest"))});
         }
     }
@@ -83,8 +83,8 @@ class Report {
     void judge() const {
         std::uint64_t all = 0;
         for (const std::uint64_t number : counts_) all += number;
-        failures_.judge(all, "could not be made",
-                        "mend what is named above and run again: the others are kept");
+        failures_.judge(all, "could not be created",
+                        "fix the errors above and run the command again; the other manifests are kept");
     }
 
   private:

@@ -85,8 +85,8 @@ manifest::EditOptions to_edit(const EditOptions& options) {
     if (!options.name.empty()) edit.name = options.name;
     if (edit.changes_info_hash() && !options.new_info_hash) {
         throw Error(ExitCode::kUsage, "--private, --public, --source and --name",
-                    "they change the info-hash, so that the swarm splits in two",
-                    "add --new-info-hash if that is meant");
+                    "these options change the info-hash, which splits the swarm",
+                    "add --new-info-hash to confirm");
     }
     return edit;
 }
@@ -141,44 +141,47 @@ void run_edit(const EditOptions& options) {
 void setup_edit(CLI::App& app) {
     const auto options = std::make_shared<EditOptions>();
     CLI::App* command =
-        app.add_subcommand("edit", "Change trackers, web seeds, nodes or comment of a manifest");
+        app.add_subcommand("edit", "Change a manifest's trackers, web seeds, DHT nodes or comment");
     command->footer(
-        "Shows what was (-) and what is now (+). The info-hash, and with it the swarm, stays the same "
-        "unless\n"
-        "--new-info-hash is given.\n\n"
+        "Prints the removed (-) and added (+) values. The info-hash, and therefore the\n"
+        "swarm, stays the same unless you pass --new-info-hash.\n\n"
         "Examples:\n"
         "  torrentgen edit model.bin.torrent --announce http://new:6969/announce\n"
         "  torrentgen edit a.torrent --add-announce udp://spare:6969 -o b.torrent\n");
-    add_torrent(*command, options->torrent, "The manifest");
-    command->add_option("-o,--output", options->output, "Where to write; - is standard output")
+    add_torrent(*command, options->torrent, "Manifest to edit");
+    command->add_option("-o,--output", options->output, "Output file; - is standard output")
         ->type_name("FILE")
         ->default_str("TORRENT");
     add_list(*command, "-a,--announce,--tracker", options->announce, "URL",
-             "Instead of all trackers; each -a is a tier, commas separate the trackers of one");
+             "Replace all trackers; each -a adds a tier, and commas separate the trackers within a tier");
     add_list(*command, "--add-announce,--add-tracker", options->add_announce, "URL",
-             "One more tier; repeatable");
+             "Add a tier of trackers; repeatable");
     add_list(*command, "--remove-announce,--remove-tracker", options->remove_announce, "URL",
-             "Take out a tracker; repeatable");
-    command->add_flag("--no-announce,--no-tracker", options->no_announce, "No trackers");
-    add_list(*command, "-w,--web-seed", options->web_seeds, "URL", "Instead of all web seeds; repeatable");
-    command->add_flag("--no-web-seed", options->no_web_seeds, "No web seeds");
+             "Remove a tracker; repeatable");
+    command->add_flag("--no-announce,--no-tracker", options->no_announce, "Remove all trackers");
+    add_list(*command, "-w,--web-seed", options->web_seeds, "URL", "Replace all web seeds; repeatable");
+    command->add_flag("--no-web-seed", options->no_web_seeds, "Remove all web seeds");
     add_list(*command, "--dht-node,--node,--dht-bootstrap", options->dht_nodes, "HOST:PORT",
-             "Instead of all DHT nodes; repeatable");
-    command->add_flag("--no-dht-node,--no-dht-bootstrap", options->no_dht_nodes, "No DHT nodes");
-    command->add_option("-c,--comment", options->comment, "Free text")->type_name("TEXT");
-    command->add_flag("--no-comment", options->no_comment, "No comment");
-    command->add_option("--date", options->date, "now, or seconds since 1970")->type_name("now|EPOCH");
-    command->add_flag("--no-date", options->no_date, "No date");
-    auto* make_private =
-        command->add_flag("--private", options->make_private, "Make it private (new info-hash)");
-    command->add_flag("--public", options->make_public, "Make it public (new info-hash)")
+             "Replace all DHT nodes; repeatable");
+    command->add_flag("--no-dht-node,--no-dht-bootstrap", options->no_dht_nodes, "Remove all DHT nodes");
+    command->add_option("-c,--comment", options->comment, "Set the comment")->type_name("TEXT");
+    command->add_flag("--no-comment", options->no_comment, "Remove the comment");
+    command->add_option("--date", options->date, "Set the creation date: 'now' or a Unix timestamp")
+        ->type_name("now|EPOCH");
+    command->add_flag("--no-date", options->no_date, "Remove the creation date");
+    auto* make_private = command->add_flag("--private", options->make_private,
+                                           "Make the torrent private (changes the info-hash)");
+    command->add_flag("--public", options->make_public, "Make the torrent public (changes the info-hash)")
         ->excludes(make_private);
-    command->add_option("--source", options->source, "Another source (new info-hash)")->type_name("TEXT");
-    command->add_option("-n,--name", options->name, "Another name (new info-hash)")->type_name("NAME");
-    command->add_flag("--new-info-hash", options->new_info_hash, "Allow what makes it another swarm");
+    command->add_option("--source", options->source, "Set the source tag (changes the info-hash)")
+        ->type_name("TEXT");
+    command->add_option("-n,--name", options->name, "Set the name (changes the info-hash)")
+        ->type_name("NAME");
+    command->add_flag("--new-info-hash", options->new_info_hash,
+                      "Allow edits that change the info-hash and so create a separate swarm");
     command->add_flag("-f,--force", options->force, "Replace an existing output file");
-    command->add_flag("--dry-run", options->dry_run, "Show the change; write nothing");
-    command->add_flag("--json", options->json, "Print one JSON document");
+    command->add_flag("--dry-run", options->dry_run, "Show the changes without writing them");
+    command->add_flag("--json", options->json, "Print the result as JSON");
     show_in_help(*command, {"--output", "--announce", "--add-announce", "--remove-announce", "--web-seed",
                             "--comment", "--new-info-hash", "--force", "--dry-run", "--json"});
     command->callback([options] {

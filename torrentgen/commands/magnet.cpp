@@ -26,8 +26,9 @@ void setup_magnet(CLI::App& app) {
     command->footer(
         "Examples:\n  torrentgen magnet model.bin.torrent\n"
         "  torrentgen magnet model.bin.torrent --peer 10.0.0.1:6881\n");
-    add_torrent(*command, options->torrent, "The manifest");
-    add_list(*command, "--peer", options->peers, "HOST:PORT", "A peer to ask first; repeatable");
+    add_torrent(*command, options->torrent, "Manifest file");
+    add_list(*command, "--peer", options->peers, "HOST:PORT",
+             "Peer address to include in the link; repeatable");
     command->callback([options] {
         const manifest::Manifest manifest = manifest::load_manifest(options->torrent);
         print_remark(manifest);

@@ -25,8 +25,8 @@ std::optional<std::int64_t> parse_date(const std::string& text) {
     if (text == "now") return std::time(nullptr);
     const auto value = parse_number<std::int64_t>(text);
     if (!value) {
-        throw Error(ExitCode::kUsage, "--date " + text, "is not a time",
-                    "write 'now' or the seconds since 1970");
+        throw Error(ExitCode::kUsage, "--date " + text, "not a valid date",
+                    "use 'now' or a Unix timestamp in seconds");
     }
     return value;
 }
@@ -37,7 +37,7 @@ void add_list(CLI::App& command, const std::string& name, std::vector<std::strin
 }
 
 void add_threads(CLI::App& command, unsigned& threads) {
-    command.add_option("--threads", threads, "Hashing threads [all processors]")
+    command.add_option("--threads", threads, "Number of hashing threads [one per core]")
         ->type_name("N")
         ->check(CLI::Range(1u, 1024u));
 }

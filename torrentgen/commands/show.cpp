@@ -112,7 +112,8 @@ void print_tree(const manifest::Manifest& manifest) {
         }
         print_file(file, elements.back(), open.size());
     }
-    if (pad_files > 0) fmt::print("  {:>11}  padding in {} places\n", format_size(pad_bytes), pad_files);
+    if (pad_files > 0)
+        fmt::print("  {:>11}  padding in {}\n", format_size(pad_bytes), count_of(pad_files, "pad file"));
 }
 
 void print_human(const manifest::Manifest& manifest) {
@@ -136,7 +137,7 @@ void print_human(const manifest::Manifest& manifest) {
     for (const std::string& hash : manifest.similar) print_field("similar", hash);
     for (const std::string& name : manifest.collections) print_field("collection", name);
     if (!manifest.ssl_ca.empty())
-        print_field("peers", "only those with a certificate of its authority (TLS)");
+        print_field("peers", "only those with a certificate signed by the torrent's CA (TLS)");
     print_field("source", manifest.source);
     print_field("comment", manifest.comment);
     print_field("created by", manifest.created_by);
@@ -150,7 +151,8 @@ void print_human(const manifest::Manifest& manifest) {
 
 void print_chunk_index(const std::string& index, const std::string& torrent) {
     if (index.empty())
-        throw Error(ExitCode::kFailed, torrent, "has no chunk index", "make it with --chunk-index");
+        throw Error(ExitCode::kFailed, torrent, "the manifest has no chunk index",
+                    "create it with --chunk-index");
     write_to_stdout(index);
 }
 
@@ -166,7 +168,7 @@ std::string some_of(const std::vector<std::string>& names) {
     constexpr std::size_t kMost = 5;
     std::string text;
     for (std::size_t n = 0; n < std::min(names.size(), kMost); ++n) text += (n > 0 ? ", " : "") + names[n];
-    if (names.size() > kMost) text += fmt::format(" and {} more: --json has them", names.size() - kMost);
+    if (names.size() > kMost) text += fmt::format(" and {} more (--json lists all)", names.size() - kMost);
     return text;
 }
 
@@ -182,13 +184,14 @@ void print_unusual(const Unusual& unusual) {
         print_field("", some_of(unusual.at(what)));
     }
     if (sorted.size() > kMost)
-        print_field("unusual", fmt::format("{} things more: --json has them", sorted.size() - kMost));
+        print_field("unusual", fmt::format("{} more warnings (--json lists all)", sorted.size() - kMost));
 }
 
 /// All manifests of a folder, a line each.
 void show_folder(const ShowOptions& options) {
     if (options.chunk_index)
-        throw Error(ExitCode::kUsage, options.torrent, "is a folder", "name one manifest with --chunk-index");
+        throw Error(ExitCode::kUsage, options.torrent,
+                    "--chunk-index needs a single manifest, not a directory", "pass one .torrent file");
     const auto paths = manifest::find_manifests(options.torrent);
     Failures failures;
     std::uint64_t bytes = 0;
@@ -234,15 +237,15 @@ void run_show(const ShowOptions& options) {
 
 void setup_show(CLI::App& app) {
     const auto options = std::make_shared<ShowOptions>();
-    CLI::App* command = app.add_subcommand("show", "Show what a manifest holds");
+    CLI::App* command = app.add_subcommand("show", "Show the contents of a manifest");
     command->footer(
         "Examples:\n  torrentgen show model.bin.torrent\n"
         "  torrentgen show --json model.bin.torrent | jq .info_hash_v1\n"
         "  torrentgen show manifests/\n");
-    add_torrent(*command, options->torrent, "The manifest, or a folder of manifests");
-    command->add_flag("--json", options->json, "Print one JSON document");
+    add_torrent(*command, options->torrent, "Manifest file, or a directory of manifests");
+    command->add_flag("--json", options->json, "Print the result as JSON");
     command->add_flag("--chunk-index", options->chunk_index,
-                      "Write its chunk index to standard output, as a .caibx file of casync");
+                      "Write the chunk index to standard output, in casync's .caibx format");
     command->callback([options] { run_show(*options); });
 }
 

@@ -136,7 +136,7 @@ void verify_folder(const VerifyOptions& options) {
         fmt::print(
             "{}: the content of {} matches\n", printable(options.torrent),
             fmt::format("{} of {}", paths.size() - failures.count(), count_of(paths.size(), "manifest")));
-    failures.judge(paths.size(), "not as it should be");
+    failures.judge(paths.size(), "failed verification");
 }
 
 void run_verify(const VerifyOptions& options) {
@@ -163,20 +163,20 @@ void run_verify(const VerifyOptions& options) {
 
 void setup_verify(CLI::App& app) {
     const auto options = std::make_shared<VerifyOptions>();
-    CLI::App* command = app.add_subcommand("verify", "Compare content with a manifest");
+    CLI::App* command = app.add_subcommand("verify", "Verify content against a manifest");
     command->footer(
-        "PATH is the file or folder itself, or the folder that it was downloaded into. Ends with 0 where "
-        "all\n"
-        "matches, 6 where not.\n\n"
-        "Examples:\n  torrentgen verify model.bin.torrent /srv/model.bin\n"
+        "PATH is the content itself, or the directory that it was downloaded into.\n"
+        "The exit code is 0 if the content matches and 6 if it does not.\n\n"
+        "Examples:\n"
+        "  torrentgen verify model.bin.torrent /srv/model.bin\n"
         "  torrentgen verify --json models.torrent /srv\n"
         "  torrentgen verify manifests/ /srv/clips\n");
-    add_torrent(*command, options->torrent, "The manifest, or a folder of manifests");
-    command->add_option("path", options->path, "The content")->required()->type_name("PATH");
+    add_torrent(*command, options->torrent, "Manifest file, or a directory of manifests");
+    command->add_option("path", options->path, "File or directory to verify")->required()->type_name("PATH");
     add_threads(*command, options->threads);
     command->add_flag("--exact", options->exact,
                       "Also fail if PATH contains files that the manifest does not list");
-    command->add_flag("--json", options->json, "Print one JSON document");
+    command->add_flag("--json", options->json, "Print the result as JSON");
     command->callback([options] { run_verify(*options); });
 }
 

@@ -25,7 +25,7 @@ bool EvictionWatch::needs_rewrite(std::string_view info, UnixSeconds now) {
         pause_ = 0;
         return false;
     }
-    log::warning("Redis has evicted keys, so everything is written again: give it more memory",
+    log::warning("Redis has evicted keys, rewriting all records: give it more memory",
                  {{"keys", std::to_string(evicted - *evicted_)}});
     evicted_ = evicted;
     rewritten_at_ = now;

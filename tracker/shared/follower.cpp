@@ -37,7 +37,8 @@ constexpr std::string_view kBeginning = "0-0";
 StreamEntry entry_of(const redisReply& reply) {
     StreamEntry entry;
     const auto parts = list_of(reply);
-    if (parts.size() != 2) throw RedisFailure(RedisFailure::Kind::kAway, "its stream's entry has no fields");
+    if (parts.size() != 2)
+        throw RedisFailure(RedisFailure::Kind::kAway, "an entry of the change stream has no fields");
     entry.id = text_of(*parts[0]);
     for (const auto& [name, value] : pairs_of(*parts[1])) {
         if (name == "t") entry.tracker = parse_number<std::uint64_t>(value, 16);
@@ -122,7 +123,8 @@ void Follower::follow() {
         {"XREAD", "COUNT", kEntries, "BLOCK", kWait, "STREAMS", shared::kChanges, last_});
     for (const redisReply* stream : list_of(*reply)) {
         const auto parts = list_of(*stream);
-        if (parts.size() != 2) throw RedisFailure(RedisFailure::Kind::kAway, "its stream has no entries");
+        if (parts.size() != 2)
+            throw RedisFailure(RedisFailure::Kind::kAway, "the change stream has no entries");
         for (const redisReply* element : list_of(*parts[1])) {
             const StreamEntry entry = entry_of(*element);
             last_ = entry.id;
@@ -166,8 +168,7 @@ void Follower::refused(std::uint64_t values) {
     if (values == 0) return;
     const Lock lock(mutex_);
     if (state_.refused == 0)
-        log::warning("Redis holds values that are no tracker's records: they are passed over",
-                     {{"values", std::to_string(values)}});
+        log::warning("skipping invalid records in Redis", {{"values", std::to_string(values)}});
     state_.refused += values;
 }
 

@@ -13,7 +13,7 @@ namespace shoal::tracker {
 namespace {
 
 [[noreturn]] void refuse(std::string_view why) {
-    throw Error(ExitCode::kUsage, "--shared", why, "write it like redis://:PASSWORD@10.0.0.5:6379/0");
+    throw Error(ExitCode::kUsage, "--shared", why, "for example redis://:PASSWORD@10.0.0.5:6379/0");
 }
 
 /// HOST[:PORT] or [ADDR6][:PORT]
@@ -25,7 +25,7 @@ RedisNode parse_node(std::string_view text, std::uint16_t default_port) {
         const auto end = text.find(']');
         const auto literal = IpAddress::parse(text.substr(1, end - 1));
         if (end == std::string_view::npos || !literal || !literal->is_v6())
-            refuse("what stands in brackets is no IPv6 address");
+            refuse("the host in brackets is not a valid IPv6 address");
         node.host = std::string(text.substr(1, end - 1));
         port = text.substr(end + 1);
     } else {
@@ -33,10 +33,10 @@ RedisNode parse_node(std::string_view text, std::uint16_t default_port) {
         node.host = std::string(text.substr(0, colon));
         port = colon == std::string_view::npos ? std::string_view{} : text.substr(colon);
     }
-    if (node.host.empty()) refuse("it names no host");
+    if (node.host.empty()) refuse("the URL has no host");
     if (port.empty()) return node;
     const auto number = port[0] == ':' ? parse_port(port.substr(1)) : std::nullopt;
-    if (!number || *number == 0) refuse("its port is no number from 1 to 65535");
+    if (!number || *number == 0) refuse("the port is not a number from 1 to 65535");
     node.port = *number;
     return node;
 }
@@ -58,37 +58,33 @@ RedisAddress RedisAddress::parse(std::string_view url) {
     const std::string_view service = scheme.substr(0, scheme.find('+'));
     if (url.size() == scheme.size() || (service != "redis" && service != "rediss") ||
         (!sentinel && service != scheme))
-        refuse(
-            "it does not begin with redis:// or rediss://, nor with one of redis+sentinel:// and "
-            "rediss+sentinel://");
+        refuse("the URL must begin with redis://, rediss://, redis+sentinel:// or rediss+sentinel://");
     if (service == "rediss") address.tls.emplace();
     url.remove_prefix(scheme.size() + std::string_view("://").size());
     if (const auto at = url.rfind('@'); at != std::string_view::npos) {
         const std::string_view login = url.substr(0, at);
         const auto colon = login.find(':');
-        if (colon == std::string_view::npos) refuse("there is no password before its @: write :PASSWORD@");
+        if (colon == std::string_view::npos) refuse("the credentials must have the form [USER]:PASSWORD@");
         const auto user = percent_decoded(login.substr(0, colon));
         const auto password = percent_decoded(login.substr(colon + 1));
-        if (!user || !password) refuse("its password or user has an invalid % escape");
+        if (!user || !password) refuse("the password or user name has an invalid % escape");
         address.user = *user;
         address.password = *password;
         url.remove_prefix(at + 1);
     }
     std::string_view nodes = take_until(url, '/');
-    if (nodes.ends_with(',')) refuse("it names no host behind its last comma");
+    if (nodes.ends_with(',')) refuse("the URL has no host after its last comma");
     do {
         address.nodes.push_back(parse_node(take_until(nodes, ','), sentinel ? kSentinelPort : kRedisPort));
     } while (!nodes.empty());
     if (sentinel) {
         address.master_name = std::string(take_until(url, '/'));
         if (address.master_name.empty())
-            refuse(
-                "it does not say by which name the Sentinels know their master: "
-                "redis+sentinel://HOST:26379/NAME");
+            refuse("the URL has no master name, as in redis+sentinel://HOST:26379/NAME");
     }
     if (url.empty()) return address;
     const auto number = parse_number<unsigned>(url);
-    if (!number || *number > kMostDatabases) refuse("its database is no number from 0 to 65535");
+    if (!number || *number > kMostDatabases) refuse("the database is not a number from 0 to 65535");
     address.database = *number;
     return address;
 }

@@ -43,20 +43,20 @@ void RedisConnection::Deleter::operator()(redisReader* reader) const {
 
 std::string_view text_of(const redisReply& reply) {
     if (reply.type != REDIS_REPLY_STRING && reply.type != REDIS_REPLY_STATUS)
-        throw RedisFailure(RedisFailure::Kind::kAway, "it replied something else than a text");
+        throw RedisFailure(RedisFailure::Kind::kAway, "unexpected reply, expected a string");
     return {reply.str, static_cast<std::size_t>(reply.len)};
 }
 
 std::int64_t integer_of(const redisReply& reply) {
     if (reply.type != REDIS_REPLY_INTEGER)
-        throw RedisFailure(RedisFailure::Kind::kAway, "it replied something else than a number");
+        throw RedisFailure(RedisFailure::Kind::kAway, "unexpected reply, expected an integer");
     return reply.integer;
 }
 
 std::vector<const redisReply*> list_of(const redisReply& reply) {
     if (reply.type == REDIS_REPLY_NIL) return {};
     if (reply.type != REDIS_REPLY_ARRAY)
-        throw RedisFailure(RedisFailure::Kind::kAway, "it replied something else than a list");
+        throw RedisFailure(RedisFailure::Kind::kAway, "unexpected reply, expected an array");
     return {reply.element, reply.element + reply.elements};
 }
 
@@ -71,7 +71,7 @@ std::vector<std::pair<std::string_view, std::string_view>> pairs_of(const redisR
 RedisConnection::RedisConnection(const RedisNode& node, std::chrono::milliseconds timeout,
                                  const std::optional<RedisTls>& tls)
     : stream_(node, tls, timeout), reader_(::redisReaderCreate()) {
-    if (!reader_) throw RedisFailure(RedisFailure::Kind::kAway, "no memory is left");
+    if (!reader_) throw RedisFailure(RedisFailure::Kind::kAway, "out of memory");
     reader_->maxbuf = kKeptMemory;
 }
 
@@ -120,7 +120,8 @@ void scan_keys(RedisConnection& connection, std::string_view prefix,
     do {
         const RedisReply reply = connection.command({"SCAN", cursor, "MATCH", pattern, "COUNT", "1000"});
         const auto elements = list_of(*reply);
-        if (elements.size() != 2) throw RedisFailure(RedisFailure::Kind::kAway, "it replied no cursor");
+        if (elements.size() != 2)
+            throw RedisFailure(RedisFailure::Kind::kAway, "unexpected reply, expected a cursor");
         cursor = std::string(text_of(*elements[0]));
         std::vector<std::string_view> found;
         for (const redisReply* key : list_of(*elements[1]))

@@ -27,13 +27,13 @@ Connection connect_as_master(const RedisNode& node, const RedisAddress& address,
     const std::string role = redis_role(*connection);
     if (role == "sentinel")
         throw RedisFailure(RedisFailure::Kind::kRefused,
-                           "it is a Sentinel: name it as redis+sentinel://HOST:PORT/NAME");
+                           "the server is a Sentinel: use redis+sentinel://HOST:PORT/NAME");
     if (is_redis_cluster(*connection))
-        throw RedisFailure(
-            RedisFailure::Kind::kRefused,
-            "it is a node of a Redis Cluster, which is not supported: name a Redis with cluster mode off");
+        throw RedisFailure(RedisFailure::Kind::kRefused,
+                           "Redis Cluster is not supported: use a server with cluster mode disabled");
     if (role != "master")
-        throw RedisFailure(RedisFailure::Kind::kAway, "it is a replica, and only the master takes writes");
+        throw RedisFailure(RedisFailure::Kind::kAway,
+                           "the server is a replica, and only the master accepts writes");
     connection->command({"SELECT", std::to_string(address.database)});
     return connection;
 }
@@ -55,9 +55,9 @@ Connection connect_through_sentinel(const RedisNode& sentinel, const RedisAddres
     const auto parts = list_of(*reply);
     if (parts.empty())
         throw RedisFailure(RedisFailure::Kind::kRefused,
-                           "this Sentinel knows no master named '" + address.master_name + "'");
+                           "the Sentinel has no master named '" + address.master_name + "'");
     const auto port = parts.size() == 2 ? parse_port(text_of(*parts[1])) : std::nullopt;
-    if (!port) throw RedisFailure(RedisFailure::Kind::kAway, "this Sentinel replied no address");
+    if (!port) throw RedisFailure(RedisFailure::Kind::kAway, "the Sentinel returned no master address");
     const RedisNode master{std::string(text_of(*parts[0])), *port};
     try {
         return connect_as_master(master, address, timeout);

@@ -54,7 +54,7 @@ void check_version(RedisConnection& connection) {
     const std::string version = redis_version(connection);
     const auto major = parse_number<unsigned>(std::string_view(version).substr(0, version.find('.')));
     if (!major || *major < kLeast)
-        throw refusal(fmt::format("it is version '{}', and 7.0 is the oldest that will do", version));
+        throw refusal(fmt::format("the server has version '{}', but 7.0 or later is required", version));
 }
 
 /// Nothing where its fields are no swarm.
@@ -106,7 +106,7 @@ void claim_database(RedisConnection& connection) {
     if (integer_of(*connection.command({"HSETNX", shared::kMeta, "format", kFormat})) == 0) {
         const RedisReply format = connection.command({"HGET", shared::kMeta, "format"});
         if (format->type != REDIS_REPLY_STRING || text_of(*format) != kFormat)
-            throw refusal("what is in its database comes from another version of shoal-tracker");
+            throw refusal("the database was written by an incompatible version of shoal-tracker");
         return;
     }
     // It is the only key now, unless there were others, or another tracker was as fast.
@@ -115,7 +115,7 @@ void claim_database(RedisConnection& connection) {
         const auto parts = list_of(*ours);
         if (parts.size() != 2 || list_of(*parts[1]).size() < 2) {
             connection.command({"DEL", shared::kMeta});
-            throw refusal("its database holds other data: name an empty one, as in redis://HOST/1");
+            throw refusal("the database contains other data: select an empty one, as in redis://HOST/1");
         }
     }
     std::random_device random;
@@ -191,7 +191,7 @@ void RedisStore::check_epoch() {
         epoch = connection_->command({"HGET", shared::kMeta, "epoch"});
     }
     if (epoch->type != REDIS_REPLY_STRING)
-        throw RedisFailure(RedisFailure::Kind::kAway, "another tracker is making its database the trackers'");
+        throw RedisFailure(RedisFailure::Kind::kAway, "another tracker is initializing the database");
     if (text_of(*epoch) == epoch_) return;
     epoch_ = text_of(*epoch);
     looked_at_ = 0;
@@ -237,8 +237,8 @@ void RedisStore::look_for_evictions(UnixSeconds now) {
     if (!info) {
         may_ask_info_ = false;
         log::warning(
-            "Redis does not allow INFO, so evicted keys go unnoticed: allow it, or see that maxmemory-policy "
-            "is noeviction");
+            "Redis does not allow INFO, so evictions cannot be detected: allow it, or make sure that "
+            "maxmemory-policy is noeviction");
     } else if (evictions_.needs_rewrite(*info, now)) {
         prolonged_.clear();
         options_.on_return();

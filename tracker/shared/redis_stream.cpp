@@ -28,7 +28,7 @@ timeval to_timeval(std::chrono::milliseconds time) {
 
 std::string tls_error() {
     const char* reason = ::ERR_reason_error_string(::ERR_peek_last_error());
-    return reason == nullptr ? "it hung up" : reason;
+    return reason == nullptr ? "the server closed the connection" : reason;
 }
 
 int to_int(std::size_t size) {
@@ -45,7 +45,7 @@ RedisStream::RedisStream(const RedisNode& node, const std::optional<RedisTls>& t
                          std::chrono::milliseconds timeout) {
     const std::unique_ptr<redisContext, void (*)(redisContext*)> context(
         ::redisConnectWithTimeout(node.host.c_str(), node.port, to_timeval(timeout)), &::redisFree);
-    if (!context) throw RedisFailure(Kind::kAway, "no memory is left");
+    if (!context) throw RedisFailure(Kind::kAway, "out of memory");
     if (context->err != 0 || ::redisSetTimeout(context.get(), to_timeval(timeout)) != REDIS_OK)
         throw RedisFailure(Kind::kAway, context->errstr);
     socket_ = FileDescriptor(std::exchange(context->fd, -1));
@@ -56,7 +56,7 @@ void RedisStream::begin_tls(const RedisNode& node, const RedisTls& options) {
     ::ERR_clear_error();
     const std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context(::SSL_CTX_new(::TLS_client_method()),
                                                                &::SSL_CTX_free);
-    if (!context) throw RedisFailure(Kind::kAway, "no memory is left");
+    if (!context) throw RedisFailure(Kind::kAway, "out of memory");
     ::SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
     ::SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
     const int trusted = options.ca_file.empty()
@@ -64,10 +64,10 @@ void RedisStream::begin_tls(const RedisNode& node, const RedisTls& options) {
                             : ::SSL_CTX_load_verify_file(context.get(), options.ca_file.c_str());
     if (trusted != 1)
         throw RedisFailure(Kind::kRefused,
-                           "--shared-ca " + options.ca_file + " holds no certificate: " + tls_error());
+                           "--shared-ca " + options.ca_file + " contains no certificate: " + tls_error());
     tls_.reset(::SSL_new(context.get()));
     if (!tls_ || ::SSL_set_fd(tls_.get(), socket_.get()) != 1)
-        throw RedisFailure(Kind::kAway, "no memory is left");
+        throw RedisFailure(Kind::kAway, "out of memory");
     if (IpAddress::parse(node.host)) {
         ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(tls_.get()), node.host.c_str());
     } else {
@@ -79,14 +79,14 @@ void RedisStream::begin_tls(const RedisNode& node, const RedisTls& options) {
     const int result = ::SSL_connect(tls_.get());
     if (result == 1) return;
     if (const long verified = ::SSL_get_verify_result(tls_.get()); verified != X509_V_OK)
-        throw RedisFailure(Kind::kRefused, std::string("its certificate is not trusted: ") +
+        throw RedisFailure(Kind::kRefused, std::string("the server's certificate is not trusted: ") +
                                                ::X509_verify_cert_error_string(verified));
     if (::SSL_get_error(tls_.get(), result) == SSL_ERROR_SSL)
-        throw RedisFailure(Kind::kRefused, "it does not speak TLS with us: " + tls_error());
+        throw RedisFailure(Kind::kRefused, "the TLS handshake failed: " + tls_error());
     // To a Redis without TLS our greeting is a line that has not ended.
     if (errno == EAGAIN)
         throw RedisFailure(Kind::kAway,
-                           "it does not answer TLS in time: write redis:// where it speaks none");
+                           "the TLS handshake timed out: use redis:// if the server does not use TLS");
     fail(result);
 }
 
@@ -118,9 +118,9 @@ void RedisStream::fail(int result) const {
     const int error = errno;
     const int kind = tls_ ? ::SSL_get_error(tls_.get(), result) : SSL_ERROR_SYSCALL;
     if (error == EAGAIN && kind != SSL_ERROR_SSL && kind != SSL_ERROR_ZERO_RETURN)
-        throw RedisFailure(Kind::kAway, "it does not reply in time");
-    if (kind == SSL_ERROR_SSL) throw RedisFailure(Kind::kAway, "its TLS connection broke: " + tls_error());
-    if (result == 0 || error == 0) throw RedisFailure(Kind::kAway, "it closed the connection");
+        throw RedisFailure(Kind::kAway, "timed out waiting for a reply");
+    if (kind == SSL_ERROR_SSL) throw RedisFailure(Kind::kAway, "the TLS connection failed: " + tls_error());
+    if (result == 0 || error == 0) throw RedisFailure(Kind::kAway, "the server closed the connection");
     throw RedisFailure(Kind::kAway, std::generic_category().message(error));
 }
 

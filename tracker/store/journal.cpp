@@ -78,7 +78,7 @@ bool Journal::write_once() {
 
 void Journal::succeeded(std::size_t records, UnixSeconds at) {
     const Lock lock(mutex_);
-    if (!state_.healthy) log::info(name_ + " is written again");
+    if (!state_.healthy) log::info(name_ + " is writable again");
     state_.healthy = true;
     state_.error.clear();
     ++state_.transactions;
@@ -89,7 +89,7 @@ void Journal::succeeded(std::size_t records, UnixSeconds at) {
 void Journal::failed(const std::string& why) {
     const Lock lock(mutex_);
     if (state_.healthy) {
-        log::error(name_ + " cannot be written, going on in memory and trying again",
+        log::error(name_ + " cannot be written, keeping changes in memory and retrying",
                    {{"error", why}, {"waiting", std::to_string(batch_.size())}});
     }
     state_.healthy = false;

@@ -109,10 +109,10 @@ void refuse_other_programs(SQLite::Database& database, const std::filesystem::pa
                         database.execAndGet("PRAGMA application_id").getInt() == 0;
     if (ours || unused) return;
     throw Error(ExitCode::kFileSystem, file.native(),
-                tables.empty()
-                    ? std::string("it is another program's database")
-                    : fmt::format("it is another program's database, with a table '{}'", *tables.begin()),
-                "name another file with --db");
+                tables.empty() ? std::string("the database belongs to another program")
+                               : fmt::format("the database belongs to another program (it has a table '{}')",
+                                             *tables.begin()),
+                "choose another file with --db");
 }
 
 void migrate(SQLite::Database& database) {
@@ -121,8 +121,9 @@ void migrate(SQLite::Database& database) {
     if (version == kNewest) return;
     if (version > kNewest || version < 0) {
         throw Error(ExitCode::kFileSystem, database.getFilename(),
-                    fmt::format("its layout is version {}, this program knows up to {}", version, kNewest),
-                    "run the newer shoal-tracker, or name another file with --db");
+                    fmt::format("the database has schema version {}, but this program supports only up to {}",
+                                version, kNewest),
+                    "upgrade shoal-tracker, or choose another file with --db");
     }
     SQLite::Transaction transaction(database);
     for (int step = version; step < kNewest; ++step)

@@ -65,7 +65,7 @@ template <class Bytes>
 void read_bytes(const SQLite::Column& column, Bytes& bytes) {
     if (column.isNull()) return;
     if (static_cast<std::size_t>(column.getBytes()) != bytes.size())
-        throw SQLite::Exception(std::string(column.getName()) + " has a wrong length", SQLITE_CORRUPT);
+        throw SQLite::Exception(std::string(column.getName()) + " has an invalid length", SQLITE_CORRUPT);
     std::memcpy(bytes.data(), column.getBlob(), bytes.size());
 }
 

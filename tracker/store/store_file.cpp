@@ -27,13 +27,13 @@ constexpr const char* kNowhere = ":memory:";
 FileLock lock_database(const fs::path& file) {
     FileLock lock(file, 0644);
     if (lock.state() == FileLock::State::kBusy) {
-        throw Error(ExitCode::kFileSystem, file.native(), "another tracker uses this database",
-                    "stop it, or name another file with --db");
+        throw Error(ExitCode::kFileSystem, file.native(), "another tracker is using this database",
+                    "stop it, or choose another file with --db");
     }
     if (lock.state() == FileLock::State::kUnsupported) {
         throw Error(ExitCode::kFileSystem, file.native(),
-                    "its file system has no locks, which a database needs",
-                    "name a file on a local file system with --db");
+                    "the file system does not support locks, which the database needs",
+                    "choose a file on a local file system with --db");
     }
     return lock;
 }
@@ -75,27 +75,26 @@ bool disk_is_full(const std::filesystem::path& file) {
 std::string advice(int code, const std::filesystem::path& file) {
     switch (code & kPrimaryCode) {
         case SQLITE_IOERR:
-            if (!disk_is_full(file)) return "the disk reported an error, see the kernel log";
+            if (!disk_is_full(file)) return "check the kernel log for disk errors";
             [[fallthrough]];
         case SQLITE_FULL:
-            return "free some space on its disk, or name a file on another one with --db";
+            return "free some disk space, or choose a file on another disk with --db";
         case SQLITE_READONLY:
         case SQLITE_CANTOPEN:
         case SQLITE_PERM:
         case SQLITE_AUTH:
-            return "let the tracker's user write the file and its folder, where SQLite keeps -wal and -shm "
-                   "beside it";
+            return "give the tracker's user write access to the file and to its directory, where SQLite "
+                   "keeps the -wal and -shm files";
         case SQLITE_BUSY:
         case SQLITE_LOCKED:
         case SQLITE_PROTOCOL:
-            return "end what other programs do in it";
+            return "close other programs that have the database open";
         case SQLITE_NOMEM:
             return "give the machine more memory";
         default:
             return fmt::format(
-                "it is damaged: put a copy in its place, or move it away with its -wal and -shm to start "
-                "empty; "
-                "sqlite3 {} .recover shows what can still be read",
+                "the database is damaged: restore a backup, or move it away with its -wal and -shm files to "
+                "start empty; 'sqlite3 {} .recover' prints the readable data",
                 file.native());
     }
 }
@@ -148,8 +147,8 @@ void StoreFile::return_to_place(UnixSeconds now) {
         // Held, so that no second tracker begins with it.
         if (!other_ || !other_->is_at(path_)) other_ = lock_database(path_);
         throw StoreFailure(
-            "the file was replaced while the tracker ran: stop the tracker first when its file is to be "
-            "replaced");
+            "the file was replaced while the tracker was running: stop the tracker before replacing its "
+            "database");
     }
     if (is_open_) {
         if (now < next_copy_) throw StoreFailure(copy_failure_);
@@ -159,8 +158,9 @@ void StoreFile::return_to_place(UnixSeconds now) {
     }
     if (copy_) move_copy_in();
     open();
-    log::error("the database was deleted while the tracker runs, all of it is in a new file now",
-               {{"file", path_.native()}});
+    log::error(
+        "the database was deleted while the tracker was running, and has been recreated with all its data",
+        {{"file", path_.native()}});
 }
 
 void StoreFile::copy_aside() {
@@ -172,7 +172,7 @@ void StoreFile::copy_aside() {
         vacuum.exec();
     } catch (const SQLite::Exception& failure) {
         const SqliteFailure explained = explain(failure, path_);
-        copy_failure_ = fmt::format("the file was deleted, and cannot be written anew: {}: {}", explained.why,
+        copy_failure_ = fmt::format("the file was deleted and cannot be recreated: {}: {}", explained.why,
                                     explained.advice);
         throw StoreFailure(copy_failure_);
     }
@@ -191,7 +191,7 @@ void StoreFile::move_copy_in() {
 
 SqliteFailure explain(const SQLite::Exception& failure, const std::filesystem::path& file) {
     return {failure.what(), (failure.getErrorCode() & kPrimaryCode) == SQLITE_NOTADB
-                                ? "move the file away, or name another one with --db"
+                                ? "move the file away, or choose another one with --db"
                                 : advice(failure.getErrorCode(), file)};
 }
 

@@ -140,19 +140,20 @@ TEST_F(ConfigFileTest, NamesUnknownKeysWithTheNearestOne) {
     EXPECT_EQ(error_of("tile = 1\n"), "1: there is no option 'tile': did you mean 'title'?");
     EXPECT_EQ(error_of("[list]\nlist_name = 1\n"),
               "2: there is no option 'list_name': did you mean 'list-name'?");
-    EXPECT_EQ(error_of("weather = 1\n"),
-              "1: there is no option 'weather': a key is the long name of an option without its dashes, see "
-              "--help");
+    EXPECT_EQ(
+        error_of("weather = 1\n"),
+        "1: there is no option 'weather': a key is an option's long name without the leading dashes; see "
+        "--help");
     EXPECT_EQ(
         error_of("x = 1\n"),
-        "1: there is no option 'x': a key is the long name of an option without its dashes, see --help");
+        "1: there is no option 'x': a key is an option's long name without the leading dashes; see --help");
 }
 
 TEST_F(ConfigFileTest, SaysWhereAKeyOfAnotherSectionBelongs) {
-    EXPECT_EQ(error_of("width = 1\n"), "1: there is no option 'width': write it below a line [show]");
-    EXPECT_EQ(error_of("[list]\nwidth = 1\n"), "2: there is no option 'width': write it below a line [show]");
+    EXPECT_EQ(error_of("width = 1\n"), "1: there is no option 'width': move it to the table [show]");
+    EXPECT_EQ(error_of("[list]\nwidth = 1\n"), "2: there is no option 'width': move it to the table [show]");
     EXPECT_EQ(error_of("[list]\n\ncount = 1\n"),
-              "3: there is no option 'count': write it above all [tables]");
+              "3: there is no option 'count': move it above the first [table]");
 }
 
 TEST_F(ConfigFileTest, NamesUnknownTables) {
@@ -184,14 +185,15 @@ TEST_F(ConfigFileTest, RefusesTablesWithoutAName) {
 
 TEST_F(ConfigFileTest, RefusesValuesOfAnotherKind) {
     EXPECT_EQ(error_of("quiet = \"maybe\"\n"),
-              "1: 'quiet' is switched on or off: write true or false, without quotes");
-    EXPECT_EQ(error_of("name = a b\n"), "1: 'name' takes one value: write it once, and a text in \"quotes\"");
+              "1: 'quiet' takes a boolean: write true or false, without quotes");
+    EXPECT_EQ(error_of("name = a b\n"),
+              "1: 'name' takes one value: set it only once, and put strings in \"quotes\"");
     EXPECT_EQ(error_of("count = 1\ncount = 2\n"),
-              "1: 'count' takes one value: write it once, and a text in \"quotes\"");
+              "1: 'count' takes one value: set it only once, and put strings in \"quotes\"");
     EXPECT_EQ(error_of("site = [\"a\", {b = 1}]\n"),
-              "1: 'site' takes a text or a number: write a text in \"quotes\"");
-    EXPECT_EQ(error_of("count = [1, 2]\n"), "1: 'count' takes one value: write it without the brackets");
-    EXPECT_EQ(error_of("check = true\n"), "1: 'check' cannot be set in a file: give it on the command line");
+              "1: 'site' takes a string or a number: put strings in \"quotes\"");
+    EXPECT_EQ(error_of("count = [1, 2]\n"), "1: 'count' takes one value: remove the brackets");
+    EXPECT_EQ(error_of("check = true\n"), "1: 'check' cannot be set in a file: pass it on the command line");
 }
 
 TEST_F(ConfigFileTest, ReadsAllOfTomlWithoutAWarning) {
@@ -239,7 +241,7 @@ TEST_F(ConfigFileTest, ReadsTheFlagsOfTheFirstVersionWithAWarning) {
     for (const char* text : {"quiet = 0", "quiet = \"false\"", "quiet = no"})
         EXPECT_FALSE(read(text).quiet) << text;
     EXPECT_EQ(warnings_of("\nquiet = 1"),
-              "2: 'quiet' is switched on or off: write true or false, without quotes\n");
+              "2: 'quiet' takes a boolean: write true or false, without quotes\n");
 }
 
 TEST_F(ConfigFileTest, WarnsOfUnknownKeysUnlessTheProgramRefusesThem) {

@@ -64,7 +64,7 @@ TEST_F(Help, ExplainsWhatIsUsedMostAndNamesTheRest) {
               "  TORRENT...          A file, or a link\n"
               "  -o, --output DIR    The folder\n"
               "      --peers NUMBER  How many [3]\n"
-              "Also, explained by --help-all: --tracker, --force\n"
+              "More options (see --help-all): --tracker, --force\n"
               "\n"
               "Examples:\n"
               "  shoal get a\n"
@@ -73,7 +73,7 @@ TEST_F(Help, ExplainsWhatIsUsedMostAndNamesTheRest) {
 
 TEST_F(Help, ExplainsAllWithoutAChoice) {
     EXPECT_THAT(page("get --help"), HasSubstr("--tracker URL"));
-    EXPECT_THAT(page("get --help"), Not(HasSubstr("Also")));
+    EXPECT_THAT(page("get --help"), Not(HasSubstr("More options")));
 }
 
 TEST_F(Help, TheFullPageHasGroupsNamesAndNotes) {
@@ -89,7 +89,7 @@ TEST_F(Help, TheFullPageHasGroupsNamesAndNotes) {
 TEST_F(Help, OfAProgramNamesItsCommands) {
     const std::string shown = page("--help");
     EXPECT_THAT(shown, HasSubstr("  list, ls  Show torrents\n  get       Download\n"));
-    EXPECT_THAT(shown, HasSubstr("'shoal help COMMAND' explains one."));
+    EXPECT_THAT(shown, HasSubstr("Run 'shoal help COMMAND' for details."));
 }
 
 TEST_F(Help, ASlipGetsTheNearestWord) {
@@ -99,7 +99,7 @@ TEST_F(Help, ASlipGetsTheNearestWord) {
     EXPECT_EQ(slip("get a --otuput=b"), "there is no option '--otuput': did you mean '--output'?");
     EXPECT_EQ(slip("get a --announec b"), "there is no option '--announec': did you mean '--announce'?");
     EXPECT_EQ(slip("ls --weather"), "there is no option '--weather'");
-    EXPECT_EQ(slip("ls more"), "'more' is one argument too many");
+    EXPECT_EQ(slip("ls more"), "unexpected argument 'more'");
     EXPECT_EQ(slip("get a"), "");
 }
 

@@ -55,13 +55,13 @@ TEST(RunCli, TellsOfAFileThatWentAwayAsOfAnyOther) {
 TEST(RunCli, TellsOfAnEmptyPathWhatItIs) {
     const Ending ending = run([] { throw file_error("", ENOENT); });
     EXPECT_EQ(ending.code, static_cast<int>(ExitCode::kFileSystem));
-    EXPECT_THAT(ending.errors, StartsWith("program: '': an empty path names nothing: "));
+    EXPECT_THAT(ending.errors, StartsWith("program: '': the path is empty: "));
 }
 
 TEST(RunCli, SaysWhatItDidNotExpect) {
     const Ending ending = run([] { throw std::runtime_error("a riddle"); });
     EXPECT_EQ(ending.code, static_cast<int>(ExitCode::kFailed));
-    EXPECT_THAT(ending.errors, HasSubstr("unexpected failure: a riddle"));
+    EXPECT_THAT(ending.errors, HasSubstr("unexpected error: a riddle"));
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ TEST_F(SecretFile, IsNeverACommentOrItsSurroundingBlanks) {
     EXPECT_EQ(read_secret(write("a", "# user:password\n\n fleet:s3cret \t\r\n")), "fleet:s3cret");
     EXPECT_EQ(read_secret(write("b", "#old-token\nnew-token\n")), "new-token");
     for (const char* text : {"# user:password\n", "#put the token here\n", "####\n# token\n", "\n#x\n"})
-        refused(write("c", text), ExitCode::kUsage, "nothing but blank lines and comments");
+        refused(write("c", text), ExitCode::kUsage, "contains only blank lines and comments");
 }
 
 TEST_F(SecretFile, MayContainOrBeginWithAHash) {
@@ -56,8 +56,8 @@ TEST_F(SecretFile, MayContainOrBeginWithAHash) {
 }
 
 TEST_F(SecretFile, MustHoldSomethingThatNotEverybodyMayRead) {
-    refused(write("a", "s3cret\n", 0644), ExitCode::kUsage, "everybody");
-    refused(write("b", " \n"), ExitCode::kUsage, "nothing");
+    refused(write("a", "s3cret\n", 0644), ExitCode::kUsage, "readable by all users");
+    refused(write("b", " \n"), ExitCode::kUsage, "only blank lines");
     refused(folder_ / "none", ExitCode::kFileSystem, "none");
 }
 

@@ -48,7 +48,7 @@ TEST(TextFile, ConvertsUtf16OfBothByteOrders) {
 TEST(TextFile, NamesEncodingsThatItCannotRead) {
     for (const std::string& bytes :
          {"\xff\xfex"s, "\xff\xfe\x3d\xd8"s, "\xff\xfe\x3d\xd8x\0"s, "\xff\xfe\0\xde"s})
-        EXPECT_EQ(decoding_error(bytes), "list: it is damaged UTF-16: save it as UTF-8");
+        EXPECT_EQ(decoding_error(bytes), "list: the file is not valid UTF-16: save it as UTF-8");
     for (const std::string& bytes : {"x\0y\0"s, "\xff\xfe\0\0x\0\0\0"s})
         EXPECT_NE(decoding_error(bytes).find("UTF-32, or UTF-16 without"), std::string::npos);
 }

@@ -61,7 +61,7 @@ class TwoTrackers(ChannelCase):
         self.second.start()
         other = random_file(self.folder / "other", 300_000, seed=3)
         self.shoal("publish", elsewhere / "camera-latest.channel", other, "--key", "camera.key", *QUICK)
-        wait_until(lambda: "another head has sequence 2 too" in self.machine.daemon.output(), "the machine hears of both")
+        wait_until(lambda: "a different head also has sequence 2" in self.machine.daemon.output(), "the machine hears of both")
         self.tracker.start()
         self.publish_next(4)
         self.wait_for(3)
@@ -92,13 +92,13 @@ class Liars(FollowingCase):
         self.tracker.stop()
         machine = Machine(self, "one")
         machine.follow()
-        machine.daemon.wait_for("head refused .*may not sign")
+        machine.daemon.wait_for("head refused .*is not authorized to sign")
         machine.daemon.wait_for("head refused .*the head expired")
         self.assertEqual((machine.view()["state"], machine.view()["newest"]), ("waiting", 0))
         self.tracker.start()
         newest = machine.wait("healthy", 4)["newest"]
         pages["/api/v1/channels/camera/latest?events"] = foreign + replayed + expired
-        machine.daemon.wait_for("head refused .*sequence 4 was seen, this is 3")
+        machine.daemon.wait_for("head refused .*sequence 4 has already been seen, and this head has sequence 3")
         self.assertEqual((machine.view()["state"], machine.view()["newest"]), ("healthy", newest))
         self.assertEqual(machine.current(), {"today": content})
 

@@ -34,7 +34,7 @@ class LibtorrentVersion(unittest.TestCase):
                     self.assertEqual((done.returncode, done.stdout), (1, ""))
                     self.assertEqual(done.stderr,
                                      f"{name}: libtorrent: version {shown} is loaded, but this program was built for {self.compiled}: "
-                                     f"rebuild shoal, install its packages for this system, or go back to libtorrent {self.compiled}\n")
+                                     f"rebuild shoal, install its packages for this system, or reinstall libtorrent {self.compiled}\n")
                     self.assertEqual(os.listdir(self.folder), ["model.bin"])
 
     def test_version_prints_the_loaded_library_and_help_still_works(self):

@@ -121,7 +121,7 @@ class FirstVersion(DaemonTest):
         config.write_text("log-format = json\n")
         done = run([program("shoal-tracker"), "--config", config, "--check-config"])
         self.assertEqual(done.returncode, 0)
-        self.assertIn(f"{config}:1: the value of 'log-format' is not TOML", json.loads(done.stderr)["reason"])
+        self.assertIn(f"{config}:1: the value of 'log-format' is not valid TOML", json.loads(done.stderr)["reason"])
 
 
 if __name__ == "__main__":

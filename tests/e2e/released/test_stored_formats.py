@@ -121,7 +121,7 @@ class TrackerStore(FixtureCase):
     def test_newer_database_is_refused(self):
         with unpacked(f"tracker-{SECOND_RELEASE}") as box:
             query("tracker.db", "PRAGMA user_version = 1000")
-            self.assertIn("run the newer shoal-tracker", box.run("shoal-tracker", "--listen", "127.0.0.1:0", "--db", "tracker.db", code=5).stderr)
+            self.assertIn("upgrade shoal-tracker", box.run("shoal-tracker", "--listen", "127.0.0.1:0", "--db", "tracker.db", code=5).stderr)
             self.assertEqual(query("tracker.db", "PRAGMA user_version"), [(1000,)])
 
     def test_newer_redis_layout_is_refused(self):
@@ -130,7 +130,7 @@ class TrackerStore(FixtureCase):
             redis.command("HSET", "shoal:meta", "format", 1000)
             tracker = box.start("shoal-tracker", "--listen", "127.0.0.1:0", "--shared", redis.url())
             self.assertNotEqual(tracker.wait(), 0)
-            self.assertIn("another version of shoal-tracker", tracker.output())
+            self.assertIn("incompatible version of shoal-tracker", tracker.output())
 
 
 class DaemonState(FixtureCase):
@@ -307,7 +307,7 @@ class Channel(FixtureCase):
                 return  # older than bundles and .said
             daemon = box.daemon()
             box.run("shoal", "channel", "import", "2.bundle")
-            self.assertIn("was seen", box.run("shoal", "channel", "import", "1.bundle", code=REFUSED).stderr)
+            self.assertIn("has already been seen", box.run("shoal", "channel", "import", "1.bundle", code=REFUSED).stderr)
             box.publish(3).wait_for("release 2")
             self.assertIsNone(daemon.process.poll())
         self.for_each("channel", check)
@@ -324,7 +324,7 @@ class Channel(FixtureCase):
                 box.tracker("--db", "tracker.db")
                 box.daemon()
                 before = write(path, read(path).replace(old, new, 1)).read_bytes()
-                self.assertIn("its format is newer than this program", box.run("shoal", *words, code=REFUSED).stderr)
+                self.assertIn("the format is newer than this program", box.run("shoal", *words, code=REFUSED).stderr)
                 self.assertEqual(read(path), before)
 
     def test_newer_follower_files_stop_following(self):

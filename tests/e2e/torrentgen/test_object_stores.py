@@ -44,7 +44,7 @@ class Private(StoreTest):
             here.mkdir()
             sharing = self.start("share", URL, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", cwd=here, env={**CLEAN, **store.environment()})
             peer = sharing.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
-            self.assertIn("is private, so it is no web seed", sharing.output())
+            self.assertIn("is private, so it is not used as a web seed", sharing.output())
             self.assertEqual("--presign" in sharing.output(), number == 1, "advised only where it works")
             self.assertEqual(self.shown(here / "a.bin.torrent")["web_seeds"], [])
             self.assert_got(self.get(here / "a.bin.torrent", here / "target", "--peer", peer, "--seed-for", "0s"))
@@ -52,15 +52,15 @@ class Private(StoreTest):
 
     def test_create_goes_on_where_no_url_can_be_signed(self):
         environment = self.store().environment()
-        self.assertIn("is private, so it is no web seed", self.warnings_of_create(environment))
-        self.assertIn("leave out --presign", self.create(URL, "--presign", "1h", expect=2, environment=environment))
+        self.assertIn("is private, so it is not used as a web seed", self.warnings_of_create(environment))
+        self.assertIn("remove --presign", self.create(URL, "--presign", "1h", expect=2, environment=environment))
         self.assertIn("404 Not Found (NoSuchKey)", self.create("s3://models/other", expect=1, environment=environment))
 
     def test_a_signature_ends_with_temporary_credentials(self):
         store = self.store_at_port_80(token="temporary")
-        self.assertIn("ends with the temporary credentials", self.warnings_of_create(store.environment(), "--presign", "7d"))
+        self.assertIn("expires with the temporary credentials", self.warnings_of_create(store.environment(), "--presign", "7d"))
         store.token = None
-        self.assertIn("signature ends in 7d", self.warnings_of_create(store.environment(), "--presign", "7d"))
+        self.assertIn("signature expires in 7d", self.warnings_of_create(store.environment(), "--presign", "7d"))
         store.faults = [("ExpiredToken", 400)]
         self.assertIn("renew the temporary credentials", self.create(URL, "--presign", "7d", expect=1, environment=store.environment()))
 
@@ -89,7 +89,7 @@ class Retries(StoreTest):
     def test_a_store_that_keeps_failing_is_named(self):
         store = self.store()
         store.faults = [SLOW_DOWN] * 100
-        self.assertIn("503 Service Unavailable (SlowDown): it is overloaded", self.create(URL, expect=1, environment=store.environment()))
+        self.assertIn("503 Service Unavailable (SlowDown): the server still fails", self.create(URL, expect=1, environment=store.environment()))
         self.assertEqual(len(store.ranges), 6)
 
     def test_it_can_be_interrupted_between_attempts(self):
@@ -145,7 +145,7 @@ class Profiles(StoreTest):
         store = self.store()
         config = f"[profile sso]\nsso_session = a\n[profile role]\nrole_arn = b\n{self.key(store)}[profile half]\naws_access_key_id = c\n"
         for name, expected in (("", "set AWS_ACCESS_KEY_ID"), ("missing", "the profile 'missing' is neither in"), ("sso", "export-credentials"),
-                               ("role", "by role_arn"), ("half", "both aws_access_key_id and aws_secret_access_key")):
+                               ("role", "uses role_arn"), ("half", "both aws_access_key_id and aws_secret_access_key")):
             with self.subTest(name):
                 self.assertIn(expected, self.create(URL, expect=1, environment=self.home(config=config, AWS_PROFILE=name, AWS_ENDPOINT_URL=store.endpoint)))
 

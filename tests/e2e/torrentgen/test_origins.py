@@ -134,11 +134,11 @@ http {{
     def test_what_cannot_be_a_web_seed(self):
         server = self.serve(OddServer(bytes(3 * MIB)))
         for kind, code, expected in (
-                ("missing", 1, "the server answers 404"),
-                ("no-ranges", 1, "the server gives no ranges, only the whole file: a web seed must answer Range requests"),
-                ("no-length", 1, "the server names no length of the file"),
-                ("empty", 1, "there is nothing in it to share"),
-                ("packed", 1, "is sent with Content-Encoding gzip"),
+                ("missing", 1, "the server returned 404"),
+                ("no-ranges", 1, "the server ignores Range requests and sends the whole file: web seeds need Range requests"),
+                ("no-length", 1, "the server does not report the file's size"),
+                ("empty", 1, "the file is empty"),
+                ("packed", 1, "the server uses Content-Encoding gzip"),
                 ("breaks-off", 4, "breaks-off")):
             with self.subTest(kind):
                 self.assertIn(expected, self.create(f"{server.url}/{kind}", expect=code))
@@ -147,19 +147,19 @@ http {{
 
     def test_what_makes_no_sense(self):
         for words, expected in (
-                (["http://host/folder/"], "names a folder"),
-                (["http://ops:secret@host/a"], "would publish it"),
-                (["http://host/a", "--presign", "1h"], "--presign: signs URLs of s3:// alone"),
-                (["http://host/a", "--dry-run"], "--dry-run: lists files of this machine"),
-                (["http://host/a", "--include", "*.bin"], "there is nothing to choose from"),
-                (["s3://bucket"], "names no object"),
-                (["s3://bucket/key", "--presign", "1h"], "needs a key to sign with"),
-                (["s3://bucket/key", "--s3-endpoint", "minio:9000"], "is no HTTP URL")):
+                (["http://host/folder/"], "refers to a directory"),
+                (["http://ops:secret@host/a"], "the manifest would publish"),
+                (["http://host/a", "--presign", "1h"], "--presign: applies only to s3:// URLs"),
+                (["http://host/a", "--dry-run"], "--dry-run: cannot be used with a URL"),
+                (["http://host/a", "--include", "*.bin"], "file filters need a directory"),
+                (["s3://bucket"], "has no object key"),
+                (["s3://bucket/key", "--presign", "1h"], "needs an access key"),
+                (["s3://bucket/key", "--s3-endpoint", "minio:9000"], "not an HTTP or HTTPS URL")):
             with self.subTest(words=words):
                 self.assertIn(expected, self.create(*words, expect=2))
         key = {"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"}
-        for words, expected in ((["--presign", "1h", "--s3-endpoint", "http://minio:9000"], "a signed URL with a port in it"),
-                                (["--presign", "8d"], "1 second to 7 days")):
+        for words, expected in ((["--presign", "1h", "--s3-endpoint", "http://minio:9000"], "a signed URL cannot have a port"),
+                                (["--presign", "8d"], "between 1 second and 7 days")):
             self.assertIn(expected, self.create("s3://bucket/key", *words, expect=2, environment=key))
 
 
@@ -211,7 +211,7 @@ class ObjectStores(OriginTest):
                 content = self.content_of(store)
                 url = "s3://models/nightly/model v2+.bin"
                 refused = self.create(url, expect=1, environment=store.environment())
-                self.assertIn("the web seed answers those who have no key 403 Forbidden (AccessDenied): make the object public, or pass --presign 7d", refused)
+                self.assertIn("the object is not public, and an anonymous request returned 403 Forbidden (AccessDenied): make the object public, or pass --presign 7d", refused)
                 torrent = self.create(url, "--presign", "7d", environment=store.environment())
                 self.assertIn("header", [how for _, _, how in store.asked])
                 [seed] = self.shown(torrent)["web_seeds"]
@@ -227,9 +227,9 @@ class ObjectStores(OriginTest):
         self.content_of(store)
         url = "s3://models/nightly/model v2+.bin"
         for wrong, code in (({"AWS_SECRET_ACCESS_KEY": "other"}, "SignatureDoesNotMatch"), ({"AWS_REGION": "other"}, "InvalidAccessKeyId")):
-            self.assertIn(f"the server answers 403 Forbidden ({code})", self.create(url, expect=1, environment={**store.environment(), **wrong}))
+            self.assertIn(f"the server returned 403 Forbidden ({code})", self.create(url, expect=1, environment={**store.environment(), **wrong}))
         self.assertIn("404 Not Found (NoSuchKey)", self.create("s3://models/other", expect=1, environment=store.environment()))
-        self.assertIn("AWS_SECRET_ACCESS_KEY: is not set", self.create(url, expect=2, environment={"AWS_ACCESS_KEY_ID": "a"}))
+        self.assertIn("AWS_SECRET_ACCESS_KEY: not set", self.create(url, expect=2, environment={"AWS_ACCESS_KEY_ID": "a"}))
 
     def test_content_that_changes_on_its_way_is_refused(self):
         store = self.store()
@@ -241,7 +241,7 @@ class ObjectStores(OriginTest):
             store.objects["/models/a.bin"] = before[:-1] + b"!"
         store.after_bytes = change
         refused = self.create("s3://models/a.bin", expect=6, environment=store.environment())
-        self.assertRegex(refused, r'changed while it was read: its ETag was "[0-9a-f]{32}", and is "[0-9a-f]{32}": run again')
+        self.assertRegex(refused, r'changed while it was read: its ETag was "[0-9a-f]{32}" and is now "[0-9a-f]{32}": try again')
         store.objects["/models/a.bin"] = before
         store.after_bytes = lambda: store.objects.update({"/models/a.bin": before + b"more"})
         self.assertIn("its length was", self.create("s3://models/a.bin", expect=6, environment=store.environment()))

@@ -147,7 +147,7 @@ class Create(TorrentgenCase):
         self.assertIn("nothing in it", self.err("create", "f", code=5))
         self.write("tree/ok", b"1")
         (self.folder / "tree/bad\udcff").write_bytes(b"1")
-        self.assertIn("bad\\xff: the name is not UTF-8", self.err("create", "tree", code=5))
+        self.assertIn("bad\\xff: the name is not valid UTF-8", self.err("create", "tree", code=5))
         self.assertEqual(self.names(), ["f", "tree", "void"])
 
     def test_options_from_a_file_and_the_environment(self):
@@ -272,9 +272,9 @@ class CreateMore(TorrentgenCase):
     def test_lint_warns(self):
         self.write("tree/a:b", b"1")
         err = self.err("create", "tree", "--private", "--node", "router:1")
-        for text in ("private, yet it names DHT nodes", "nobody can find a peer", "'a:b' holds a ':'"):
+        for text in ("private, so clients will ignore its DHT nodes", "clients cannot find peers", "'a:b' contains ':'"):
             self.assertIn(text, err)
-        self.assertIn("Windows refuses", self.out("show", "tree.torrent"))
+        self.assertIn("Windows does not allow", self.out("show", "tree.torrent"))
         self.assertEqual(len(json.loads(self.out("show", "tree.torrent", "--json"))["unusual"]), 3)
 
     def test_memory_stays_small(self):

@@ -44,7 +44,7 @@ class Each(TorrentgenCase):
         self.assertEqual(failed.stdout, b"manifests: 3 created, 1 failed\n")
         self.assertRegex(failed.stderr.decode(), r"^torrentgen: empty: there is nothing in it to share.*\n"
                                                  r"torrentgen: warning: 3 manifests: no tracker.*\n"
-                                                 r"torrentgen: 1 of 4 manifests: could not be made: .*\n$")
+                                                 r"torrentgen: 1 of 4 manifests: could not be created: .*\n$")
 
     def test_show_and_verify_take_a_folder_of_manifests(self):
         self.each("-a", "http://127.0.0.1:1/announce")
@@ -64,10 +64,10 @@ class Each(TorrentgenCase):
         for number in range(4):
             self.write(f"blobs/more-{number}", noise(10, str(number)))
         self.each("-a", "http://127.0.0.1:1/announce")
-        self.assertRegex(self.out("show", "manifests"), r"(?m)^unusual +7 manifests: .*\n +a.bin.torrent, .*, more-1.torrent and 2 more: ")
+        self.assertRegex(self.out("show", "manifests"), r"(?m)^unusual +7 manifests: .*\n +a.bin.torrent, .*, more-1.torrent and 2 more \(--json lists all\)")
 
     def test_says_what_does_not_go_with_it(self):
-        self.assertIn("name the folder for them with -o", self.err("create", "--each", "blobs", code=2))
+        self.assertIn("needs an output directory for the manifests: specify one with -o", self.err("create", "--each", "blobs", code=2))
         self.assertIn("--name", self.err("create", "--each", "blobs", "-o", "m", "--name", "x", code=2))
         self.assertIn("Not a directory", self.err("create", "--each", "blobs/a.bin", "-o", "m", code=5))
 

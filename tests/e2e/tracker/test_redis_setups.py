@@ -46,7 +46,7 @@ class Cluster(unittest.TestCase):
                 with self.subTest(url):
                     done = run([PROGRAM, "--listen", "127.0.0.1:0", "--db", ":memory:", "--shared", url])
                     self.assertEqual(done.returncode, 2, done.stderr)
-                    self.assertIn("Redis Cluster, which is not supported", done.stderr)
+                    self.assertIn("Redis Cluster is not supported", done.stderr)
 
 
 class AccessLists(unittest.TestCase):

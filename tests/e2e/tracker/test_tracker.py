@@ -233,7 +233,7 @@ class Program(unittest.TestCase):
         with Tracker(db=self.db):
             result = self.run_program("--listen", "127.0.0.1:0", "--db", self.db)
             self.assertEqual(result.returncode, 5)
-            self.assertIn("another tracker uses this database", result.stderr)
+            self.assertIn("another tracker is using this database", result.stderr)
 
     def test_a_file_that_is_no_database_is_kept(self):
         with open(self.db, "w") as file:

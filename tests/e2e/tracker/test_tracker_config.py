@@ -49,8 +49,8 @@ class Values(ConfigTest):
         (["--site-share", "1"], "--site-share: it must be from 0 to 0.9"),
         (["--admin-token", ""], "--admin-token: it is empty"),
         (["--db", ""], "--db: it is empty"),
-        (["--allow-list", ""], "--allow-list: is empty"),
-        (["--key-file", ""], "--key-file: is empty"),
+        (["--allow-list", ""], "--allow-list: the value is empty"),
+        (["--key-file", ""], "--key-file: the value is empty"),
         (["--trusted-proxy", ""], "--trusted-proxy: '' is no network"),
         (["--site", "=10.0.0.0/8"], "--site: '=10.0.0.0/8' has no name"),
         (["--site", "a="], "--site: '' is no network"),
@@ -196,7 +196,7 @@ class Certificates(ConfigTest):
                        capture_output=True)
         refused = self.check(*self.files())
         self.assertEqual((refused.returncode, refused.stdout), (2, ""))
-        self.assertIn("without a pass phrase", refused.stderr)
+        self.assertIn("without a passphrase", refused.stderr)
         self.assertEqual(refused.stderr.count("\n"), 1, refused.stderr)
 
 

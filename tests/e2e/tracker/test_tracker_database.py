@@ -70,8 +70,8 @@ class WhileItRuns(DatabaseTest):
                 for name in names:
                     os.unlink(os.path.join(self.folder, name))
                 self.assert_lost(tracker)
-                self.assertIn(" error ", self.line_with(tracker, "database was deleted while the tracker runs"))
-                self.assertIn("another tracker uses this database", self.start())
+                self.assertIn(" error ", self.line_with(tracker, "database was deleted while the tracker was running"))
+                self.assertIn("another tracker is using this database", self.start())
                 tracker.announce(2)
                 self.assertEqual(tracker.stop(), 0)
                 self.assertEqual(os.listdir(self.folder), ["t.db"])
@@ -89,8 +89,8 @@ class WhileItRuns(DatabaseTest):
             before = contents(self.folder)["other"]
             os.rename(other, self.db)
             self.assert_lost(tracker)
-            self.assertIn(" error ", self.line_with(tracker, "the file was replaced while the tracker ran"))
-            self.assertIn("another tracker uses this database", self.start())
+            self.assertIn(" error ", self.line_with(tracker, "the file was replaced while the tracker was running"))
+            self.assertIn("another tracker is using this database", self.start())
             tracker.announce(2)
             self.assertEqual(tracker.stop(), 5)
             self.assertIn(f"shoal-tracker: {self.db}: the last changes could not be written: the file was replaced", tracker.lines[-1])
@@ -106,7 +106,7 @@ class WhileItRuns(DatabaseTest):
             tracker.announce(2)
             self.assertEqual(tracker.stop(), 5)
             self.assertEqual(tracker.lines[-1].rstrip(), f"shoal-tracker: {self.db}: the last changes could not be written: "
-                             "database is locked: end what other programs do in it")
+                             "database is locked: close other programs that have the database open")
 
 
 class AtTheStart(DatabaseTest):
@@ -129,8 +129,8 @@ class AtTheStart(DatabaseTest):
             with self.subTest(statements=statements):
                 self.database(*statements)
                 before = contents(self.folder)
-                self.assertEqual(self.start(), f"shoal-tracker: {self.db}: it is another program's database, with a table 'bookmarks': "
-                                 "name another file with --db")
+                self.assertEqual(self.start(), f"shoal-tracker: {self.db}: the database belongs to another program (it has a table 'bookmarks'): "
+                                 "choose another file with --db")
                 self.assertEqual(contents(self.folder), before)
                 os.unlink(self.db)
 
@@ -145,13 +145,13 @@ class AtTheStart(DatabaseTest):
         for _ in range(2):
             said = self.start()
             self.assertTrue(said.startswith(f"shoal-tracker: {self.db}: "), said)
-            self.assertIn("it is damaged: put a copy in its place, or move it away with its -wal and -shm", said)
+            self.assertIn("the database is damaged: restore a backup, or move it away with its -wal and -shm", said)
             self.assertEqual(contents(self.folder), before)
 
     def test_a_lost_row_is_damage_too(self):
         self.tracker_database(1)
         self.database("DELETE FROM tracker")
-        self.assertIn("it is damaged: put a copy in its place", self.start())
+        self.assertIn("the database is damaged: restore a backup", self.start())
 
     def test_a_disk_that_is_full_is_named_as_such(self):
         if os.geteuid() != 0:
@@ -166,7 +166,7 @@ class AtTheStart(DatabaseTest):
                     said = self.start()
                 finally:
                     subprocess.run(["umount", "--lazy", disk], check=True)
-                self.assertTrue(said.endswith("free some space on its disk, or name a file on another one with --db"), said)
+                self.assertTrue(said.endswith("free some disk space, or choose a file on another disk with --db"), said)
 
     def test_a_folder_that_is_not_writable_is_named_as_such(self):
         if os.geteuid() != 0:
@@ -178,7 +178,7 @@ class AtTheStart(DatabaseTest):
                               cwd="/", **as_nobody(self, "shoal-tracker"))
         self.assertEqual(done.returncode, 5, done.stderr)
         self.assertIn(f"shoal-tracker: {self.db}: ", done.stderr)
-        self.assertIn("let the tracker's user write the file and its folder", done.stderr)
+        self.assertIn("give the tracker's user write access to the file and to its directory", done.stderr)
 
     def test_a_copy_made_while_it_runs(self):
         """As docs/tracker.md says it is done."""

@@ -44,7 +44,7 @@ class Faults(unittest.TestCase):
         self.assertTrue(tracker.get("/healthz")[2].startswith(b"degraded: "))
         self.assertEqual(tracker.announce(1)["incomplete"], 11, "it goes on in memory")
         repair_it()
-        eventually(lambda: self.line_with(tracker, "written again"), "recovery")
+        eventually(lambda: self.line_with(tracker, "writable again"), "recovery")
         self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 1)
         self.assertEqual(tracker.get("/healthz")[2], b"ok\n")
         self.assertEqual(tracker.stop(), 0)

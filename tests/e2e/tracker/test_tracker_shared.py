@@ -175,7 +175,7 @@ class BadInput(SharedTest):
 
     def test_another_programs_data(self):
         self.redis.command("SET", "somebody", "else")
-        self.assertIn("its database holds other data", self.refused("--shared", self.redis.url(), code=2))
+        self.assertIn("the database contains other data", self.refused("--shared", self.redis.url(), code=2))
         self.assertIn(b"else", self.redis.command("GET", "somebody"))
         with Tracker("--shared", self.redis.url(database=1)) as other:
             self.assertEqual(health(other), "ok\n")
@@ -197,7 +197,7 @@ class BadInput(SharedTest):
     def test_one_that_says_nothing(self):
         with Answers(lambda words: b"") as silent:
             error = self.refused("--shared", f"redis://127.0.0.1:{silent.port}", code=1)
-            self.assertIn("it does not reply in time", error)
+            self.assertIn("timed out waiting for a reply", error)
 
     def test_nobody_there(self):
         url = f"redis://127.0.0.1:{free_port()}"
@@ -214,23 +214,23 @@ class BadInput(SharedTest):
 
         with Answers(answer) as old:
             error = self.refused("--shared", f"redis://127.0.0.1:{old.port}", code=2)
-            self.assertIn("it is version '6.2.14', and 7.0 is the oldest that will do", error)
+            self.assertIn("the server has version '6.2.14', but 7.0 or later is required", error)
 
     def test_tls(self):
         with TlsRedis() as redis:
-            self.assertIn("its certificate is not trusted", self.refused("--shared", redis.url(), code=2))
+            self.assertIn("the server's certificate is not trusted", self.refused("--shared", redis.url(), code=2))
             none = self.refused("--shared", redis.url(), "--shared-ca", __file__, code=2)
             self.assertIn("--shared-ca", none)
         plain = self.redis.url().replace("redis:", "rediss:")
-        self.assertIn("write redis:// where it speaks none", self.refused("--shared", plain, code=1))
+        self.assertIn("use redis:// if the server does not use TLS", self.refused("--shared", plain, code=1))
         self.assertIn("--shared-ca", self.refused("--shared", self.redis.url(), "--shared-ca", "x", code=2))
 
     def test_a_sentinel_that_is_none_and_one_that_does_not_know_the_name(self):
         with Sentinel(self.redis) as sentinel:
             error = self.refused("--shared", sentinel.url().replace("/fleet", "/herd"), code=2)
-            self.assertIn("this Sentinel knows no master named 'herd'", error)
+            self.assertIn("the Sentinel has no master named 'herd'", error)
             error = self.refused("--shared", f"redis://127.0.0.1:{sentinel.port}", code=2)
-            self.assertIn("it is a Sentinel: name it as redis+sentinel://", error)
+            self.assertIn("the server is a Sentinel: use redis+sentinel://", error)
         self.assertIn("SENTINEL", self.refused("--shared", f"redis+sentinel://127.0.0.1:{self.redis.port}/fleet", code=2))
 
     def test_no_url(self):

@@ -162,7 +162,7 @@ TEST_F(CreateEach, OneBadBlobIsItsOwnError) {
     manifest::test::write(manifest_of("taken"), "somebody's");
     EXPECT_THAT(run(), ElementsAre(Pair("bad\\name", Outcome::kFailed), Pair("empty", Outcome::kFailed),
                                    Pair("good", Outcome::kCreated), Pair("taken", Outcome::kFailed)));
-    EXPECT_THAT(results_["bad\\name"].error->what(), HasSubstr("the name holds a"));
+    EXPECT_THAT(results_["bad\\name"].error->what(), HasSubstr("the name contains '"));
     EXPECT_THAT(results_["empty"].error->what(), HasSubstr("nothing in it to share"));
     EXPECT_THAT(results_["taken"].error->what(), HasSubstr("exists"));
     EXPECT_EQ(bytes_of("taken"), "somebody's");

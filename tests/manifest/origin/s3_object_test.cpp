@@ -98,11 +98,11 @@ TEST(Origin, IsAUrlThatAManifestCanName) {
     const Origin origin = open_origin({"https://files/a/model%20v2.bin?token=x/y", "", "", std::nullopt}, 0);
     EXPECT_EQ(origin.name, "model v2.bin");
     EXPECT_EQ(origin.web_seed, "https://files/a/model%20v2.bin?token=x/y");
-    EXPECT_THAT(refused("http://"), HasSubstr("names no server"));
-    EXPECT_THAT(refused("http://host/folder/"), HasSubstr("names a folder"));
-    EXPECT_THAT(refused("http://host/a#b"), HasSubstr("behind '#'"));
+    EXPECT_THAT(refused("http://"), HasSubstr("has no host"));
+    EXPECT_THAT(refused("http://host/folder/"), HasSubstr("refers to a directory"));
+    EXPECT_THAT(refused("http://host/a#b"), HasSubstr("has a fragment"));
     const std::string secret = refused("http://ops:secret@host/a");
-    EXPECT_THAT(secret, HasSubstr("would publish it"));
+    EXPECT_THAT(secret, HasSubstr("the manifest would publish"));
     EXPECT_THAT(secret, Not(HasSubstr("secret@")));
 }
 

@@ -28,7 +28,7 @@ TEST(RedisMaster, TakesTheOneOfSeveralThatTakesWrites) {
     EXPECT_EQ(text_of(*connect_to_master(all, test::kRedisTimeout)->command({"SET", "a", "b"})), "OK");
     const std::string why = failure_of({{nobody, replica.node()}, "", "", 0}, RedisFailure::Kind::kAway);
     EXPECT_NE(why.find("127.0.0.1:1: Connection refused"), std::string::npos) << why;
-    EXPECT_NE(why.find(replica.node().to_string() + ": it is a replica"), std::string::npos) << why;
+    EXPECT_NE(why.find(replica.node().to_string() + ": the server is a replica"), std::string::npos) << why;
 }
 
 TEST(RedisMaster, WaitsOnlyWhereOneOfSeveralMayCome) {

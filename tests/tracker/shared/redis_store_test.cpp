@@ -95,7 +95,7 @@ TEST_F(RedisStoreTest, RefusesAnotherVersionsLayout) {
     std::string why;
     RedisStore one = store(1);
     EXPECT_EQ(refusal_of([&] { one.connect(); }, why), RedisFailure::Kind::kRefused);
-    EXPECT_NE(why.find("another version"), std::string::npos) << why;
+    EXPECT_NE(why.find("incompatible version"), std::string::npos) << why;
 }
 
 TEST_F(RedisStoreTest, PassesOverWhatIsNoRecord) {

@@ -144,7 +144,7 @@ TEST_F(TrustedHeadTest, CountsEachHeadThatItDoesNotBelieveOnce) {
     EXPECT_EQ(follower->view().refused, 1);
     EXPECT_THAT(
         follower->take_head(channel::write_head(channel::sign_head(head(3, 2), channel::test::key(2)))),
-        HasSubstr("sequence 5 was seen"));
+        HasSubstr("sequence 5 has already been seen"));
     EXPECT_EQ(follower->view().refused, 2);
 }
 
