@@ -72,9 +72,9 @@ KINDS = {
     "private": Kind("private", ("--private",)),
     "magnet": Kind("magnet link", magnet=True),
     "web-seed": Kind("web seed", web_seed=True),
-    "encrypted": Kind("it demands encryption", encrypted="client"),
-    "shoal-encrypted": Kind("shoal demands encryption", encrypted="shoal"),
-    "ipv6": Kind("IPv6 alone", ipv6=True),
+    "encrypted": Kind("it requires encryption", encrypted="client"),
+    "shoal-encrypted": Kind("shoal requires encryption", encrypted="shoal"),
+    "ipv6": Kind("IPv6 only", ipv6=True),
     "some-files": Kind("some files", some_files=True),
 }
 
@@ -83,20 +83,20 @@ _KINDS_FOR_TRACKERS = ("v1", "hybrid", "v2", "private", "magnet", "ipv6")
 
 # What a client cannot do, and who says so. Such a cell is not tried.
 LACKS = {
-    ("aria2", "hybrid"): "aria2 1.36 computes another info-hash for a hybrid torrent, so it asks for a swarm that nobody else is in",
+    ("aria2", "hybrid"): "aria2 1.36 computes a different info-hash for a hybrid torrent",
     ("aria2", "v2"): "aria2 1.36: \"Missing pieces in torrent metainfo\"",
     ("Transmission", "hybrid"): "Transmission 3.00: \"Error parsing .torrent file\"",
     ("Transmission", "v2"): "Transmission 3.00: \"Error parsing .torrent file\"",
-    ("webtorrent", ORIGIN, "hybrid"): "webtorrent 1.9 takes padding files (BEP 47) for real ones, which nobody's content has",
-    ("webtorrent", "encrypted"): "webtorrent 1.9 offers encryption, but cannot demand it",
-    ("webtorrent", "shoal-encrypted"): "webtorrent 1.9 takes no encrypted connection unless its option `secure` is set",
+    ("webtorrent", ORIGIN, "hybrid"): "webtorrent 1.9 treats pad files (BEP 47) as real files",
+    ("webtorrent", "encrypted"): "webtorrent 1.9 offers encryption, but cannot require it",
+    ("webtorrent", "shoal-encrypted"): "webtorrent 1.9 accepts encrypted connections only with its option `secure`",
     ("webtorrent", "v2"): "webtorrent 1.9: \"Torrent is missing required field: info.pieces\"",
-    ("rTorrent", ORIGIN, "hybrid"): "rTorrent 0.9.8 takes padding files (BEP 47) for real ones, which nobody's content has",
-    ("rTorrent", "web-seed"): "rTorrent 0.9.8 knows no web seeds",
-    ("rTorrent", "v2"): "rTorrent 0.9.8 knows no v2",
-    ("Deluge", "ipv6"): "Deluge 2.0.3 listens on 0.0.0.0 alone, unless its `listen_interface` says otherwise",
+    ("rTorrent", ORIGIN, "hybrid"): "rTorrent 0.9.8 treats pad files (BEP 47) as real files",
+    ("rTorrent", "web-seed"): "rTorrent 0.9.8 lacks web seeds",
+    ("rTorrent", "v2"): "rTorrent 0.9.8 lacks v2",
+    ("Deluge", "ipv6"): "Deluge 2.0.3 listens only on 0.0.0.0 unless `listen_interface` is set",
     ("opentracker", "webtorrent", LEECHER, "magnet"): "webtorrent 1.9 announces a magnet link with an empty `left=`, which opentracker refuses",
-    ("opentracker", "ipv6"): "Debian builds opentracker for IPv4 alone (its README_v6)",
+    ("opentracker", "ipv6"): "Debian builds opentracker for IPv4 only (its README_v6)",
 }
 
 
@@ -241,12 +241,27 @@ def versions(names):
     return {name: CLIENTS[name].version() for name in names}
 
 
+def _differences(tracker, rows, usual):
+    """Markdown: the cells of another tracker whose outcome is not that of `usual`, the same cells with the first tracker."""
+    titles = ", ".join(dict.fromkeys(KINDS[row["kind"]].title for row in rows))
+    reasons = dict.fromkeys(
+        f"- {row['why']}" if row["outcome"] == "lacks" else f"- {row['client']} as {row['role']}, {KINDS[row['kind']].title}: {_show(row, {})}"
+        for row, other in zip(rows, usual) if row["outcome"] != other["outcome"])
+    return "\n".join([f"With `{tracker}`, the outcomes ({titles}) are the same" + (", except:\n" if reasons else "."), *reasons])
+
+
 def table(record):
-    """Markdown: a table a tracker, and below them why a cell has no time."""
+    """Markdown: a table for the first tracker, why a cell has no time, and what differs with the other trackers."""
     notes = {}
     parts = []
-    for tracker in dict.fromkeys(row["tracker"] for row in record["cells"]):
+    others = []
+    first = {}
+    for tracker in sorted({row["tracker"] for row in record["cells"]}, key=TRACKERS.index):
         rows = [row for row in record["cells"] if row["tracker"] == tracker]
+        if first:
+            others.append(_differences(tracker, rows, [first[row["client"], row["role"], row["kind"]] for row in rows]))
+            continue
+        first = {(row["client"], row["role"], row["kind"]): row for row in rows}
         kinds = [kind for kind in KINDS if any(row["kind"] == kind for row in rows)]
         lines = [f"Seconds with `{tracker}`:", "", f"| | {' | '.join(KINDS[kind].title for kind in kinds)} |", "| --- |" + " --- |" * len(kinds)]
         for client, role in dict.fromkeys((row["client"], row["role"]) for row in rows):
@@ -255,6 +270,7 @@ def table(record):
             lines.append(f"| {title} | {' | '.join(_show(found[kind], notes) for kind in kinds)} |")
         parts.append("\n".join(lines))
     parts.append("\n".join(f"{number}. {why}" for why, number in notes.items()))
+    parts += others
     parts.append(f"{record['date']}: " + "; ".join(f"{name}: {version}" for name, version in record["versions"].items()) + ".")
     return "\n\n".join(part for part in parts if part)
 
