@@ -126,8 +126,8 @@ class Channels(ChannelCase):
         path = self.folder / "camera-latest.channel"
         good = path.read_bytes()
         path.write_bytes(good.replace(b"10.0.0.1", b"10.0.0.2"))
-        self.assertIn("has signed something else", self.shoal("channel", "show", path, code=REFUSED))
-        self.assertIn("0 of its own root keys have signed it, 1 must: get the channel's file again", self.follow(path))
+        self.assertIn("does not match this root", self.shoal("channel", "show", path, code=REFUSED))
+        self.assertIn("signed by 0 of its own root keys, but needs 1: get a new copy of the .channel file", self.follow(path))
         path.write_bytes(good[:-1])
         self.shoal("channel", "show", path, code=REFUSED)
         path.write_bytes(b"")
@@ -153,13 +153,13 @@ class Channels(ChannelCase):
         made = self.create("--root", "second.pub", "--root", "third.pub", "--threshold", "2")
         self.assertIn("signed     1 of 2 signatures", made)
         self.assertIn("next       shoal channel sign camera-latest.channel --root KEY.key", made)
-        how = "'shoal channel sign FILE --root KEY.key' adds a signature"
+        how = "add a signature with 'shoal channel sign FILE --root KEY.key'"
         self.assertIn(how, self.follow(path))
         self.assertIn(how, self.shoal("channel", "register", path, code=REFUSED))
         self.assertIn(how, self.shoal("publish", path, path, "--key", "camera.key", code=REFUSED))
         before = path.read_bytes()
-        self.assertIn("is no root key of 'camera/latest'", self.sign("camera", code=REFUSED))
-        self.assertIn("second.pub: it is not a secret key", self.shoal("channel", "sign", path, "--root", "second.pub", code=2))
+        self.assertIn("not a root key of 'camera/latest'", self.sign("camera", code=REFUSED))
+        self.assertIn("second.pub: not a minisign secret key", self.shoal("channel", "sign", path, "--root", "second.pub", code=2))
         self.assertIn("--root: it is missing", self.shoal("channel", "sign", path, code=2))
         self.assertEqual(path.read_bytes(), before)
         self.assertIn("signed     1 of 2 signatures", self.sign("root"), "it has signed already")
@@ -188,11 +188,11 @@ class Channels(ChannelCase):
     def test_errors_name_what_to_do(self):
         self.keys("root", "camera")
         self.assertIn("--root: it is missing", self.shoal("channel", "create", "a", code=2))
-        self.assertIn("the name has a part that is empty", self.create(name="a//b", code=2))
+        self.assertIn("the name has a component that is empty", self.create(name="a//b", code=2))
         self.assertIn("'keep'", self.create("--keep", "1", code=2))
         self.assertIn("threshold", self.create("--threshold", "2", code=2))
         self.assertIn("--expires: it is less than a second", self.create("--expires", "1ms", code=2))
-        self.assertIn("camera.key: it is not a public key", self.shoal(
+        self.assertIn("camera.key: not a minisign public key", self.shoal(
             "channel", "create", "a", "--root", "root.key", "--publisher", "camera.key", "--tracker", TRACKER, code=2))
         self.assertEqual([path.name for path in self.folder.glob("*.channel")], [])
 

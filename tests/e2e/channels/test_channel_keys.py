@@ -166,7 +166,7 @@ class Roots(FollowingCase):
         self.tracker.stop()
         (self.folder / "db").write_bytes(before)
         self.tracker.start()
-        self.assertIn("may not sign heads", self.shoal(*latest, code=REFUSED))
+        self.assertIn("is not authorized to sign heads", self.shoal(*latest, code=REFUSED))
         self.assertEqual(json.loads(self.shoal(*latest, "--state", "fresh"))["release"], 1, "who has seen nothing cannot know")
 
     def test_a_bundle_brings_the_roots_that_a_machine_has_missed(self):

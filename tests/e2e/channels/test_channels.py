@@ -165,7 +165,7 @@ class Following(ChannelCase):
             database.execute("UPDATE channel SET publication = ?", (first,))
         database.close()
         self.tracker.start()
-        self.assertIn("sequence 2 was seen, this is 1", self.latest("-o", "t.torrent", code=REFUSED))
+        self.assertIn("sequence 2 has already been seen, and this head has sequence 1", self.latest("-o", "t.torrent", code=REFUSED))
         self.assertEqual((self.folder / "t.torrent").read_bytes(), torrent)
         self.assertEqual(self.latest("--state", "fresh")["release"], 1, "who has seen nothing cannot know")
 
@@ -236,7 +236,7 @@ class AtTheTracker(ChannelCase):
         _, second = self.call("GET")
         self.assertEqual(self.call("PUT", body=second)[0], 200)
         status, body = self.call("PUT", body=first)
-        self.assertEqual((status, json.loads(body)), (409, {"error": "sequence 2 was seen, this is 1"}))
+        self.assertEqual((status, json.loads(body)), (409, {"error": "sequence 2 has already been seen, and this head has sequence 1"}))
         for at in range(0, len(second), 7):
             bad = bytearray(second)
             bad[at] ^= 1

@@ -116,7 +116,7 @@ class Disturbed(DisturbedCase):
                 other = random_file(self.folder / "other", 300_000, seed=4)
                 self.shoal("publish", "camera/latest", other, "--key", "camera.key", "--note", "the other", *QUICK)
         self.relay.disturb = publish_first
-        self.assertIn("another head has sequence 3 too", self.publish(code=REFUSED))
+        self.assertIn("a different head also has sequence 3", self.publish(code=REFUSED))
         self.assertEqual(self.latest()["note"], "the other")
         self.publish()
         self.assertEqual(self.latest()["release"], 4, "who looks again may publish")

@@ -58,16 +58,16 @@ class OddBytes(ClientTest):
         _, address = self.seed(self.torrent, self.content)
         result = self.get(self.torrent, self.folder / "target", "--peer", address, "--seed-for", "0")
         self.assert_got(result)
-        self.assertIn("goes on after its end", json.dumps([e for e in result[1] if e["event"] == "warning"]))
+        self.assertIn("at the end of the torrent file", json.dumps([e for e in result[1] if e["event"] == "warning"]))
         for command in (["show"], ["magnet"], ["verify"]):
             done = run([program("torrentgen"), *command, self.torrent, *([self.content] if command == ["verify"] else [])])
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertIn("goes on after its end", done.stdout + done.stderr)
+            self.assertIn("at the end of the torrent file", done.stdout + done.stderr)
 
     def test_other_bytes_after_the_manifest(self):
         with open(self.torrent, "ab") as file:
             file.write(b"<html>\x1b[31m")
-        self.assert_failed(self.get(self.torrent, self.folder / "target"), 3, "11 bytes follow its end: '<html>\\x1b[31m'")
+        self.assert_failed(self.get(self.torrent, self.folder / "target"), 3, "11 bytes of trailing data: '<html>\\x1b[31m'")
 
     def test_a_trackers_words_do_not_act_on_the_terminal(self):
         tracker = self.serve(Tracker(failure=b"bad \xff \x1b[31m\n line2\xe2\x80\xae" + b"x" * 20_000))

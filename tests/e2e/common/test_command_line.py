@@ -113,7 +113,7 @@ class Slips(unittest.TestCase):
                             (["torrentgen", "crate", "x"], "did you mean 'create'?"),
                             (["torrentgen", "show", "x", "--jsno"], "did you mean '--json'?"),
                             (["shoal-tracker", "--lisen", ":1"], "did you mean '--listen'?"),
-                            (["shoal-tracker", "run"], "'run' is one argument too many")):
+                            (["shoal-tracker", "run"], "unexpected argument 'run'")):
             with self.subTest(words=words):
                 done = shoal(*words)
                 self.assertEqual((done.returncode, done.stdout), (2, ""))
@@ -121,10 +121,10 @@ class Slips(unittest.TestCase):
                 self.assertIn(says, done.stderr)
 
     def test_values_that_cannot_be_are_refused_in_a_line(self):
-        for words, code, says in ((["shoal", "get", "x", "-o", ""], 2, "--output: is empty: give it a value"),
+        for words, code, says in ((["shoal", "get", "x", "-o", ""], 2, "--output: the value is empty: specify one"),
                                   (["shoal", "get", "x", "--seed-ratio", "-1"], 2, "--seed-ratio: '-1' is negative: write 0 or more"),
-                                  (["shoal", "get", ""], 5, "'': an empty path names nothing"),
-                                  (["torrentgen", "show", ""], 5, "'': an empty path names nothing")):
+                                  (["shoal", "get", ""], 5, "'': the path is empty"),
+                                  (["torrentgen", "show", ""], 5, "'': the path is empty")):
             with self.subTest(words=words):
                 done = shoal(*words)
                 self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)

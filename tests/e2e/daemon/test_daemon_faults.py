@@ -296,7 +296,7 @@ class FewDescriptors(DaemonTest):
         for command in (daemon, tracker, seed, share):
             done = run([*command, "--listen", "127.0.0.1:0"], preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (18, 18)))
             self.assertEqual(done.returncode, 1, done.stderr)
-            self.assertIn("too few open files are allowed: 18, and it needs 64 or more: raise the limit", done.stderr)
+            self.assertIn("the open file limit is too low: it is 18, but at least 64 are needed: raise it", done.stderr)
 
     def test_at_the_end_lose_no_torrent(self):
         content, torrent = self.torrent(1 << 16)

@@ -26,8 +26,8 @@ CONTENT_CHANGED = Excuse((5, 6), r"model\.bin.*(was changed while it was served|
 CONTENT_GONE = Excuse((5, 6), r"model\.bin.*(was changed while it was served|does not match the torrent|No such file or directory)")
 DATABASE_LOCKED = Excuse((5,), r"tracker\.db: .*database is locked")
 DATABASE_GONE = Excuse((5,), r"tracker\.db: .*(No such file or directory|unable to open|readonly database|disk I/O error)")
-DATABASE_DAMAGED = Excuse((5,), r"tracker\.db: .*(it is damaged|is malformed|file is not a database)")
-DATABASE_SWAPPED = Excuse((5,), r"tracker\.db: .*the file was replaced while the tracker ran")
+DATABASE_DAMAGED = Excuse((5,), r"tracker\.db: .*(the database is damaged|is malformed|file is not a database)")
+DATABASE_SWAPPED = Excuse((5,), r"tracker\.db: .*the file was replaced while the tracker was running")
 INTERRUPTED = Excuse((130,), "interrupted")
 
 NO_DATABASE = b"not a database " * 4096

@@ -43,7 +43,7 @@ TEST(ChannelTable, OfTwoPublishersTheSecondIsTold) {
     table.publish(kName, publication(5), kNow);
     const ChannelAnswer same = table.publish(kName, publication(5, 2000), kNow);
     EXPECT_EQ(same.outcome, Outcome::kBehind);
-    EXPECT_EQ(same.why, "another head has sequence 5 too");
+    EXPECT_EQ(same.why, "a different head also has sequence 5");
     EXPECT_EQ(table.publish(kName, publication(4, 2000), kNow).outcome, Outcome::kBehind);
     EXPECT_EQ(*table.find(kName)->publication, publication(5));
     EXPECT_EQ(table.publish(kName, publication(6, 2000), kNow).outcome, Outcome::kTaken);
@@ -54,7 +54,7 @@ TEST(ChannelTable, BelievesOnlyTheRootsKeys) {
     table.put_root(first_file());
     const ChannelAnswer foreign = table.publish(kName, publication(1, 1000, key(3)), kNow);
     EXPECT_EQ(foreign.outcome, Outcome::kRefused);
-    EXPECT_THAT(foreign.why, HasSubstr("may not sign heads"));
+    EXPECT_THAT(foreign.why, HasSubstr("is not authorized to sign heads"));
     EXPECT_THAT(table.publish(kName, publication(1), kNow + 1000).why, HasSubstr("expired"));
     EXPECT_EQ(table.publish(kName, "", kNow).outcome, Outcome::kRefused);
     EXPECT_EQ(table.publish(kName, publication(1) + "e", kNow).outcome, Outcome::kRefused);
@@ -66,10 +66,11 @@ TEST(ChannelTable, AManifestIsThatOfItsRelease) {
     table.put_root(first_file());
     const channel::Release release = release_of(manifest_of(1000));
     EXPECT_THAT(table.publish(kName, publication_of(release, 1, 999), kNow).why,
-                HasSubstr("another info-hash"));
+                HasSubstr("info-hash does not match"));
     channel::Release larger = release;
     larger.size = 1001;
-    EXPECT_THAT(table.publish(kName, publication_of(larger, 1, 1000), kNow).why, HasSubstr("another size"));
+    EXPECT_THAT(table.publish(kName, publication_of(larger, 1, 1000), kNow).why,
+                HasSubstr("size does not match"));
     // What is refused moves no ratchet.
     EXPECT_EQ(table.publish(kName, publication_of(release, 1, 1000), kNow).outcome, Outcome::kTaken);
 }
