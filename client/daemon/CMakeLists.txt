@@ -5,6 +5,7 @@ add_library(shoal_daemon STATIC
   metrics_page.cpp
   rpc/arguments.cpp
   rpc/channel_methods.cpp
+  rpc/content_status.cpp
   rpc/gate.cpp
   rpc/rpc_call.cpp
   rpc/session_methods.cpp

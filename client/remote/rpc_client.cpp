@@ -44,7 +44,7 @@ std::optional<std::string> host_and_port(const std::string& text) {
 RpcAddress parse_rpc_address(const std::string& text) {
     RpcAddress address;
     address.name = text;
-    address.advice += " --rpc names another address";
+    address.advice += " Check the address in --rpc";
     std::error_code ignored;
     if (text.starts_with("unix:") || std::filesystem::is_socket(text, ignored)) {
         address.unix_socket = text.starts_with("unix:") ? text.substr(5) : text;
@@ -55,10 +55,9 @@ RpcAddress parse_rpc_address(const std::string& text) {
     } else if (const auto host = host_and_port(text)) {
         address.url = "http://" + *host + kPath;
     } else {
-        throw Error(
-            ExitCode::kUsage, "--rpc " + text, "not understood",
-            "write it like node1, 127.0.0.1:9091, @FILE with one a line, unix:/run/shoal/control.sock "
-            "or https://host/transmission/rpc");
+        throw Error(ExitCode::kUsage, "--rpc " + text, "not a valid address",
+                    "use a form such as node1, 127.0.0.1:9091, @FILE with one address per line, "
+                    "unix:/run/shoal/control.sock or https://host/transmission/rpc");
     }
     return address;
 }
@@ -71,7 +70,7 @@ fetch::HttpAnswer RpcClient::post(fetch::HttpRequest& request) {
     const bool limited = address_.patience.count() > 0;
     const auto out_of_time = [&] {
         return Error(ExitCode::kNoPeer, name(),
-                     fmt::format("did not answer all within {}", format_duration(address_.patience)));
+                     fmt::format("timed out after {}", format_duration(address_.patience)));
     };
     const auto left = address_.patience - std::chrono::duration_cast<std::chrono::milliseconds>(
                                               std::chrono::steady_clock::now() - began_);
@@ -110,15 +109,17 @@ json RpcClient::call(const std::string& method, const json& arguments) {
     fetch::HttpAnswer reply = post(request);
     if (reply.head.status == 409) reply = post(request);  // now with the session id
     if (reply.head.status == 401) {
-        throw Error(ExitCode::kUsage, name(), "wants a user name and a password, or others",
-                    "pass --rpc-auth-file, or SHOAL_RPC_AUTH=USER:PASSWORD in the environment");
+        throw Error(ExitCode::kUsage, name(), "the credentials are missing or wrong",
+                    "pass --rpc-auth-file, or set SHOAL_RPC_AUTH=USER:PASSWORD");
     }
-    if (reply.head.status != 200)
-        throw Error(ExitCode::kFailed, name(),
-                    fmt::format("HTTP status {}: {}", reply.head.status, trimmed(reply.body)));
+    if (const long status = reply.head.status; status != 200) {
+        const std::string why = fmt::format("HTTP status {}: {}", status, trimmed(reply.body));
+        if (status >= 502 && status <= 504) throw Unavailable(ExitCode::kFailed, name(), why);
+        throw Error(ExitCode::kFailed, name(), why);
+    }
     const json answer = json::parse(reply.body, nullptr, false);
     if (!answer.is_object() || !answer.contains("result"))
-        throw Error(ExitCode::kFailed, name(), "does not speak the Transmission RPC");
+        throw Error(ExitCode::kFailed, name(), "is not a Transmission RPC server");
     if (answer["result"] != "success")
         throw Refusal(method, answer["result"].is_string() ? answer["result"].get<std::string>() : "refused");
     return answer.value("arguments", json::object());

@@ -42,6 +42,11 @@ class Refusal : public Error {
     std::string why_;
 };
 
+/// The daemon, or a proxy in front of it, cannot serve requests at the moment (kFailed).
+struct Unavailable : Error {
+    using Error::Error;
+};
+
 /// The Transmission RPC of one daemon.
 class Rpc {
   public:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Puts a torrent on many machines and waits until all of them have it.
+"""Adds a torrent on many hosts and waits until all of them have it.
 
     example.py model.torrent node1 node2:9091 ...
 """

@@ -1,25 +1,28 @@
-"""Drives shoal daemons and trackers, and publishes releases. One file that needs nothing but Python 3.9: copy it, or put its folder into PYTHONPATH.
+"""Controls shoal daemons and trackers, and publishes releases. It is a single file that needs only Python 3.9: copy it, or add its directory
+to PYTHONPATH.
 
-    from shoal import Daemon
+    import shoal
 
-    daemon = Daemon("node1", token="...")
+    path = shoal.wait("llm/prod", timeout=3600)
+
+    daemon = shoal.Daemon("node1", token="...")
     torrent = daemon.add("model.torrent", labels=["nightly"])
-    done = daemon.wait(torrent.hash, timeout=3600)
-    print(done.name, "is in", done.folder)
+    print(torrent.name, "is at", shoal.wait(torrent.hash, daemon=daemon))
 
-    with publish("camera-latest.channel", "/data/today", key="camera.key") as release:
-        print("release", release.number, "is the current one")
+    with shoal.publish("camera-latest.channel", "/data/today", key="camera.key") as release:
+        print("published release", release.number)
 
-Every failure is a ShoalError, whose text says what to do. Nothing here keeps a connection open; a Daemon or Tracker may be used by one
-thread at a time.
+Every failure raises a ShoalError. No connection stays open between calls. Use a Daemon or Tracker from one thread at a time.
 """
 
 from __future__ import annotations
 
 import base64
 import collections
+import hashlib
 import http.client
 import json
+import logging
 import os
 import pathlib
 import socket
@@ -28,10 +31,12 @@ import tempfile
 import threading
 import time
 import urllib.parse
+import urllib.request
 from dataclasses import dataclass
 from typing import Any, Callable, Iterable, Mapping, Optional, Union
 
-__all__ = ["Daemon", "NotFound", "Refused", "Release", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker", "Unreachable", "publish"]
+__all__ = ["Daemon", "NotFound", "Refused", "Release", "ReleaseRejected", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker",
+           "Unreachable", "publish", "wait"]
 
 _SESSION = "X-Transmission-Session-Id"
 _FIELDS = ("id", "hashString", "name", "downloadDir", "status", "error", "errorString", "percentDone", "leftUntilDone", "sizeWhenDone",
@@ -41,15 +46,15 @@ _LOCAL_ERROR = 3  # 1 and 2 are a tracker's, with which a torrent goes on
 
 
 class ShoalError(Exception):
-    """What all failures have in common."""
+    """The base class of this module's exceptions."""
 
 
 class Unreachable(ShoalError):
-    """Nobody answers at that address, or not in time."""
+    """The connection failed or timed out."""
 
 
 class Refused(ShoalError):
-    """It answers, and does not do it. `status` is that of HTTP; 200 where the request was understood."""
+    """The server rejected the request. `status` is the HTTP status, which is 200 for an RPC error."""
 
     def __init__(self, text: str, status: int = 200) -> None:
         super().__init__(text)
@@ -61,29 +66,33 @@ class NotFound(ShoalError):
 
 
 class TorrentFailed(ShoalError):
-    """The torrent stopped because of an error of the daemon's machine."""
+    """The torrent stopped because of an error on the daemon's host."""
 
     def __init__(self, torrent: Torrent) -> None:
         super().__init__(f"{torrent.name}: {torrent.error}")
         self.torrent = torrent
 
 
-class TimedOut(ShoalError):
-    """It was not complete in time. `torrent` is how far it was."""
+class ReleaseRejected(ShoalError):
+    """The host rejected the channel's release, for example because its check failed."""
 
-    def __init__(self, torrent: Torrent) -> None:
-        super().__init__(f"{torrent.name}: not complete in time, {100 * torrent.progress:.0f} % are there")
+
+class TimedOut(ShoalError):
+    """The content was not ready in time. After Daemon.wait, `torrent` is the torrent's last status; after shoal.wait it is None."""
+
+    def __init__(self, torrent: Optional[Torrent], text: str = "") -> None:
+        super().__init__(text if torrent is None else f"{torrent.name}: timed out with {100 * torrent.progress:.0f}% downloaded")
         self.torrent = torrent
 
 
 @dataclass(frozen=True)
 class Torrent:
-    """One torrent of a daemon, as it was when it was asked for. Sizes are bytes, rates bytes a second, times seconds since 1970."""
+    """A snapshot of one torrent. Sizes are in bytes, rates in bytes per second, and times in seconds since 1970."""
 
     id: int
     hash: str
     name: str
-    folder: str  #: of the daemon's machine, that holds the content
+    folder: str  #: the download directory on the daemon's host
     state: str  #: stopped, queued, checking, downloading or seeding
     progress: float  #: of what is wanted, 0 to 1
     left: int
@@ -135,7 +144,7 @@ class _Server:
             return
         url = urllib.parse.urlsplit(address if "://" in address else f"http://{address}")
         if url.scheme not in ("http", "https") or not url.hostname:
-            raise ShoalError(f"{address}: write HOST, HOST:PORT, unix:PATH or a URL of http or https")
+            raise ShoalError(f"{address}: not a valid address: use HOST, HOST:PORT, unix:PATH or an http(s) URL")
         self._host = url.hostname
         self._port = url.port or (port if "://" not in address else None)
         self._tls = url.scheme == "https"
@@ -157,17 +166,17 @@ class _Server:
             answer = connection.getresponse()
             return answer.status, answer.headers, answer.read()
         except (OSError, http.client.HTTPException) as failure:
-            raise Unreachable(f"{self.address}: {failure or type(failure).__name__}: is it running there?") from failure
+            raise Unreachable(f"{self.address}: {failure or type(failure).__name__}: check that the server is running") from failure
         finally:
             connection.close()
 
 
 class Daemon:
-    """`shoal daemon` on one machine, through its control port.
+    """A client of one `shoal daemon`.
 
-    address: HOST or HOST:PORT (9091 unless said otherwise), unix:PATH of its socket, or a URL
-    user, password, token: what the daemon was started with, if anything; token wins
-    timeout: seconds for each answer
+    address: HOST or HOST:PORT (default port 9091), unix:PATH, or a URL
+    user, password, token: the daemon's credentials, if it has any; the token takes precedence
+    timeout: for each request, in seconds
     """
 
     def __init__(self, address: str = "127.0.0.1", *, user: str = "", password: str = "", token: str = "", timeout: float = 30) -> None:
@@ -181,12 +190,12 @@ class Daemon:
 
     def add(self, source: Union[str, os.PathLike[str]], *, folder: str = "", labels: Iterable[str] = (), paused: bool = False,
             replace: bool = False, keep_old: bool = False, reuse: str = "") -> Torrent:
-        """Gives it a torrent; one that it has already stays as it was.
+        """Adds a torrent. A torrent that the daemon already has is not changed.
 
-        source: a .torrent of this machine, a URL that the daemon fetches, or a magnet link
-        folder: of the daemon's machine; empty: the daemon's own
-        replace: other content of its name, when the download is verified; keep_old: and keeps that beside it
-        reuse: a path of the daemon's machine with an older version, from which it starts
+        source: a local .torrent file, a URL that the daemon fetches, or a magnet link
+        folder: the download directory on the daemon's host; by default the daemon's own
+        replace: replace existing content of the same name once the download is verified; keep_old: keep that content as NAME.old
+        reuse: the path of an older version on the daemon's host, whose unchanged data is reused
         """
         arguments: dict[str, Any] = {"labels": list(labels), "paused": paused}
         text = os.fspath(source)
@@ -205,12 +214,12 @@ class Daemon:
         return self.status(str(entry["hashString"]))
 
     def torrents(self, label: Optional[str] = None) -> list[Torrent]:
-        """All of them, or those with that label."""
+        """Returns all torrents, or those with the label."""
         found = self.call("torrent-get", {"fields": _FIELDS})["torrents"]
         return [one for one in map(Torrent._of, found) if label is None or label in one.labels]
 
     def status(self, torrent: Union[int, str]) -> Torrent:
-        """One torrent, by its id or info-hash. NotFound where it is not there."""
+        """Returns the torrent with this ID or info-hash, or raises NotFound."""
         found = self.call("torrent-get", {"ids": [torrent], "fields": _FIELDS})["torrents"]
         if not found:
             raise NotFound(f"{self._server.address}: there is no torrent {torrent}")
@@ -218,9 +227,9 @@ class Daemon:
 
     def wait(self, torrent: Union[int, str], *, timeout: Optional[float] = None, every: float = 1,
              progress: Optional[Callable[[Torrent], None]] = None) -> Torrent:
-        """Returns it when it is complete and in its place. TorrentFailed where it stops, TimedOut after `timeout` seconds.
+        """Returns the torrent once it is complete. Raises TorrentFailed after an error, and TimedOut after `timeout` seconds.
 
-        progress: is called with each look at it
+        progress: called with the torrent's status after each poll
         """
         end = None if timeout is None else time.monotonic() + timeout
         while True:
@@ -239,19 +248,19 @@ class Daemon:
         self._do("torrent-stop", torrent)
 
     def resume(self, torrent: Union[int, str]) -> None:
-        """Also after an error: what was in its way may then be replaced."""
+        """Resumes the torrent, also after an error. This permits it to replace conflicting content."""
         self._do("torrent-start", torrent)
 
     def verify(self, torrent: Union[int, str]) -> None:
-        """Reads all of it again; Torrent.state is `checking` meanwhile."""
+        """Hashes the content again; Torrent.state is `checking` meanwhile."""
         self._do("torrent-verify", torrent)
 
     def remove(self, torrent: Union[int, str], *, delete_content: bool = False) -> None:
-        """Forgets it at once; the content is deleted in the moments after that."""
+        """Removes the torrent at once. The content is deleted in the background."""
         self._do("torrent-remove", torrent, {"delete-local-data": delete_content})
 
     def limit(self, torrent: Union[int, str], *, down: Optional[int] = None, up: Optional[int] = None) -> None:
-        """Bytes a second, in steps of 1,000; 0 is no limit, and what is not named stays."""
+        """Sets rate limits in bytes per second, rounded up to 1,000. 0 removes a limit, and None leaves it unchanged."""
         changes: dict[str, Any] = {}
         for name, rate in (("download", down), ("upload", up)):
             if rate is not None:
@@ -260,18 +269,18 @@ class Daemon:
         self._do("torrent-set", torrent, changes)
 
     def label(self, torrent: Union[int, str], labels: Iterable[str]) -> None:
-        """These, in the place of those it has."""
+        """Replaces the torrent's labels."""
         self._do("torrent-set", torrent, {"labels": list(labels)})
 
     def healthy(self) -> bool:
-        """False where it says that it is not, or does not answer."""
+        """Returns False if the daemon is unhealthy or unreachable."""
         try:
             return self._server.send("GET", "/healthz")[0] == 200
         except Unreachable:
             return False
 
     def call(self, method: str, arguments: Optional[Mapping[str, Any]] = None) -> dict[str, Any]:
-        """Any method of the Transmission RPC: its answer's arguments. Refused with the daemon's reason where it fails."""
+        """Calls a Transmission RPC method and returns the response's arguments. Raises Refused with the daemon's error."""
         body = json.dumps({"method": method, "arguments": dict(arguments or {})}).encode()
         for _ in range(2):
             status, headers, text = self._server.send("POST", "/transmission/rpc", body,
@@ -292,18 +301,110 @@ class Daemon:
         self.call(method, {"ids": [self.status(torrent).id], **(arguments or {})})
 
 
-class Tracker:
-    """shoal-tracker, through its API. What it returns is the JSON that docs/openapi.yaml describes.
+def _bencoded_end(data: bytes, start: int) -> int:
+    """Returns the offset after the bencoded value that begins at `start`."""
+    at, depth = start, 0
+    while True:
+        kind = data[at:at + 1]
+        if kind in (b"d", b"l", b"e"):
+            at, depth = at + 1, depth + (-1 if kind == b"e" else 1)
+        elif kind == b"i":
+            at = data.index(b"e", at) + 1
+        elif kind.isdigit():
+            colon = data.index(b":", at)
+            at = colon + 1 + int(data[at:colon])
+        else:
+            raise ValueError("invalid bencoding")
+        if depth <= 0:
+            return at
 
-    address: HOST or HOST:PORT (6969 unless said otherwise), or a URL
-    token: its --admin-token; only who registers torrents needs it
+
+def _bencoded_entries(data: bytes) -> dict[bytes, bytes]:
+    """Splits a bencoded dictionary into its keys and values, which stay bencoded."""
+    if not data.startswith(b"d"):
+        raise ValueError("not a dictionary")
+    entries, at = {}, 1
+    while data[at:at + 1] != b"e":
+        value = _bencoded_end(data, at)
+        end = _bencoded_end(data, value)
+        entries[data[at:value]], at = data[value:end], end
+    return entries
+
+
+def _name_for_daemon(name: str) -> str:
+    """Returns the info-hash for a manifest's path or URL. The daemon resolves every other name."""
+    try:
+        if name.startswith(("http://", "https://")):
+            with urllib.request.urlopen(name, timeout=30) as response:
+                manifest = response.read()
+        elif name.endswith(".torrent") and not name.startswith("magnet:"):
+            manifest = pathlib.Path(name).read_bytes()
+        else:
+            return name
+        info = _bencoded_entries(manifest)[b"4:info"]
+        return (hashlib.sha1 if b"6:pieces" in _bencoded_entries(info) else hashlib.sha256)(info).hexdigest()
+    except (OSError, http.client.HTTPException) as failure:
+        raise ShoalError(f"{name}: {getattr(failure, 'strerror', None) or failure}") from failure
+    except (KeyError, ValueError):
+        raise ShoalError(f"{name}: not a valid torrent") from None
+
+
+def wait(name: Union[str, os.PathLike[str]], timeout: Optional[float] = None, *, release: int = 0, daemon: Optional[Daemon] = None) -> str:
+    """Waits until a torrent or channel is ready on the daemon's host, and returns its path there, like `shoal wait`.
+
+    It also waits for a daemon that is unreachable and for a name that the daemon does not have yet. It reports why it waits to the logger
+    "shoal". Raises TimedOut, TorrentFailed, ReleaseRejected or Refused.
+
+    name: a channel, or a torrent's name, ID, info-hash, magnet link or .torrent file
+    timeout: in seconds; 0 checks once
+    release: wait for this release of the channel, or a later one
+    daemon: by default the one that SHOAL_RPC and SHOAL_RPC_AUTH select, or else the local one
+    """
+    end = float("inf") if timeout is None else time.monotonic() + timeout
+    label = os.fspath(name)
+    request = {"name": _name_for_daemon(label), "release": release}
+    if daemon is None:
+        user, _, password = os.environ.get("SHOAL_RPC_AUTH", "").partition(":")
+        daemon = Daemon(os.environ.get("SHOAL_RPC") or "127.0.0.1", user=user, password=password, timeout=10)
+    interval, reported = 0.05, ""
+    while True:
+        try:
+            status = daemon.call("content-status", request)
+        except (Unreachable, Refused) as failure:
+            if isinstance(failure, Refused) and failure.status not in (502, 503, 504):
+                if str(failure).endswith("method name not recognized"):
+                    raise Refused(f"{daemon._server.address}: this daemon does not support shoal.wait: upgrade and restart it") from None
+                raise
+            status = {"state": "waiting", "why": f"the daemon at {daemon._server.address} is not reachable"}
+        if status["state"] == "ready":
+            return str(status["path"])
+        why = status["why"]
+        if status["state"] == "failed":
+            if "info_hash" in status:
+                raise TorrentFailed(daemon.status(status["info_hash"]))
+            raise (ReleaseRejected if "channel" in status else Refused)(f"{label}: {why}")
+        left = end - time.monotonic()
+        if left <= 0:
+            progress = f" ({int(100 * status['progress'])}% downloaded)" if "progress" in status else ""
+            raise TimedOut(None, f"{label}: timed out: {why}{progress}")
+        if why != reported:
+            logging.getLogger("shoal").warning("%s: waiting: %s", label, why)
+        time.sleep(min(interval, left))
+        interval, reported = min(2 * interval, 0.5), why
+
+
+class Tracker:
+    """A client of shoal-tracker's API. Its methods return the JSON that docs/openapi.yaml describes.
+
+    address: HOST or HOST:PORT (default port 6969), or a URL
+    token: the tracker's --admin-token, which is needed to register and unregister torrents
     """
 
     def __init__(self, address: str, *, token: str = "", timeout: float = 30) -> None:
         self._server = _Server(address, 6969, {"Authorization": f"Bearer {token}"} if token else {}, timeout)
 
     def register(self, manifest: Union[str, os.PathLike[str]]) -> list[str]:
-        """Serves a .torrent of this machine and shows its progress; its info-hashes."""
+        """Registers a local .torrent file and returns its info-hashes."""
         answer = self._call("POST", "/api/v1/torrents", pathlib.Path(manifest).read_bytes())
         return [str(one) for one in answer["info_hashes"]]
 
@@ -311,7 +412,7 @@ class Tracker:
         self._call("DELETE", f"/api/v1/torrents/{info_hash}")
 
     def torrents(self, *, registered: bool = True) -> list[dict[str, Any]]:
-        """Registered ones, or all swarms; page by page, so that there may be any number of them."""
+        """Returns the registered torrents, or all swarms, from all pages."""
         found: list[dict[str, Any]] = []
         offset: Optional[int] = 0
         while offset is not None:
@@ -322,7 +423,7 @@ class Tracker:
         return found
 
     def torrent(self, info_hash: str) -> dict[str, Any]:
-        """One torrent with its peers: 10,000 at most."""
+        """Returns one torrent with up to 10,000 of its peers."""
         return self._call("GET", f"/api/v1/torrents/{info_hash}")
 
     def status(self) -> dict[str, Any]:
@@ -333,7 +434,7 @@ class Tracker:
         try:
             answer: dict[str, Any] = json.loads(text)
         except ValueError:
-            raise Refused(f"{self._server.address}: this is not a tracker of shoal", status) from None
+            raise Refused(f"{self._server.address}: the response is not from shoal-tracker", status) from None
         if status == http.HTTPStatus.NOT_FOUND:
             raise NotFound(f"{self._server.address}: {answer['error']}")
         if status >= http.HTTPStatus.BAD_REQUEST:
@@ -342,7 +443,7 @@ class Tracker:
 
 
 class Release:
-    """What `publish` made the current release of a channel. As a context manager it stops serving at the end."""
+    """A release that `publish` created. As a context manager, it stops seeding on exit."""
 
     def __init__(self, published: Mapping[str, Any], process: subprocess.Popen[bytes]) -> None:
         self.channel = str(published["channel"])
@@ -362,7 +463,7 @@ class Release:
         self.stop()
 
     def stop(self) -> None:
-        """Serves the content no longer. It stays the current release, for the hosts that have it and pass it on."""
+        """Stops seeding. The release stays current, and the hosts that have it continue to serve it."""
         self._process.terminate()
         self._process.wait()
         self._reader.join()
@@ -372,12 +473,12 @@ class Release:
 
 def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLike[str]], *, key: Union[str, os.PathLike[str]], note: str = "",
             options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> Release:
-    """Makes a file or folder of this machine a channel's current release, and serves it until Release.stop().
+    """Publishes a local file or directory as a channel's current release, and seeds it until Release.stop().
 
     channel: the channel's file
     key: the file with a publisher's secret key
-    options: others of `shoal publish`, such as "--admin-token-file", "token"
-    program: shoal itself, which hashes, signs and serves
+    options: further options of `shoal publish`, such as "--admin-token-file", "token"
+    program: the shoal executable
     """
     arguments = [program, "publish", channel, content, "--key", key, "--note", note, "--json", *options]
     with tempfile.TemporaryFile() as errors:

@@ -27,4 +27,10 @@ nlohmann::json torrent_get(Engine& engine, const nlohmann::json& arguments);
 using ChannelMethod = nlohmann::json (*)(Channels&, const nlohmann::json& arguments);
 ChannelMethod find_channel_method(const std::string& name);
 
+/// `content-status`: whether the torrent or channel `name` can be used, at `release` or later. The answer's
+/// `state` is "ready" with `path`, "waiting" with `why`, or "failed" with `why` and the exit `code`. Both
+/// `shoal wait` and the Python module poll it, so that they follow the same rules.
+nlohmann::json content_status(const Engine& engine, const Channels& channels,
+                              const nlohmann::json& arguments);
+
 }  // namespace shoal::daemon

@@ -14,6 +14,8 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::string_view kContentStatus = "content-status";
+
 template <int kReason>
 json refuse(Engine&, const json&) {
     constexpr const char* kWhy[] = {
@@ -69,7 +71,7 @@ struct RpcCall::State {
         method = find_method(method_name);
         if (method == nullptr) channel_method = find_channel_method(method_name);
         if (method_name.empty()) throw Error(ExitCode::kUsage, "no method name", "");
-        if (method == nullptr && channel_method == nullptr)
+        if (method == nullptr && channel_method == nullptr && method_name != kContentStatus)
             throw Error(ExitCode::kUsage, "method name not recognized", "");
         if (const auto found = request.find("arguments"); found != request.end() && !found->is_null()) {
             if (!found->is_object()) throw Error(ExitCode::kUsage, "arguments", "must be an object");
@@ -118,8 +120,12 @@ void RpcCall::read_sources(const SourceReader& read) {
 
 void RpcCall::run(Engine& engine, Channels& channels) {
     state_->attempt([&] {
-        state_->result = state_->method != nullptr ? state_->method(engine, state_->arguments)
-                                                   : state_->channel_method(channels, state_->arguments);
+        if (state_->method != nullptr)
+            state_->result = state_->method(engine, state_->arguments);
+        else if (state_->channel_method != nullptr)
+            state_->result = state_->channel_method(channels, state_->arguments);
+        else
+            state_->result = content_status(engine, channels, state_->arguments);
     });
 }
 

@@ -70,7 +70,7 @@ class Module(DaemonTest):
         secret.chmod(0o600)
         socket = self.folder / "control.sock"
         daemon = self.daemon("--rpc-auth-file", secret, "--rpc-socket", socket)
-        with self.assertRaisesRegex(shoal.Refused, "401: user name and password") as refused:
+        with self.assertRaisesRegex(shoal.Refused, "401: a valid user name and password") as refused:
             self.remote(daemon).torrents()
         self.assertEqual(refused.exception.status, 401)
         remote = self.remote(daemon, user="me", password="secret")
@@ -81,7 +81,7 @@ class Module(DaemonTest):
         with self.assertRaisesRegex(shoal.Refused, "method name not recognized"):
             remote.call("no-such-method")
         added = remote.add(torrent)
-        with self.assertRaisesRegex(shoal.TimedOut, "not complete in time, 0 % are there") as late:
+        with self.assertRaisesRegex(shoal.TimedOut, "timed out with 0% downloaded") as late:
             remote.wait(added.hash, timeout=0.2, every=0.1)
         self.assertEqual(late.exception.torrent.hash, added.hash)
         self.assertEqual([one.hash for one in shoal.Daemon(f"unix:{socket}").torrents()], [added.hash])
@@ -95,9 +95,9 @@ class Module(DaemonTest):
             remote.wait(taken.hash, timeout=PATIENCE)
         daemon.stop()
         self.assertFalse(remote.healthy())
-        with self.assertRaisesRegex(shoal.Unreachable, "is it running there"):
+        with self.assertRaisesRegex(shoal.Unreachable, "check that the server is running"):
             remote.torrents()
-        with self.assertRaisesRegex(shoal.ShoalError, "write HOST"):
+        with self.assertRaisesRegex(shoal.ShoalError, "not a valid address: use HOST"):
             shoal.Daemon("ftp://host")
 
     def test_a_tracker(self):
@@ -158,4 +158,4 @@ class Module(DaemonTest):
                               text=True, timeout=PATIENCE, env={**os.environ, "PYTHONDONTWRITEBYTECODE": "1"})
         self.assertEqual(done.returncode, 1)
         self.assertEqual(done.stdout, f"127.0.0.1:{daemon.port}: {content.name} is in {self.downloads}\n")
-        self.assertRegex(done.stderr, r"^127\.0\.0\.1:1: .*is it running there\?\n$")
+        self.assertRegex(done.stderr, r"^127\.0\.0\.1:1: .*check that the server is running\n$")

@@ -1,0 +1,139 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <climits>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "client/daemon/rpc/arguments.hpp"
+#include "client/daemon/rpc/methods.hpp"
+#include "client/source/magnet.hpp"
+#include "common/base/error.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+using nlohmann::json;
+
+json status_waiting(const std::string& why) {
+    return {{"state", "waiting"}, {"why", why}};
+}
+
+json status_failed(ExitCode code, const std::string& why) {
+    return {{"state", "failed"}, {"code", static_cast<int>(code)}, {"why", why}};
+}
+
+json status_ready(const std::filesystem::path& path) {
+    return {{"state", "ready"}, {"path", path.string()}};
+}
+
+std::filesystem::path content_path_of(const TorrentView& torrent) {
+    return std::filesystem::path(torrent.folder) / torrent.name;
+}
+
+ExitCode exit_code_of(TroubleReason reason) {
+    switch (reason) {
+        case TroubleReason::kDiskFull:
+        case TroubleReason::kNotPermitted:
+        case TroubleReason::kMissing:
+        case TroubleReason::kFileSystem:
+            return ExitCode::kFileSystem;
+        case TroubleReason::kContentChanged:
+        case TroubleReason::kPlaceTaken:
+            return ExitCode::kMismatch;
+        case TroubleReason::kBadTorrent:
+            return ExitCode::kBadTorrent;
+        default:
+            return ExitCode::kFailed;
+    }
+}
+
+json torrent_readiness(const TorrentView& torrent) {
+    if (torrent.trouble == TroubleKind::kLocal)
+        return status_failed(exit_code_of(torrent.trouble_reason), torrent.trouble_text);
+    if (torrent.displaced) return status_failed(ExitCode::kMismatch, "another torrent replaced its content");
+    if (torrent.state == TorrentState::kChecking || torrent.state == TorrentState::kCheckWaiting)
+        return status_waiting("the content is being checked");
+    if (torrent.delivered) return status_ready(content_path_of(torrent));
+    if (torrent.state == TorrentState::kStopped) return status_waiting("the torrent is paused");
+    return status_waiting("the download is not complete");
+}
+
+/// @param min_release  0: any
+json channel_readiness(const FollowView& channel, int min_release) {
+    if (channel.newest == 0) return status_waiting("no release is known yet");
+    if (channel.newest < min_release)
+        return status_waiting(fmt::format("the newest known release is {}", channel.newest));
+    if (channel.state == FollowState::kFailed)
+        return status_failed(ExitCode::kFailed,
+                             fmt::format("release {} was rejected: {}", channel.newest, channel.why));
+    if (channel.due == 0 || channel.due < min_release)
+        return status_waiting(
+            fmt::format("release {} has not been rolled out to this host yet", channel.newest));
+    // The --on-switch command need not have ended: it may restart a service that itself waits.
+    const bool switched =
+        channel.due == channel.newest
+            ? channel.state == FollowState::kSwitched || channel.state == FollowState::kHealthy
+            : channel.current == channel.due && std::ranges::count(channel.kept, channel.due) > 0;
+    if (switched) return status_ready(std::filesystem::path(channel.folder) / "current");
+    return status_waiting(fmt::format("the host has not switched to release {} yet{}{}", channel.due,
+                                      channel.why.empty() ? "" : ": ", channel.why));
+}
+
+/// The torrents that `name` selects, in the order in which they were added.
+std::vector<TorrentView> torrents_named(const Engine& engine, const std::string& name) {
+    if (const std::string link = client::as_magnet(name); !link.empty()) {
+        if (const auto number = engine.find(client::parse_magnet(link).info_hash()))
+            return {engine.view(*number)};
+    }
+    std::vector<TorrentView> by_name;
+    std::vector<TorrentView> by_label;
+    std::vector<TorrentView> by_prefix;
+    constexpr std::size_t kMinDigits = 4;
+    const std::string prefix = lower_case(name);
+    for (const TorrentNumber number : engine.torrents()) {
+        const TorrentView torrent = engine.view(number);
+        if (std::to_string(number) == name) return {torrent};
+        // All releases of a channel may have the same name.
+        if (torrent.name == name && torrent.role != TorrentRole::kRelease) by_name.push_back(torrent);
+        if (std::ranges::count(torrent.settings.labels, name) > 0) by_label.push_back(torrent);
+        if (prefix.size() >= kMinDigits && torrent.hash.starts_with(prefix)) by_prefix.push_back(torrent);
+    }
+    return !by_name.empty() ? by_name : !by_label.empty() ? by_label : by_prefix;
+}
+
+}  // namespace
+
+json content_status(const Engine& engine, const Channels& channels, const json& arguments) {
+    const std::string name = text_argument(arguments, "name").value_or("");
+    if (name.empty()) throw Error(ExitCode::kUsage, "name", "is missing");
+    const int min_release = number_argument(arguments, "release", 0, INT_MAX).value_or(0);
+    for (const FollowView& channel : channels.followed()) {
+        if (channel.channel != name) continue;
+        json status = channel_readiness(channel, min_release);
+        status.update({{"channel", name}, {"release", channel.current}});
+        if (channel.state == FollowState::kFetching) status["progress"] = channel.progress;
+        return status;
+    }
+    std::vector<TorrentView> found = torrents_named(engine, name);
+    if (found.empty()) return status_waiting("the daemon has no such torrent or channel yet");
+    if (min_release > 0) return status_failed(ExitCode::kUsage, "only a channel has releases");
+    if (!std::ranges::all_of(found, &TorrentView::displaced))
+        std::erase_if(found, [](const TorrentView& one) { return one.displaced; });
+    // Torrents with the same path are versions of one content, and the one that was added last replaces it.
+    const TorrentView& torrent = found.back();
+    const auto elsewhere = [&](const TorrentView& one) {
+        return content_path_of(one) != content_path_of(torrent);
+    };
+    if (std::ranges::any_of(found, elsewhere))
+        return status_failed(ExitCode::kUsage,
+                             fmt::format("matches {} torrents: pass the info-hash of one", found.size()));
+    json status = torrent_readiness(torrent);
+    status.update({{"name", torrent.name}, {"info_hash", torrent.hash}});
+    if (torrent.has_metadata && torrent.left > 0 && torrent.size_wanted > 0)
+        status["progress"] = 1 - static_cast<double>(torrent.left) / static_cast<double>(torrent.size_wanted);
+    return status;
+}
+
+}  // namespace shoal::daemon
