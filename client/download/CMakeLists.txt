@@ -5,6 +5,7 @@ add_library(shoal_download STATIC
   get_queue.cpp
   linger_rule.cpp
   lingering.cpp
+  progress_marker.cpp
   progress_sum.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download

@@ -19,6 +19,7 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr auto kReportEvery = 1s;
+constexpr auto kPollEvery = 150ms;  // for the lock of another process
 constexpr auto kSaveEvery = 5s;
 constexpr auto kStopPatience = 5s;  // for libtorrent to flush and answer
 constexpr auto kStalledAfter = 5s;  // before the progress says why nothing arrives
@@ -112,7 +113,7 @@ void Download::interrupt(TimePoint now) {
     if (phase_ == Phase::kDone) return finish();
     if (phase_ == Phase::kStopping || over()) return;
     stop_with(
-        Error(ExitCode::kInterrupted, source_.label, "interrupted", "the same command goes on from here"),
+        Error(ExitCode::kInterrupted, source_.label, "interrupted", "run the same command again to resume"),
         now);
 }
 
@@ -149,6 +150,11 @@ void Download::start_magnet(TimePoint now) {
             listener_.on_warning(unknown.what());  // others may be found
         }
     }
+    find_metadata(now);
+}
+
+void Download::find_metadata(TimePoint now) {
+    const Magnet magnet = parse_magnet(source_.magnet);
     if (const auto saved = content_.saved_manifest(magnet.info_hash())) {
         // Its hash was checked when an earlier run got it, and is again.
         try {
@@ -162,6 +168,7 @@ void Download::start_magnet(TimePoint now) {
             if (damaged.code() != ExitCode::kBadTorrent) throw;
         }
     }
+    if (!content_.try_lock()) return begin_waiting(now);
     TorrentSpec spec;
     spec.magnet = source_.magnet;
     spec.folder = content_.open();
@@ -177,8 +184,33 @@ void Download::start_content(std::string manifest_bytes, TimePoint now) {
         listener_.on_warning(remark);
     lingering_.has_trackers(!manifest.trackers.empty() || !options_.trackers.empty());
     listener_.on_metadata({manifest.name, manifest.info_hash(), chosen.bytes, chosen.pieces, chosen.files});
-    if (content_.is_in_place()) return use_what_is_in_place(now);
+    find_content(now);
+}
 
+void Download::begin_waiting(TimePoint now) {
+    last_poll_ = now;
+    if (std::exchange(phase_, Phase::kWaiting) == Phase::kWaiting) return;
+    listener_.on_waiting(fmt::format("waiting for another process that is downloading this torrent into {}",
+                                     options_.target.string()));
+}
+
+void Download::poll_while_waiting(TimePoint now) {
+    if (now - last_poll_ < kPollEvery) return;
+    if (content_.holder_made_progress()) health_.content_begins(now);
+    inherited_stall_ = health_.without_progress(now);
+    content_.manifest_bytes().empty() ? find_metadata(now) : find_content(now);
+    if (phase_ == Phase::kWaiting && options_.timeout && inherited_stall_ >= *options_.timeout)
+        throw Error(ExitCode::kNoPeer, source_.label,
+                    "timed out: the other process that is downloading this torrent makes no progress");
+}
+
+void Download::find_content(TimePoint now) {
+    const DownloadContent::Found found = content_.find();
+    if (found == DownloadContent::Found::kBusy) return begin_waiting(now);
+    if (found == DownloadContent::Found::kComplete) return use_what_is_in_place(now);
+
+    const manifest::Manifest& manifest = content_.manifest();
+    const FileSelection& chosen = content_.selection();
     TorrentSpec spec = content_.prepare();
     saved_pieces_ = static_cast<std::uint32_t>(std::count(spec.have.begin(), spec.have.end(), true));
     if (torrent_) {
@@ -232,6 +264,7 @@ void Download::handle(const Event& event, TimePoint now) {
 void Download::dispatch(const Event& event, TimePoint now) {
     if (const auto* const metadata = std::get_if<MetadataReceived>(&event)) {
         if (phase_ != Phase::kMetadata) return;
+        inherited_stall_ = {};
         manifest::parse_info(metadata->info, source_.label);  // throws on anything unsafe
         start_content(metadata->manifest, now);
     } else if (std::holds_alternative<MetadataRejected>(event)) {
@@ -275,7 +308,7 @@ void Download::on_flushed(TimePoint now) {
 void Download::on_piece_rejected(const PieceRejected& rejected) {
     if (phase_ != Phase::kDownloading || !content_.took_blocks_of(rejected.piece))
         return listener_.on_warning(health_.piece_rejected(rejected));
-    listener_.on_warning("the torrent's chunk index is wrong: whole pieces are fetched");
+    listener_.on_warning("the torrent's chunk index is wrong: downloading whole pieces instead");
     // With the torrent goes what the session holds against the peers that sent the piece's other blocks.
     leave_swarm();
     TorrentSpec spec = content_.prepare_without_blocks();
@@ -325,6 +358,7 @@ void Download::tick(TimePoint now) {
             finish();
             return;
         }
+        if (phase_ == Phase::kWaiting) return poll_while_waiting(now);
         if (!torrent_ || phase_ == Phase::kStopping) return;
         const bool stalled = health_.without_progress(now) >= kStalledAfter;
         for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take())
@@ -336,7 +370,7 @@ void Download::tick(TimePoint now) {
 
 void Download::look(TimePoint now) {
     // Not when it was told to: what was there already may have taken minutes to read.
-    if (std::exchange(begins_, false)) health_.content_begins(now);
+    if (std::exchange(begins_, false)) health_.content_begins(now - inherited_stall_);
     const bool done = phase_ == Phase::kDone;
     if (const auto warning = health_.trackers().warning(now)) listener_.on_warning(*warning);
     TorrentStatus status = swarm_.status(*torrent_);
@@ -349,6 +383,9 @@ void Download::look(TimePoint now) {
         listener_.on_progress(progress);
     }
     if (done) return look_as_seed(status, now);
+    if (std::exchange(reported_bytes_, status.downloaded) < status.downloaded ||
+        now - status.origins_at_work < kReportEvery)
+        content_.report_progress();
     const auto waited = health_.without_progress(now);
     // An origin sends older torrents first. Waiting behind those of the same command is no failure.
     if (options_.timeout && std::min(waited, now - status.origins_at_work) >= *options_.timeout)
@@ -377,15 +414,15 @@ void Download::time_out(const TorrentStatus& status) const {
     if (phase_ == Phase::kMetadata && metadata_rejected_) {
         const Magnet magnet = parse_magnet(source_.magnet);
         const bool both = !magnet.info_hash_v1.empty() && !magnet.info_hash_v2.empty();
-        throw Error(
-            ExitCode::kBadTorrent, source_.label,
-            both ? "its peers have nothing that matches both of its info-hashes: they seem to name two "
-                   "different torrents"
-                 : "its peers sent nothing that matches its info-hash",
-            "check the magnet link");
+        throw Error(ExitCode::kBadTorrent, source_.label,
+                    both ? "no peer sent metadata that matches both info-hashes, which probably belong to "
+                           "two different torrents"
+                         : "no peer sent metadata that matches the info-hash",
+                    "check the magnet link");
     }
-    const char* what_to_do =
-        status.peers_known == 0 ? "is somebody sharing it? --peer HOST:PORT names one" : "";
+    const char* what_to_do = status.peers_known == 0
+                                 ? "check that a seed is running, or pass its address with --peer HOST:PORT"
+                                 : "";
     throw Error(ExitCode::kNoPeer, source_.label, "timed out: " + why_stalled(status), what_to_do);
 }
 

@@ -25,6 +25,7 @@ class Swarm;
 /// LingerRule says. Driven by its owner: every event of the swarm goes to handle(), and tick() is called a
 /// few times a second.
 ///
+///     Waiting      another process downloads the same torrent into the same directory
 ///     Metadata     a magnet link's manifest comes from peers
 ///     Downloading  content grows in the hidden folder, and is saved every few seconds
 ///     Flushing     every piece is verified, some are on their way to the disk
@@ -32,7 +33,7 @@ class Swarm;
 ///     Stopping     what can be resumed is saved
 ///     Over
 ///
-///     (Metadata ->) Downloading -> Flushing -> Done -> Over
+///     (Waiting ->) (Metadata ->) Downloading -> Flushing -> Done -> Over
 ///
 /// An error leads from each of them to Over: from Downloading and Flushing by way of Stopping.
 ///
@@ -62,7 +63,7 @@ class Download {
     [[nodiscard]] std::optional<TorrentStatus> status(TimePoint now);
 
   private:
-    enum class Phase { kIdle, kMetadata, kDownloading, kFlushing, kDone, kStopping, kOver };
+    enum class Phase { kIdle, kWaiting, kMetadata, kDownloading, kFlushing, kDone, kStopping, kOver };
 
     [[nodiscard]] bool growing() const { return phase_ == Phase::kDownloading || phase_ == Phase::kFlushing; }
     void guarded(TimePoint now, const std::function<void()>& step);
@@ -72,7 +73,11 @@ class Download {
     void leave_swarm();
 
     void start_magnet(TimePoint now);
+    void find_metadata(TimePoint now);
     void start_content(std::string manifest_bytes, TimePoint now);
+    void find_content(TimePoint now);
+    void begin_waiting(TimePoint now);
+    void poll_while_waiting(TimePoint now);
     void use_what_is_in_place(TimePoint now);
     /// @param spec  what the content lacks in it is added
     void add_to_swarm(TorrentSpec spec);
@@ -107,6 +112,10 @@ class Download {
     TimePoint stop_deadline_{};
     TimePoint last_report_{};
     TimePoint last_save_{};
+    TimePoint last_poll_{};
+    /// How long the process that this one took over from had made no progress. It counts towards the timeout.
+    TimePoint::duration inherited_stall_{};
+    std::uint64_t reported_bytes_ = 0;  ///< downloaded when waiting processes last learned of progress
     std::uint32_t saved_pieces_ = 0;
     bool retried_ = false;
     bool metadata_rejected_ = false;

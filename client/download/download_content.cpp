@@ -44,9 +44,26 @@ DownloadContent::DownloadContent(std::string label, const DownloadOptions& optio
                                  DownloadListener& listener)
     : label_(std::move(label)), options_(options), listener_(listener), older_(options.reuse) {}
 
-std::optional<std::string> DownloadContent::saved_manifest(const std::string& info_hash) {
+void DownloadContent::name_staging(const std::string& info_hash) {
+    if (staging_) return;
     staging_.emplace(options_.target, info_hash);
-    return staging_->load_manifest();
+    marker_.emplace(staging_->folder() / "progress");
+}
+
+std::optional<std::string> DownloadContent::saved_manifest(const std::string& info_hash) {
+    name_staging(info_hash);
+    try {
+        return staging_->load_manifest();
+    } catch (const Error& error) {
+        if (error.error_number() != ENOENT) throw;
+        return std::nullopt;  // another process has just removed the staging directory
+    }
+}
+
+bool DownloadContent::try_lock() {
+    locked_ = staging_->try_lock();
+    contended_ = contended_ || !locked_;
+    return locked_;
 }
 
 fs::path DownloadContent::open() {
@@ -57,7 +74,7 @@ fs::path DownloadContent::open() {
 void DownloadContent::know(std::string manifest_bytes, const std::vector<Magnet::FileRange>& places) {
     manifest_ = manifest::parse_manifest(manifest_bytes, label_);
     manifest_bytes_ = std::move(manifest_bytes);
-    if (!staging_) staging_.emplace(options_.target, manifest_.info_hash());
+    name_staging(manifest_.info_hash());
     selection_ =
         options_.files.empty() ? select_places(manifest_, places) : select_files(manifest_, options_.files);
     asked_bytes_ = selection_.bytes;
@@ -69,19 +86,54 @@ fs::path DownloadContent::place() const {
 
 manifest::CreateProgressFunction DownloadContent::checking() const {
     return [this](const manifest::CreateProgress& p) {
+        if (locked_) marker_->touch_if_due();
         return listener_.on_checking(p.bytes_done, p.bytes_total);
     };
 }
 
-bool DownloadContent::is_in_place() {
+DownloadContent::Found DownloadContent::find() {
+    // Content that is only to be read needs no lock, so any number of processes verify it in parallel.
+    if (!options_.force && selection_.all && is_there(place()) && !is_there(staging_->folder()))
+        return has_all_in_place() ? Found::kComplete : Found::kMissing;
+    bool busy = false;
+    try {
+        busy = !try_lock();
+    } catch (const Error&) {
+        // A read-only directory may have the content already. Otherwise prepare() throws this again.
+        if (!is_there(place())) throw;
+    }
+    if (busy) return was_delivered_by_holder() ? Found::kComplete : Found::kBusy;
     const bool was_delivered = staging_->finish_delivery(manifest_.name) == StagingFolder::Delivery::kOver;
-    if (!is_there(place())) return false;
-    const bool some = !selection_.all && is_folder(place());
-    if (!(some ? has_files_in_place() : has_all_in_place())) return false;
+    if (!is_in_place()) return Found::kMissing;
     // What is hidden may be of a run that wanted more files, and can go on. Otherwise that was killed after
     // its delivery, and left what was replaced.
-    leftover_ = !some || was_delivered;
-    return true;
+    leftover_ = !wants_some_files() || was_delivered;
+    return Found::kComplete;
+}
+
+bool DownloadContent::was_delivered_by_holder() {
+    std::error_code missing;
+    if (!fs::equivalent(staging_->session_folder() / manifest_.name, place(), missing)) {
+        polls_since_delivery_ = 0;
+        return false;
+    }
+    // The note that saves the hashing follows the delivery by a moment, if the file system can store it. The
+    // content is compared only once: if it is not what this process wants, that needs the lock.
+    constexpr int kPollsForNote = 5;
+    if (polls_since_delivery_ >= kPollsForNote) return false;
+    if (++polls_since_delivery_ < kPollsForNote && selection_.all && !is_noted_verified(manifest_, place()))
+        return false;
+    polls_since_delivery_ = kPollsForNote;
+    return is_in_place();
+}
+
+bool DownloadContent::wants_some_files() const {
+    return !selection_.all && is_folder(place());
+}
+
+bool DownloadContent::is_in_place() {
+    if (!is_there(place())) return false;
+    return wants_some_files() ? has_files_in_place() : has_all_in_place();
 }
 
 std::string DownloadContent::difference_in_place(const manifest::Manifest& wanted,
@@ -97,7 +149,7 @@ std::string DownloadContent::difference_in_place(const manifest::Manifest& wante
 
 bool DownloadContent::has_all_in_place() {
     const manifest::Match match = options_.force ? manifest::Match::kExact : manifest::Match::kTree;
-    const bool noted = options_.believe_verified && is_noted_verified(manifest_, place());
+    const bool noted = (options_.believe_verified || contended_) && is_noted_verified(manifest_, place());
     const std::string tree = tree_difference(manifest_, place(), match);
     const std::string differs =
         noted || !tree.empty() ? tree : difference_in_place(manifest_, manifest::Match::kBytes);
@@ -106,7 +158,7 @@ bool DownloadContent::has_all_in_place() {
             options_.force ? std::vector<std::string>() : manifest::extra_paths(manifest_, place());
         if (!extra.empty())
             listener_.on_warning(
-                fmt::format("{} contains {} that the torrent does not list, first {}: --force deletes them",
+                fmt::format("{} contains {} that the torrent does not list, such as {}: --force deletes them",
                             place().string(), count_of(extra.size(), "file"), printable(extra.front())));
         return true;
     }
@@ -139,8 +191,8 @@ void DownloadContent::refuse_other_content(const std::string& differs) const {
     require_no_mount(place(), selection_.all && options_.force);
     if (options_.force) return;
     throw Error(ExitCode::kMismatch, place().string(),
-                fmt::format("is there already, with other content ({})", differs),
-                "--force replaces it, -o chooses another folder");
+                fmt::format("already exists with different content ({})", differs),
+                "replace it with --force, or choose another directory with -o");
 }
 
 TorrentSpec DownloadContent::prepare() {
@@ -175,7 +227,7 @@ void DownloadContent::require_space() const {
     const bool others = needed <= free->bytes() && options_.promised_space;
     const std::uint64_t promised = others ? options_.promised_space(free->bytes() - needed) : 0;
     if (const auto shortage = free->shortage(manifest_.name, needed, promised,
-                                             "free some space, or choose another folder with -o"))
+                                             "free some space, or choose another directory with -o"))
         throw Error(*shortage);
 }
 
@@ -275,8 +327,8 @@ void DownloadContent::require_unchanged(const std::string& seen) {
                                            manifest::Match::kBytes, checking());
     if (!differs.empty())
         throw Error(ExitCode::kMismatch, place().string(),
-                    fmt::format("was changed while it was served: {}, {}", seen, differs),
-                    "make a torrent of what it is now, or put the old content back");
+                    fmt::format("changed while it was being seeded: {}, {}", seen, differs),
+                    "create a new torrent, or restore the original content");
     watch();
 }
 
@@ -290,6 +342,7 @@ void DownloadContent::close() {
         staging_->remove_if_unused();
     }
     staging_.reset();
+    locked_ = false;
 }
 
 }  // namespace shoal::client

@@ -12,6 +12,7 @@
 #include "client/content/resume_record.hpp"
 #include "client/content/staging_folder.hpp"
 #include "client/download/download_types.hpp"
+#include "client/download/progress_marker.hpp"
 #include "client/swarm/events.hpp"
 #include "client/swarm/torrent_spec.hpp"
 #include "manifest/manifest.hpp"
@@ -29,6 +30,8 @@ class DownloadContent {
 
     /// Of a magnet link: the manifest that an earlier run got from peers. Whoever uses it checks it again.
     std::optional<std::string> saved_manifest(const std::string& info_hash);
+    /// Returns false if another process is downloading the same torrent into the same directory.
+    bool try_lock();
     /// Makes the hidden folder. @return the folder to give to the session
     std::filesystem::path open();
 
@@ -43,9 +46,17 @@ class DownloadContent {
     /// Where it is in the end.
     [[nodiscard]] std::filesystem::path place() const;
 
-    /// Is all that was asked for at its place, and right? Throws where other content has the name, unless it
-    /// is to be replaced.
-    bool is_in_place();
+    enum class Found {
+        kComplete,  ///< all that was asked for is at its place, and is right
+        kMissing,   ///< this process is to download it
+        kBusy,      ///< another process is working on it: call again later
+    };
+    /// Throws where other content has the name, unless it is to be replaced.
+    Found find();
+    /// The holder of the lock reports its progress to the processes that wait for it.
+    void report_progress() const { marker_->touch(); }
+    /// Returns whether the holder of the lock has made progress since the previous call.
+    bool holder_made_progress() { return marker_->was_touched(); }
     /// Takes over what an earlier run has left, or what an older version has.
     /// @return where to go on, without its manifest
     TorrentSpec prepare();
@@ -71,6 +82,12 @@ class DownloadContent {
     void close();
 
   private:
+    void name_staging(const std::string& info_hash);
+    /// While another process holds the lock. It keeps the lock for as long as it seeds.
+    bool was_delivered_by_holder();
+    /// Is all that was asked for at its place, and right? Throws as find().
+    bool is_in_place();
+    [[nodiscard]] bool wants_some_files() const;
     bool has_all_in_place();
     /// Files of an earlier download into the same folder: what is there and right need not come again.
     bool has_files_in_place();
@@ -89,6 +106,10 @@ class DownloadContent {
     DownloadListener& listener_;
     std::filesystem::path older_;  ///< the version to start from; empty: none
     std::optional<StagingFolder> staging_;
+    std::optional<ProgressMarker> marker_;
+    bool locked_ = false;
+    bool contended_ = false;        ///< another process had the lock
+    int polls_since_delivery_ = 0;  ///< by that process
     std::string manifest_bytes_;
     manifest::Manifest manifest_;
     FileSelection selection_;

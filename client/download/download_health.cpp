@@ -12,7 +12,7 @@ using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
 std::string DownloadHealth::piece_rejected(const PieceRejected& rejected) {
-    if (rejected.senders.empty()) return fmt::format("piece {} arrived damaged", rejected.piece);
+    if (rejected.senders.empty()) return fmt::format("piece {} failed its hash check", rejected.piece);
     std::string from;
     std::string again;
     for (const PieceRejected::Sender& sender : rejected.senders) {
@@ -23,12 +23,12 @@ std::string DownloadHealth::piece_rejected(const PieceRejected& rejected) {
         from += (from.empty() ? "" : ", ") + name;
     }
     if (again.empty()) {
-        damage_ = fmt::format("{} sent piece {} damaged", from, rejected.piece);
-        return fmt::format("piece {} arrived damaged from {}", rejected.piece, from);
+        damage_ = fmt::format("{} sent corrupt data for piece {}", from, rejected.piece);
+        return fmt::format("piece {} from {} failed its hash check", rejected.piece, from);
     }
-    damage_ = fmt::format("{} sent piece {} damaged again and again: its content has changed", again,
+    damage_ = fmt::format("{} repeatedly sent corrupt data for piece {}: its content has changed", again,
                           rejected.piece);
-    return damage_ + ", so nothing more is taken from it";
+    return damage_ + ", so the peer is banned";
 }
 
 void DownloadHealth::look(const TorrentStatus& status, TimePoint now) {
@@ -60,7 +60,7 @@ DownloadProgress DownloadHealth::measure(const TorrentStatus& status, bool done,
 
 std::string DownloadHealth::why_nothing_arrives(const TorrentStatus& status) const {
     const auto reason = slow_reason(facts(status));
-    return reason ? reason->why : "nothing arrives";
+    return reason ? reason->why : "no data is arriving";
 }
 
 SlowFacts DownloadHealth::facts(const TorrentStatus& status) const {

@@ -75,6 +75,8 @@ class DownloadListener {
     /// Once a second.
     virtual void on_progress(const DownloadProgress& progress) = 0;
     virtual void on_warning(const std::string& message) = 0;
+    /// Once, if another process is downloading the same torrent into the same directory.
+    virtual void on_waiting(const std::string& message) { on_warning(message); }
     /// A web seed that was asked for nothing yet, or was good until now. Told once for each reason.
     virtual void on_web_seed_failed(const std::string& url, const webseed::Finding& finding) = 0;
     virtual void on_done(const DownloadResult& result) = 0;

@@ -46,7 +46,8 @@ class Get : public DownloadListener {
         if (const auto code = hook_->exit_code()) {
             hook_.reset();
             if (*code != 0) {
-                fail(Error(ExitCode::kFailed, "--on-done", fmt::format("the command ended with {}", *code)));
+                fail(Error(ExitCode::kFailed, "--on-done",
+                           fmt::format("the command exited with code {}", *code)));
             }
         }
     }
@@ -80,6 +81,7 @@ class Get : public DownloadListener {
         report_.progress(content_, progress);
     }
     void on_warning(const std::string& message) override { report_.warning(content_, message); }
+    void on_waiting(const std::string& message) override { report_.waiting(content_, message); }
     void on_web_seed_failed(const std::string& url, const webseed::Finding& finding) override {
         report_.web_seed_failed(content_, url, finding);
     }
@@ -171,7 +173,7 @@ class GetQueue {
         if (next_ < torrents_.size() && stop_.requested()) {
             next_ = torrents_.size();
             errors_.push_back(
-                Error(ExitCode::kInterrupted, "get", "interrupted", "the same command goes on from here"));
+                Error(ExitCode::kInterrupted, "get", "interrupted", "run the same command again to resume"));
         }
     }
     void drive(const std::vector<Event>& events) {
@@ -195,7 +197,7 @@ class GetQueue {
                                        ? *std::exchange(options_.first, std::nullopt)
                                        : load_source(torrent, [this] { return stop_.requested(); });
             if (torrents_.size() > 1 && is_begun(torrent, source))
-                return report_.warning(content, "is named twice");
+                return report_.warning(content, "was specified more than once");
             auto get = std::make_unique<Get>(options_, report_, stop_);
             get->begin(swarm_, std::move(source), options_.download);
             gets_.push_back(std::move(get));
@@ -213,8 +215,8 @@ class GetQueue {
         const auto [first, is_new] = by_name_.emplace(manifest.name, torrent);
         if (is_new) return false;
         throw Error(ExitCode::kMismatch, torrent,
-                    fmt::format("its content is called {}, as that of {} is", manifest.name, first->second),
-                    "get it alone, with -o another folder");
+                    fmt::format("has the same content name, {}, as {}", manifest.name, first->second),
+                    "download it separately, into another directory with -o");
     }
     /// As DownloadOptions has it.
     [[nodiscard]] std::uint64_t promised_space(std::uint64_t spare) const {

@@ -30,6 +30,10 @@ class GetListener {
     virtual void left(const ContentFacts& content) = 0;
     virtual void done(const ContentFacts& content, const DownloadResult& result) = 0;
     virtual void warning(const ContentFacts& content, const std::string& message) = 0;
+    /// Another process is downloading the same torrent into the same directory.
+    virtual void waiting(const ContentFacts& content, const std::string& message) {
+        warning(content, message);
+    }
     /// A web seed does not give what the torrent says that it has.
     virtual void web_seed_failed(const ContentFacts& content, const std::string& url,
                                  const webseed::Finding& finding) = 0;

@@ -65,11 +65,11 @@ std::string peer_count(int peers) {
 std::string progress_text(const ContentFacts& content, const DownloadProgress& p) {
     const TorrentStatus& s = p.status;
     if (p.done) {
-        return fmt::format("{}: seeding  {}, of which {} still need it  up {}, {} sent", content.name,
+        return fmt::format("{}: seeding  {}, {} incomplete  up {}, {} sent", content.name,
                            peer_count(s.peers), s.leechers, format_rate(p.rate_up), format_size(s.uploaded));
     }
     if (s.state == TorrentStatus::State::kMetadata) {
-        return fmt::format("asking for the metadata  {}{}", peer_count(s.peers),
+        return fmt::format("fetching metadata  {}{}", peer_count(s.peers),
                            p.stalled.empty() ? "" : "  " + p.stalled);
     }
     const double share = percent(s.bytes_have, s.bytes);
@@ -138,14 +138,14 @@ void Report::checking(const ContentFacts& content, std::uint64_t bytes_done, std
         return print(event("checking", content, {{"bytes_done", bytes_done}, {"bytes", bytes_total}}));
     }
     const double share = percent(bytes_done, bytes_total);
-    line_.draw(fmt::format("{} {:3.0f}%  checking what is there  {}", progress_bar(share / 100, kBarWidth),
-                           share, content.name));
+    line_.draw(
+        fmt::format("{} {:3.0f}%  hashing  {}", progress_bar(share / 100, kBarWidth), share, content.name));
 }
 
 void Report::resumed(const ContentFacts& content, std::uint32_t pieces_have) {
     if (json_)
         return print(event("resumed", content, {{"pieces_done", pieces_have}, {"pieces", content.pieces}}));
-    tell(fmt::format("{}: {} of {} pieces are there already", printable(content.name), pieces_have,
+    tell(fmt::format("{}: resuming with {} of {} pieces", printable(content.name), pieces_have,
                      content.pieces));
 }
 
@@ -205,6 +205,11 @@ void Report::warning(const ContentFacts& content, const std::string& message) {
     print_error(printable(of + message, kMost));
 }
 
+void Report::waiting(const ContentFacts& content, const std::string& message) {
+    if (json_) return print(event("waiting", content, {{"message", message}}));
+    if (!quiet_) warning(content, message);
+}
+
 void Report::web_seed_failed(const ContentFacts& content, const std::string& url,
                              const webseed::Finding& finding) {
     if (json_)
@@ -237,15 +242,14 @@ void Report::shared_one(const ContentFacts& content, const std::filesystem::path
 
 void Report::shared_folder(const std::filesystem::path& torrents, std::size_t count) {
     torrents_ = count;
-    tell(fmt::format(
-        "{} in {}: on every machine that needs them, 'shoal get' or 'shoal add' takes a copy of it",
-        count_of(count, "torrent"), printable(torrents.string())));
+    tell(fmt::format("{} in {}: copy this directory to each host, and pass it to 'shoal get' or 'shoal add'",
+                     count_of(count, "torrent"), printable(torrents.string())));
 }
 
 void Report::shared(const ContentFacts& content, const std::filesystem::path& torrent,
                     const std::string& magnet) {
     shared_one(content, torrent, magnet);
-    tell(fmt::format("torrent:  {}\nmagnet:   {}\non every machine that needs it:\n  shoal get '{}'",
+    tell(fmt::format("torrent:  {}\nmagnet:   {}\nto download it, run on each host:\n  shoal get '{}'",
                      torrent.string(), magnet, magnet));
 }
 
@@ -265,12 +269,12 @@ void Report::published(const ContentFacts& content, const Published& result) {
         return print(object);
     }
     tell(fmt::format("{}published: {} release {}{}", is_new ? "" : "already ", result.channel, result.release,
-                     switched ? ", staged until now: all switch to it" : ""));
+                     switched ? "; it was staged, and all hosts now switch to it" : ""));
     if (result.to_fetch)
-        tell(fmt::format("{} of {} are new to machines with the release before",
-                         format_size(*result.to_fetch), format_size(result.bytes)));
+        tell(fmt::format("{} of {} changed since the previous release", format_size(*result.to_fetch),
+                         format_size(result.bytes)));
     if (!result.sequence)
-        tell(fmt::format("it waits for 'shoal rollout {} {}', with a key that may", result.channel,
+        tell(fmt::format("to deploy it, run 'shoal rollout {} {}' with a head key", result.channel,
                          result.release));
 }
 

@@ -47,6 +47,7 @@ class Report final : public GetListener {
     void left(const ContentFacts& content) override { sum_.left(content.info_hash); }
     void done(const ContentFacts& content, const DownloadResult& result) override;
     void warning(const ContentFacts& content, const std::string& message) override;
+    void waiting(const ContentFacts& content, const std::string& message) override;
     void web_seed_failed(const ContentFacts& content, const std::string& url,
                          const webseed::Finding& finding) override;
     void failed(const ContentFacts& content, const Error& error) override;

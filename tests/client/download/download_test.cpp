@@ -371,7 +371,7 @@ TEST_F(DownloadSteps, ServeNothingThatWasChangedMeanwhile) {
     write(target_ / "show/a", 'x');
     wait(1s);
     EXPECT_EQ(failure(), ExitCode::kMismatch);
-    EXPECT_THAT(download_->error()->what(), HasSubstr("changed while it was served"));
+    EXPECT_THAT(download_->error()->what(), HasSubstr("changed while it was being seeded"));
 }
 
 TEST_F(DownloadSteps, GoOnServingWhatOnlyLooksChanged) {
@@ -382,6 +382,93 @@ TEST_F(DownloadSteps, GoOnServingWhatOnlyLooksChanged) {
     wait(1s);
     EXPECT_FALSE(download_->over());
     EXPECT_FALSE(torrent().paused);
+}
+
+/// A second process downloads into the same directory. start() and wait() drive that one.
+class SecondDownload : public DownloadSteps {
+  protected:
+    void start_both() {
+        start();
+        first_swarm_ = std::move(swarm_);
+        first_ = std::move(download_);
+        start();
+    }
+    void finish_first() {
+        const auto& [first_id, entry] = *first_swarm_->torrents.begin();
+        write(entry.spec.folder / "show/a", 'a');
+        write(entry.spec.folder / "show/b", 'b');
+        first_->handle(Finished{first_id}, now_);
+        first_->handle(Flushed{first_id}, now_);
+        result_.reset();
+    }
+
+    std::unique_ptr<FakeSwarm> first_swarm_;
+    std::unique_ptr<Download> first_;
+};
+
+TEST_F(SecondDownload, WaitsForTheDeliveryAndNotForTheSeeding) {
+    options_.goals.ratio = 100;
+    start_both();
+    wait(1s);
+    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("waiting for another process")));
+    EXPECT_THAT(swarm_->calls, IsEmpty());
+    finish_first();
+    for (int polls = 0; polls < 5 && !result_; ++polls) wait(1s);
+    ASSERT_TRUE(result_);
+    EXPECT_TRUE(result_->already_complete);
+    EXPECT_FALSE(first_->over());
+}
+
+TEST_F(SecondDownload, TimesOutOnlyWhileTheFirstMakesNoProgress) {
+    options_.timeout = 30s;
+    start_both();
+    wait(20s);
+    TorrentStatus& status = first_swarm_->torrents.begin()->second.status;
+    status.downloaded = status.bytes_have = kPiece;
+    first_->tick(now_);
+    wait(1s);
+    wait(29s);
+    EXPECT_FALSE(download_->over());
+    wait(1s);
+    EXPECT_EQ(failure(), ExitCode::kNoPeer);
+    finish_first();
+    expect_delivered();
+}
+
+TEST_F(SecondDownload, TakesOverThePiecesOfAKilledOne) {
+    start_both();
+    write(first_swarm_->torrents.begin()->second.spec.folder / "show/a", 'a');
+    first_.reset();
+    wait(1s);
+    EXPECT_THAT(torrent().spec.have, ElementsAre(true, false));
+    finish();
+    expect_delivered();
+}
+
+TEST_F(SecondDownload, DoesNotRestartTheTimeoutWhenItTakesOver) {
+    options_.timeout = 30s;
+    start_both();
+    wait(20s);
+    first_.reset();
+    wait(1s);
+    wait(1s);
+    wait(10s);
+    wait(5s);  // for the session, which does not answer
+    EXPECT_EQ(failure(), ExitCode::kNoPeer);
+}
+
+TEST_F(SecondDownload, DownloadsOtherFilesAfterTheFirst) {
+    options_.files = {"a"};
+    start_both();
+    options_.files = {"b"};
+    start();
+    finish_first();
+    wait(1s);
+    EXPECT_FALSE(result_);
+    first_->interrupt(now_);
+    wait(1s);
+    finish();
+    expect_delivered();
 }
 
 }  // namespace

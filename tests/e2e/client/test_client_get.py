@@ -290,13 +290,6 @@ class WhatIsAtTheTarget(ClientTest):
         self.assert_failed(self.get(self.torrent, self.target), 6, "model.bin")
         self.assertEqual(os.readlink(self.target / "model.bin"), "/nonexistent/elsewhere")
 
-    def test_two_gets_into_one_folder_do_not_meet(self):
-        first = self.start(*self.get_args(self.torrent, self.target))
-        first.wait_for('"event":"metadata"')
-        while not self.hidden(self.target) or not any(self.target.glob(".shoal-*/at")):
-            self.assertIsNone(first.process.poll(), first.output())
-        self.assert_failed(self.get(self.torrent, self.target), 5, "another shoal")
-
     def test_a_target_that_cannot_be_made(self):
         (self.folder / "file").write_bytes(b"")
         self.assert_failed(self.get(self.torrent, self.folder / "file" / "below"), 5, "file")
