@@ -52,7 +52,7 @@ void run_add(const AddCommand& options) {
             if (!one.refused.empty())
                 fail(Error(ExitCode::kFailed, host_prefix(host) + one.refused, ""), single && host.empty());
             else if (!options.json)
-                fmt::print("{}{} {} {}\n", host_prefix(host), one.duplicate ? "was there already" : "added",
+                fmt::print("{}{} {} {}\n", host_prefix(host), one.duplicate ? "already present" : "added",
                            one.id, printable(one.name));
         }
     }

@@ -59,14 +59,14 @@ void run_limit(const LimitOptions& options) {
     if (!options.torrents.empty())
         return act_on_torrents(options, torrent_limits(options.limits, options.priority));
     if (options.priority)
-        throw Error(ExitCode::kUsage, "--priority", "which torrent?",
-                    "name it, its label, or 'all' for each that there is");
+        throw Error(ExitCode::kUsage, "--priority", "no torrent was specified",
+                    "pass a torrent's name or label, or 'all'");
     const nlohmann::json arguments = session_limits(options.limits);
     const auto replies =
         ask_daemons(options.rpc, [&](remote::Rpc& client) { return client.call("session-set", arguments); });
     if (options.json) print_json(arguments);
     for (const auto& [host, answer] : replies.answers)
-        if (!options.json) fmt::print("{}limits of the whole daemon changed\n", host_prefix(host));
+        if (!options.json) fmt::print("{}changed the daemon's rate limits\n", host_prefix(host));
     finish(replies);
 }
 

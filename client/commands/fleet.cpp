@@ -29,17 +29,17 @@ void refuse_strangers(const CLI::App& command, const FleetOptions& options) {
         if (option->count() == 0 || !option->get_group().starts_with(kActionGroup)) continue;
         const std::string owner = option->get_group().substr(kActionGroup.size());
         if (owner != options.action)
-            throw Error(
-                ExitCode::kUsage, option->get_name(),
-                fmt::format("is for 'shoal fleet {}', not for 'shoal fleet {}'", owner, options.action),
-                "leave it out");
+            throw Error(ExitCode::kUsage, option->get_name(),
+                        fmt::format("is an option of 'shoal fleet {}', not of 'shoal fleet {}'", owner,
+                                    options.action),
+                        "remove the option");
     }
     const bool needs = options.action == "add" || options.action == "remove" || options.action == "verify";
     if (needs && options.torrents.empty() && options.list.from_list.empty())
-        throw Error(ExitCode::kUsage, "fleet " + options.action, "which torrent?",
+        throw Error(ExitCode::kUsage, "fleet " + options.action, "no torrent was specified",
                     options.action == "add"
-                        ? "name a .torrent file, a folder of them, a URL or a magnet link"
-                        : "its name, info-hash, the hash's beginning, or a label; or 'all'");
+                        ? "pass a .torrent file, a directory of them, a URL or a magnet link"
+                        : "pass a name, label, info-hash or hash prefix, or 'all'");
 }
 
 remote::FleetReplies run_fleet_action(const FleetOptions& options) {

@@ -22,7 +22,8 @@ void run_get(const GetOptions& options) {
     std::vector<Error> errors;
     const auto download = [&](Job& job) {
         if (!queue.download.reuse.empty() && torrents > 1)
-            throw Error(ExitCode::kUsage, "--reuse", "is for one torrent", "call get once for each");
+            throw Error(ExitCode::kUsage, "--reuse", "works with only one torrent",
+                        "run 'shoal get' separately for each torrent");
         // One alone is judged before anything begins.
         if (torrents == 1)
             queue.first = load_source(queue.torrents.front(), [&job] { return job.stop.requested(); });

@@ -40,7 +40,7 @@ void run_list(const ListOptions& options) {
         if (rows.size() < found)
             fmt::print("{} to {} of {}\n", options.first, options.first + rows.size() - 1, found);
     } else {
-        fmt::print("{}\n", cut ? "no such torrents" : "no torrents; 'shoal add' brings one");
+        fmt::print("{}\n", cut ? "no matching torrents" : "no torrents; add one with 'shoal add'");
     }
     finish(replies);
 }
@@ -106,7 +106,9 @@ void setup_list(CLI::App& app) {
         ->check(CLI::PositiveNumber);
     add_value(command, "--from", options.first, "N", "Start at this row, counted from 1")
         ->check(CLI::PositiveNumber);
-    command.add_flag("--for-completion", options.for_completion, "Numbers and names")
+    command
+        .add_flag("--for-completion", options.for_completion,
+                  "Print only IDs and names, for shell completion")
         ->configurable(false)
         ->group("");  // for shells, not for people
     add_rpc_options(command, options.rpc, options.json);

@@ -90,7 +90,7 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
                 if (q.path == "/healthz") return answer_health(a);
                 if (q.path == "/metrics") return answer_metrics(q, a);
                 a.status = 404;
-                a.body = "404: there are /metrics and /healthz\n";
+                a.body = "404: not found; the available paths are /metrics and /healthz\n";
             }));
     }
 }
@@ -152,7 +152,7 @@ void ControlServer::answer(const http::Request& request, http::Response& respons
     if (verdict.status != 200) return refuse(verdict, rules, false, response);
     if (request.path == "/metrics") return answer_metrics(request, response);
     response.status = 404;
-    response.body = "404: there are /transmission/rpc, /metrics and /healthz\n";
+    response.body = "404: not found; the available paths are /transmission/rpc, /metrics and /healthz\n";
 }
 
 void ControlServer::answer_rpc(const http::Request& request, http::Response& response) {
@@ -173,7 +173,7 @@ void ControlServer::answer_metrics(const http::Request& request, http::Response&
     if (request.method != "GET") {
         response.status = 405;
         response.headers.emplace_back("Allow", "GET");
-        response.body = "405: only GET\n";
+        response.body = "405: only GET is allowed\n";
     } else if (loop_.run([&] { response.body = metrics_(); })) {
         response.content_type = "text/plain; version=0.0.4; charset=utf-8";
     } else {
@@ -184,7 +184,7 @@ void ControlServer::answer_metrics(const http::Request& request, http::Response&
 
 void ControlServer::answer_health(http::Response& response) {
     const std::chrono::steady_clock::time_point beat{std::chrono::steady_clock::duration(beat_.load())};
-    std::string trouble = "the daemon does not answer";
+    std::string trouble = "the daemon is not responding";
     if (std::chrono::steady_clock::now() - beat <= kSilence) {
         const Lock lock(mutex_);
         trouble = trouble_;

@@ -194,7 +194,7 @@ class Daemon::Parts {
             watch_complained_ = false;
         } catch (const Error& error) {
             if (!std::exchange(watch_complained_, true))
-                log::error("cannot read the watch folder", {{"why", error.what()}});
+                log::error("cannot read the watch directory", {{"why", error.what()}});
         }
     }
 
@@ -204,7 +204,7 @@ class Daemon::Parts {
             if (!result.refused.empty())
                 log::warning("watched file refused", {{"file", result.name}, {"why", result.refused}});
             if (!result.not_moved.empty())
-                log::error("watched file cannot be moved away",
+                log::error("cannot move a processed file out of the watch directory",
                            {{"file", result.name}, {"why", result.not_moved}});
         }
     }
@@ -249,7 +249,7 @@ class Daemon::Parts {
             options_.hook_time_limit = fresh.hook_time_limit;
             log::info("configuration reloaded");
         } catch (const std::exception& error) {
-            log::error("configuration kept as it was", {{"why", error.what()}});
+            log::error("reload failed; keeping the previous configuration", {{"why", error.what()}});
         }
         notifier_.send("READY=1");
     }
@@ -317,8 +317,8 @@ class Daemon::Parts {
         engine_.flush_state();  // before the file is put away
         // Killed between that and putting the file away, we meet it again.
         if (added.duplicate && !added.same_file)
-            throw Error(ExitCode::kFailed, name, "the daemon has this torrent already",
-                        "its id is " + std::to_string(added.number));
+            throw Error(ExitCode::kFailed, name, "the daemon already has this torrent",
+                        "its ID is " + std::to_string(added.number));
     };
 };
 

@@ -72,29 +72,29 @@ std::string joined(const std::vector<std::string>& labels) {
 }
 
 void write_torrents(const Engine& engine, const std::vector<TorrentView>& shown, Page& page) {
-    page.metric("shoal_torrent_info", "gauge",
-                "Always 1; name and labels of a torrent. Several labels have commas between them.");
+    page.metric("shoal_torrent_info", "gauge", "Always 1; a torrent's name and its comma-separated labels.");
     for (const TorrentView& view : shown)
         page.sample({{"info_hash", view.hash}, {"name", view.name}, {"labels", joined(view.settings.labels)}},
                     1);
-    page.metric("shoal_torrent_state", "gauge", "Always 1; what a torrent does.");
+    page.metric("shoal_torrent_state", "gauge", "Always 1; a torrent's state.");
     for (const TorrentView& view : shown)
         page.sample({{"info_hash", view.hash}, {"state", state_name(view.state)}}, 1);
-    page.metric("shoal_torrent_trouble", "gauge", "Always 1; why a torrent is in trouble.");
+    page.metric("shoal_torrent_trouble", "gauge", "Always 1; the cause of a torrent's error.");
     for (const TorrentView& view : shown) {
         if (view.trouble_reason != TroubleReason::kNone)
             page.sample({{"info_hash", view.hash}, {"reason", name_of(view.trouble_reason)}}, 1);
     }
     page.metric("shoal_torrent_progress_ratio", "gauge",
-                "Share of what is wanted of a torrent that is here.");
+                "Fraction of a torrent's selected content that has been downloaded.");
     for (const TorrentView& view : shown) page.ratio({{"info_hash", view.hash}}, progress(view));
     page.metric("shoal_torrent_download_bytes_per_second", "gauge",
-                "Content of a torrent received a second now.");
+                "Current download rate of a torrent, in bytes per second.");
     for (const TorrentView& view : shown) page.sample({{"info_hash", view.hash}}, view.rate_down);
-    page.metric("shoal_torrent_upload_bytes_per_second", "gauge", "Content of a torrent sent a second now.");
+    page.metric("shoal_torrent_upload_bytes_per_second", "gauge",
+                "Current upload rate of a torrent, in bytes per second.");
     for (const TorrentView& view : shown) page.sample({{"info_hash", view.hash}}, view.rate_up);
     page.metric("shoal_torrent_slow", "gauge",
-                "Always 1; what sets the pace of a download, as in shoal status.");
+                "Always 1; what limits a download's rate, as in shoal status.");
     for (const TorrentView& view : shown) {
         if (view.state != TorrentState::kDownloading) continue;
         const SlowView slow = engine.slow(view.number);
@@ -103,19 +103,21 @@ void write_torrents(const Engine& engine, const std::vector<TorrentView>& shown,
 }
 
 void write_session(const SessionStats& stats, Page& page) {
-    page.counter("shoal_downloaded_bytes_total", "Content received since the start.",
+    page.counter("shoal_downloaded_bytes_total", "Bytes of content downloaded since the daemon started.",
                  stats.current.downloaded);
-    page.counter("shoal_uploaded_bytes_total", "Content sent since the start.", stats.current.uploaded);
-    page.gauge("shoal_download_bytes_per_second", "Content received a second now.", stats.rate_down);
-    page.gauge("shoal_upload_bytes_per_second", "Content sent a second now.", stats.rate_up);
+    page.counter("shoal_uploaded_bytes_total", "Bytes of content uploaded since the daemon started.",
+                 stats.current.uploaded);
+    page.gauge("shoal_download_bytes_per_second", "Current download rate, in bytes per second.",
+               stats.rate_down);
+    page.gauge("shoal_upload_bytes_per_second", "Current upload rate, in bytes per second.", stats.rate_up);
 }
 
 void write_census(const Census& census, Page& page) {
-    page.metric("shoal_torrents", "gauge", "Torrents by what they do.");
+    page.metric("shoal_torrents", "gauge", "Torrents by state.");
     for (const auto& [state, number] : census.states) page.sample({{"state", state}}, number);
     page.gauge("shoal_torrents_failed", "Torrents that stopped because of an error.", census.failed);
     page.metric("shoal_torrents_in_trouble", "gauge",
-                "Torrents in trouble by its reason; all but those of a tracker have stopped.");
+                "Torrents with an error, by cause; every error except a tracker error stops the torrent.");
     for (const auto& [reason, number] : census.reasons) page.sample({{"reason", reason}}, number);
     page.gauge("shoal_torrents_stalled", "Downloads without progress for five minutes.", census.stalled);
     page.gauge("shoal_peers", "Connected peers of all torrents.", census.peers);
@@ -124,19 +126,20 @@ void write_census(const Census& census, Page& page) {
 
 void write_counters(const DaemonCounters& counters, Page& page) {
     page.metric("shoal_piece_hash_duration_seconds", "histogram",
-                "Time to hash a piece with the others of its batch, without its time in the queue.");
+                "Time to hash the batch that contains a piece, excluding the time in the queue.");
     page.histogram({}, counters.piece_hash);
-    page.metric("shoal_disk_write_duration_seconds", "histogram", "One call that writes a run of blocks.");
+    page.metric("shoal_disk_write_duration_seconds", "histogram",
+                "Duration of one write of consecutive blocks.");
     page.histogram({}, counters.disk_write);
     if (counters.free_bytes)
-        page.gauge("shoal_download_folder_free_bytes", "Space that is free where content goes.",
+        page.gauge("shoal_download_folder_free_bytes", "Free space in the download directory.",
                    *counters.free_bytes);
-    page.counter("shoal_state_save_failures_total", "Failed writes to the state folder.",
+    page.counter("shoal_state_save_failures_total", "Failed writes to the state directory.",
                  counters.state_failures);
-    page.metric("shoal_watch_files_total", "counter", "Files of the watch folder by what became of them.");
+    page.metric("shoal_watch_files_total", "counter", "Files processed from the watch directory, by result.");
     page.sample({{"result", "added"}}, counters.watch_added);
     page.sample({{"result", "refused"}}, counters.watch_refused);
-    page.metric("shoal_hooks_total", "counter", "Hooks that have ended.");
+    page.metric("shoal_hooks_total", "counter", "Finished hooks, by event and result.");
     // Also what has not happened yet: Prometheus sees no increase in a counter that begins with 1.
     auto hooks = counters.hooks;
     for (const char* const event : {"done", "error"}) {
@@ -155,7 +158,7 @@ std::string metrics_page(const Engine& engine, const DaemonCounters& counters, s
     Page page;
     page.metric("shoal_build_info", "gauge", "The version, as a label.");
     page.sample({{"version", version()}}, 1);
-    page.gauge("shoal_start_time_seconds", "When the daemon started.",
+    page.gauge("shoal_start_time_seconds", "Start time of the daemon, in seconds since the Unix epoch.",
                static_cast<std::uint64_t>(std::max<std::int64_t>(0, counters.started_at)));
     write_census(count(torrents), page);
     write_session(engine.stats(), page);
@@ -163,7 +166,8 @@ std::string metrics_page(const Engine& engine, const DaemonCounters& counters, s
     const std::size_t all = torrents.size();
     const std::vector<TorrentView> shown = worth_samples(std::move(torrents), most);
     page.gauge("shoal_torrents_left_out",
-               "Torrents without samples of their own, because there are too many.", all - shown.size());
+               "Torrents omitted from the per-torrent metrics because there are too many.",
+               all - shown.size());
     write_torrents(engine, shown, page);
     metrics::write_process(page);
     return page.take();

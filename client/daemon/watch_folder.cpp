@@ -36,7 +36,7 @@ std::string only_entry(const fs::path& file, std::string_view what) {
     for_each_entry(decode_text(read_file(file, kMaxBytes), name), [&](const TextLine& line) {
         if (!entry.empty())
             throw Error(ExitCode::kUsage, fmt::format("{}:{}", name, line.number),
-                        fmt::format("the file has more than one {}", what), "write one in each file");
+                        fmt::format("the file has more than one {}", what), "use a separate file for each");
         entry = listed_path(line, file.parent_path());
     });
     if (entry.empty()) throw Error(ExitCode::kUsage, name, fmt::format("the file has no {}", what));
@@ -150,7 +150,7 @@ std::string WatchFolder::older_version(const std::string& name) const {
     if (fs::symlink_status(folder_ / path, error).type() != fs::file_type::regular) return {};
     std::string older = only_entry(folder_ / path, "path");
     if (!fs::path(older).is_absolute())
-        throw Error(ExitCode::kUsage, path.string(), "does not hold an absolute path");
+        throw Error(ExitCode::kUsage, path.string(), "does not contain an absolute path");
     return older;
 }
 

@@ -23,6 +23,13 @@ std::string failure_word(const Error& error) {
     return unreached(error) ? "unreachable" : "failed";
 }
 
+/// A host's result as tables show it. The JSON output has the values on the left.
+std::string result_label(const std::string& result) {
+    if (result == "was there already") return "already present";
+    if (result == "not there") return "not found";
+    return result == "has none" ? "no torrents" : result;
+}
+
 Table::Column site_column() {
     return {"SITE", Table::kLeft, 4, 8, true};
 }
@@ -107,7 +114,7 @@ void show_fleet_torrents(const remote::FleetReplies& fleet) {
                    remote::rate_text(torrent.rate_up), fmt::format("{}", fmt::join(torrent.labels, ",")),
                    torrent.name});
     }
-    if (torrents.empty()) return fmt::print("no torrents; 'shoal fleet add' brings one\n");
+    if (torrents.empty()) return fmt::print("no torrents; add one with 'shoal fleet add'\n");
     print_table(table);
 }
 
@@ -164,7 +171,7 @@ void show_fleet_rows(const remote::FleetReplies& fleet) {
         for (const remote::TorrentRow& row : reply.answer->rows) {
             table.add({reply.host, fleet.sites[i], std::to_string(row.id), remote::percent_text(row.done),
                        remote::rate_text(row.rate_down), remote::rate_text(row.rate_up),
-                       remote::eta_text(row), remote::state_text(row), row.name, remote::error_text(row)});
+                       remote::eta_text(row), remote::state_label(row), row.name, remote::error_text(row)});
         }
     }
     print_table(table);
@@ -175,7 +182,7 @@ void show_fleet_results(const remote::FleetReplies& fleet) {
     for (std::size_t i = 0; i < fleet.replies.size(); ++i) {
         const auto& reply = fleet.replies[i];
         table.add({reply.host, fleet.sites[i],
-                   reply.error ? failure_word(*reply.error) : reply.answer->result,
+                   reply.error ? failure_word(*reply.error) : result_label(reply.answer->result),
                    reply.answer ? names_of(*reply.answer) : "-"});
     }
     print_table(table);
@@ -206,7 +213,7 @@ void finish_fleet(const remote::FleetReplies& fleet) {
     }
     if (failed == 0) return;
     throw Error(code, fmt::format("{} of {} hosts", failed, fleet.replies.size()),
-                fmt::format("{} not reached in time, {} failed", silent, failed - silent), "see above");
+                fmt::format("{} unreachable, {} failed", silent, failed - silent), "see above");
 }
 
 }  // namespace shoal::client

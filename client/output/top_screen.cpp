@@ -137,7 +137,7 @@ std::string top_screen(std::vector<TorrentRow> rows, ScreenSize size, const std:
         const TorrentRow& row = rows[i];
         table.add({row.host, std::to_string(row.id), progress_bar(row.done, kTopBarWidth),
                    remote::percent_text(row.done), remote::rate_text(row.rate_down),
-                   remote::rate_text(row.rate_up), std::to_string(row.peers), eta_text(row), state_text(row),
+                   remote::rate_text(row.rate_up), std::to_string(row.peers), eta_text(row), state_label(row),
                    row.name});
     }
     std::string text = head + "\n\n" + table.text(size.columns);

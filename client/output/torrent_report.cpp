@@ -18,7 +18,7 @@ std::string rate(std::uint64_t bytes) {
 }
 
 std::string limit_text(std::uint64_t limit) {
-    return limit == 0 ? "no limit" : "at most " + rate(limit);
+    return limit == 0 ? "no limit" : "limit " + rate(limit);
 }
 
 void line(const char* name, const std::string& value) {
@@ -37,11 +37,11 @@ std::string running_for(const json& state) {
 void show_daemon(const json& state) {
     const auto count = [&](const char* name) { return state.at(name).get<std::uint64_t>(); };
     line("version", state.at("version"));
-    line("running for", running_for(state));
+    line("uptime", running_for(state));
     line("torrents",
          fmt::format("{}: {} transferring, {} paused", count("torrents"), count("active"), count("paused")));
-    line("down", fmt::format("{}, {} in all", rate(count("rate_down")), size_of(state, "downloaded")));
-    line("up", fmt::format("{}, {} in all", rate(count("rate_up")), size_of(state, "uploaded")));
+    line("down", fmt::format("{}, {} total", rate(count("rate_down")), size_of(state, "downloaded")));
+    line("up", fmt::format("{}, {} total", rate(count("rate_up")), size_of(state, "uploaded")));
     line("content", fmt::format("{} ({} free)", state.at("download_folder").get<std::string>(),
                                 size_of(state, "free_bytes")));
     line("state", state.at("state_folder"));
@@ -104,7 +104,7 @@ Table torrent_table(const remote::Rows& rows, std::int64_t now) {
     for (const remote::TorrentRow& row : rows)
         table.add({row.host, std::to_string(row.id), remote::percent_text(row.done), format_size(row.size),
                    remote::rate_text(row.rate_down), remote::rate_text(row.rate_up),
-                   std::to_string(row.peers), eta_text(row), age_text(row, now), state_text(row),
+                   std::to_string(row.peers), eta_text(row), age_text(row, now), state_label(row),
                    fmt::format("{}", fmt::join(row.labels, ",")), row.name, error_text(row)});
     return table;
 }
@@ -113,16 +113,16 @@ void show_torrent(const remote::TorrentRow& row) {
     if (!row.host.empty()) line("host", row.host);
     line("torrent", fmt::format("{} {}", row.id, row.name));
     line("info-hash", row.hash);
-    line("folder", row.folder);
-    line("state", remote::state_text(row));
+    line("directory", row.folder);
+    line("state", remote::state_label(row));
     if (row.error != 0) line("error", remote::error_text(row));
     if (remote::is_replaced(row)) line("replaced", row.error_text);
     line("done", fmt::format("{}, {} of {}", remote::percent_text(row.done), format_size(row.size - row.left),
                              format_size(row.size)));
     if (row.left > 0) line("time left", remote::eta_text(row));
-    line("down", fmt::format("{}, {} in all, {}", rate(row.rate_down), format_size(row.downloaded),
+    line("down", fmt::format("{}, {} total, {}", rate(row.rate_down), format_size(row.downloaded),
                              limit_text(row.limit_down)));
-    line("up", fmt::format("{}, {} in all, {}", rate(row.rate_up), format_size(row.uploaded),
+    line("up", fmt::format("{}, {} total, {}", rate(row.rate_up), format_size(row.uploaded),
                            limit_text(row.limit_up)));
     if (!row.slow_cause.empty()) line("slow", fmt::format("{}: {}", row.slow_cause, row.slow_why));
     for (const auto& [url, why] : row.web_seeds)

@@ -44,8 +44,8 @@ json request_for(const AddOptions& options, const std::string& torrent) {
     if (!local && magnet.empty()) client::require_known_scheme(torrent);
     if (!magnet.empty() || (!local && path.find("://") != std::string::npos)) {
         if (!options.files.empty())
-            throw Error(ExitCode::kUsage, "--files", "what there is to choose from is in the .torrent",
-                        "give the .torrent file instead of " + torrent);
+            throw Error(ExitCode::kUsage, "--files", "needs the torrent's file list",
+                        "pass a local .torrent file instead of " + torrent);
         arguments["filename"] = magnet.empty() ? torrent : magnet;
     } else {
         const std::string manifest = read_file(path, kMaxBytes);
@@ -87,12 +87,13 @@ json add_batch(Rpc& client, const std::vector<AddCall>& calls, std::size_t first
 std::vector<AddCall> add_requests(const AddOptions& options, const RefusedTorrent& refused) {
     if (!options.folder.empty() && !options.folder.is_absolute())
         throw Error(ExitCode::kUsage, "--dir " + options.folder.string(), "not an absolute path",
-                    "it is a folder of the daemon's machine");
+                    "pass an absolute path on the daemon's host");
     if (!options.reuse.empty() && !options.reuse.is_absolute())
         throw Error(ExitCode::kUsage, "--reuse " + options.reuse.string(), "not an absolute path",
-                    "it is a path of the daemon's machine");
+                    "pass an absolute path on the daemon's host");
     if (!options.reuse.empty() && options.torrents.size() > 1)
-        throw Error(ExitCode::kUsage, "--reuse", "is for one torrent", "call add once for each");
+        throw Error(ExitCode::kUsage, "--reuse", "works with only one torrent",
+                    "run 'shoal add' separately for each torrent");
     std::vector<AddCall> calls;
     for (const std::string& torrent : options.torrents) {
         try {

@@ -48,7 +48,8 @@ std::vector<Line> addresses_in(const fs::path& file) {
         addresses.push_back({std::string(address), std::string(trimmed(words.substr(address.size())))});
     });
     if (addresses.empty())
-        throw Error(ExitCode::kUsage, file.string(), "names no daemon", "write one address a line");
+        throw Error(ExitCode::kUsage, file.string(), "contains no daemon address",
+                    "write one address per line");
     return addresses;
 }
 
@@ -69,7 +70,7 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
             add(text);  // of a URL or a socket: a comma is a part of it
         } else {
             const std::vector<std::string> parts = split(text, ',');
-            if (parts.empty()) throw Error(ExitCode::kUsage, "--rpc", "is empty", "name a daemon's address");
+            if (parts.empty()) throw Error(ExitCode::kUsage, "--rpc", "is empty", "pass a daemon's address");
             for (const std::string& part : parts) add(part);
         }
     }
@@ -79,7 +80,7 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
 std::string rpc_credentials(const std::string& option, const std::filesystem::path& file) {
     const std::string credentials = !option.empty() ? option : file.empty() ? "" : read_secret(file);
     if (!credentials.empty() && credentials.find(':') == std::string::npos)
-        throw Error(ExitCode::kUsage, "user and password", "not understood", "write them like USER:PASSWORD");
+        throw Error(ExitCode::kUsage, "credentials", "invalid format", "use USER:PASSWORD");
     return credentials;
 }
 

@@ -65,7 +65,7 @@ std::vector<Reply<Answer>> ask_all(const std::vector<RpcAddress>& daemons, const
         } catch (const Error& error) {
             replies[i].error = error;
         } catch (const std::exception& error) {
-            replies[i].error = Error(ExitCode::kFailed, "answer of the daemon", error.what());
+            replies[i].error = Error(ExitCode::kFailed, "invalid response from the daemon", error.what());
         }
     };
     run_side_by_side(daemons.size(), ask_one, at_once);

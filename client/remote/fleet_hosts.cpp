@@ -22,8 +22,9 @@ using Hosts = std::vector<RpcAddress>;
 std::string root_of(const std::string& tracker) {
     const std::string url = tracker.find("://") == std::string::npos ? "http://" + tracker : tracker;
     if (!fetch::is_http(url))
-        throw Error(ExitCode::kUsage, "--tracker " + tracker, "the tracker's API is asked by HTTP",
-                    "write it like http://tracker:6969/announce");
+        throw Error(ExitCode::kUsage, "--tracker " + tracker,
+                    "not an HTTP(S) URL, which the tracker's API needs",
+                    "use a URL such as http://tracker:6969/announce");
     return url.substr(0, url.find('/', url.find("://") + 3));
 }
 
@@ -59,8 +60,8 @@ Hosts tracked_hosts(const FleetHosts& options) {
             });
         }
     } catch (const json::exception&) {
-        throw Error(ExitCode::kFailed, torrents, "does not answer as shoal-tracker does",
-                    "name the hosts with --rpc @FILE where the tracker is another program");
+        throw Error(ExitCode::kFailed, torrents, "the response is not from shoal-tracker",
+                    "with other trackers, list the hosts with --rpc @FILE");
     }
     std::vector<RpcAddress> hosts;
     for (const auto& [host, site] : sites) {
@@ -90,10 +91,10 @@ void keep_sites(Hosts& hosts, const std::vector<std::string>& sites) {
         if (known.count(site) > 0) continue;
         const std::vector<std::string> names(known.begin(), known.end());
         const auto meant = nearest(site, names);
-        throw Error(ExitCode::kNoPeer, "--site " + site, "no host is there",
+        throw Error(ExitCode::kNoPeer, "--site " + site, "no host belongs to this site",
                     meant ? fmt::format("did you mean '{}'?", *meant)
                     : names.empty()
-                        ? "the tracker learns sites by its --site, a file has them behind the addresses"
+                        ? "define sites with 'shoal-tracker --site', or after each address in the hosts file"
                         : fmt::format("the sites are {}", fmt::join(names, ", ")));
     }
     std::erase_if(hosts, [&](const RpcAddress& host) {
@@ -107,13 +108,13 @@ std::vector<RpcAddress> chosen_hosts(const FleetHosts& options) {
     if (options.rpc.addresses.empty() == options.tracker.empty()) {
         const bool both = !options.tracker.empty();
         throw Error(ExitCode::kUsage, "fleet",
-                    both ? "--rpc and --tracker both say which hosts" : "which hosts?",
-                    both ? "give one of them; SHOAL_RPC in the environment counts as --rpc"
-                         : "name them with --rpc @FILE, or with --tracker URL those that the tracker knows");
+                    both ? "--rpc and --tracker cannot be combined" : "no hosts were specified",
+                    both ? "pass only one; the variable SHOAL_RPC counts as --rpc"
+                         : "list them with --rpc @FILE, or get them from a tracker with --tracker URL");
     }
     if (options.patience.count() <= 0)
-        throw Error(ExitCode::kUsage, "--host-timeout", "no host could answer in no time",
-                    "write it like 30s");
+        throw Error(ExitCode::kUsage, "--host-timeout", "must be greater than zero",
+                    "use a duration such as 30s");
     Hosts hosts = options.tracker.empty() ? daemons_of(options.rpc) : tracked_hosts(options);
     if (!options.sites.empty()) keep_sites(hosts, options.sites);
     const auto left_out = [&](const RpcAddress& host) {
@@ -122,9 +123,9 @@ std::vector<RpcAddress> chosen_hosts(const FleetHosts& options) {
     };
     std::erase_if(hosts, left_out);
     if (hosts.empty())
-        throw Error(ExitCode::kNoPeer, "fleet", "no host is left to ask",
-                    options.tracker.empty() ? "--except names all of them"
-                                            : "the tracker knows none, or --except names all");
+        throw Error(ExitCode::kNoPeer, "fleet", "no hosts are selected",
+                    options.tracker.empty() ? "--except excludes all of them"
+                                            : "the tracker lists none, or --except excludes all of them");
     for (RpcAddress& host : hosts) host.patience = options.patience;
     return hosts;
 }

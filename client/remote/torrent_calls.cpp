@@ -69,7 +69,7 @@ void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* 
 void require_a_change(const RateLimits& limits) {
     if (!limits.down && !limits.up)
         throw Error(ExitCode::kUsage, "limit", "nothing to change",
-                    "pass --down or --up, or both; 'unlimited' lifts a limit");
+                    "pass --down, --up or both; 'unlimited' removes a limit");
 }
 
 }  // namespace

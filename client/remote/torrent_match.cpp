@@ -37,8 +37,9 @@ Indices only(Indices found, const std::vector<TorrentRow>& rows, const std::stri
     if (found.size() < 2) return found;
     std::vector<std::string> numbers;
     for (const std::size_t i : found) numbers.push_back(std::to_string(rows[i].id));
-    throw Error(ExitCode::kUsage, "torrent " + word, fmt::format("can be each of {} torrents", found.size()),
-                fmt::format("say which by its number: {}", fmt::join(numbers, ", ")));
+    throw Error(ExitCode::kUsage, "torrent " + word,
+                fmt::format("is ambiguous: it matches {} torrents", found.size()),
+                fmt::format("pass one of these IDs: {}", fmt::join(numbers, ", ")));
 }
 
 [[noreturn]] void refuse(const std::vector<TorrentRow>& rows, const std::string& word) {
@@ -48,7 +49,7 @@ Indices only(Indices found, const std::vector<TorrentRow>& rows, const std::stri
         known.insert(known.end(), row.labels.begin(), row.labels.end());
     }
     const auto meant = nearest(word, known);
-    throw UnknownTorrent(ExitCode::kFailed, "torrent " + word, "the daemon does not have it",
+    throw UnknownTorrent(ExitCode::kFailed, "torrent " + word, "not found on the daemon",
                          meant ? fmt::format("did you mean '{}'?", *meant) : "see 'shoal list'");
 }
 

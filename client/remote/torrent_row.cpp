@@ -66,8 +66,8 @@ std::vector<TorrentRow> read_rows(const std::string& answer) {
             rows.push_back(std::move(row));
         }
     } catch (const json::exception& error) {
-        throw Error(ExitCode::kFailed, "answer of the daemon", error.what(),
-                    "is it a Transmission of another version?");
+        throw Error(ExitCode::kFailed, "invalid response from the daemon", error.what(),
+                    "it may be an incompatible version of Transmission");
     }
     return rows;
 }
@@ -99,6 +99,11 @@ std::string state_text(const TorrentRow& row) {
     }
 }
 
+std::string state_label(const TorrentRow& row) {
+    const std::string state = state_text(row);
+    return state == "check waits" ? "check queued" : state;
+}
+
 std::string error_owner(const TorrentRow& row) {
     constexpr int kTrackerWarning = 1;
     constexpr int kTrackerError = 2;
@@ -108,7 +113,7 @@ std::string error_owner(const TorrentRow& row) {
 
 std::string error_text(const TorrentRow& row) {
     if (row.error == 0) return {};
-    return (error_owner(row) == "tracker" ? "of the tracker: " : "of this machine: ") + row.error_text;
+    return (error_owner(row) == "tracker" ? "tracker: " : "local: ") + row.error_text;
 }
 
 std::string age_text(const TorrentRow& row, std::int64_t now) {

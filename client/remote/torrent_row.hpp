@@ -55,10 +55,13 @@ bool is_replaced(const TorrentRow& row);
 inline bool is_complete(const TorrentRow& row) {
     return row.left == 0 && row.done >= 1;
 }
+/// The `state` of the JSON output.
 std::string state_text(const TorrentRow& row);
+/// The state as tables show it.
+std::string state_label(const TorrentRow& row);
 /// Whose error it shows: "tracker" or "machine"; empty for none.
 std::string error_owner(const TorrentRow& row);
-/// The error with whose it is: "of the tracker: ..."; empty for none.
+/// The error with whose it is: "tracker: ..."; empty for none.
 std::string error_text(const TorrentRow& row);
 /// How long the daemon has it, in the largest unit: "45s", "12m", "5h", "3d". @param now  seconds since 1970
 std::string age_text(const TorrentRow& row, std::int64_t now);

@@ -28,7 +28,7 @@ Seed verify_seed(const std::string& torrent, const fs::path& path, Job& job) {
     const TorrentSource source = load_source(torrent, [&job] { return job.stop.requested(); });
     if (!source.magnet.empty()) {
         throw Error(ExitCode::kUsage, torrent, "a magnet link has no piece hashes",
-                    "seed needs the .torrent; get downloads it by its magnet");
+                    "pass the .torrent file, or download the content with 'shoal get'");
     }
     const manifest::Manifest manifest = manifest::parse_manifest(source.manifest, source.label);
     job.facts = facts_of(manifest);
@@ -87,9 +87,9 @@ void ServedContent::verify(Swarm& swarm, TorrentId torrent, const std::string& s
         difference(manifest_bytes_, manifest, path_, manifest::Match::kBytes, job_.on_hashed());
     if (!differs.empty())
         throw Error(ExitCode::kMismatch, path_.string(),
-                    fmt::format("was changed while it was served: {}, {}", seen, differs),
-                    "make a torrent of what it is now, or put the old content back");
-    job_.report.warning(facts(), seen + ": it was read again, and is the same");
+                    fmt::format("changed while it was being seeded: {}, {}", seen, differs),
+                    "create a new torrent, or restore the original content");
+    job_.report.warning(facts(), seen + ": it was rechecked and still matches the torrent");
     watch_ = std::move(now);
     swarm.retry(torrent);
 }

@@ -29,8 +29,8 @@ bool is_same_torrent(const std::string& one, const std::string& other) {
 void save_torrent(const fs::path& path, const std::string& bytes, bool force) {
     if (!force && is_there(path)) {
         if (is_same_torrent(read_file(path, manifest::kMaxManifestBytes), bytes)) return;
-        throw Error(ExitCode::kFileSystem, path.string(), "is there already, and is another torrent",
-                    "--force replaces it, -o chooses another name");
+        throw Error(ExitCode::kFileSystem, path.string(), "already exists and is a different torrent",
+                    "replace it with --force, or choose another name with -o");
     }
     write_file_atomically(path, bytes, force ? Overwrite::kYes : Overwrite::kNo);
 }
@@ -49,8 +49,8 @@ Seed make_share(const ShareOptions& options, Job& job) {
         named.name = remote->name;
         content = fs::absolute(manifest::choose_name(named));
     } else if (options.origin.presign) {
-        throw Error(ExitCode::kUsage, "--presign", "signs URLs of s3:// alone",
-                    "name s3://BUCKET/KEY as PATH");
+        throw Error(ExitCode::kUsage, "--presign", "applies only to s3:// URLs",
+                    "pass s3://BUCKET/KEY as PATH");
     } else {
         content = create.content = canonical_content(create.content);
     }

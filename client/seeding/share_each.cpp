@@ -46,7 +46,7 @@ class Shares {
             wanted, {[this](const each::BlobResult& result) { take(result); },
                      [this](const each::EachProgress& progress) { return all_.on_hashed()(progress.bytes); },
                      all_.warn()});
-        if (found_ == 0) throw Error(ExitCode::kFileSystem, folder_.string(), "holds nothing to share");
+        if (found_ == 0) throw Error(ExitCode::kFileSystem, folder_.string(), "contains nothing to share");
         all_.report.shared_folder(wanted.manifests, shares_.size());
     }
 

@@ -62,7 +62,8 @@ std::string v2_hash(std::string_view text, std::string_view link) {
     constexpr std::string_view kSha256 = "1220";  // multihash: 0x12 is SHA-256, of 0x20 bytes
     constexpr std::size_t kDigits = 64;
     if (!text.starts_with(kSha256) || !is_hex(text.substr(kSha256.size()), kDigits)) {
-        throw bad_link(link, fmt::format("its v2 info-hash '{}' is not 1220 and 64 hex digits", text));
+        throw bad_link(link,
+                       fmt::format("its v2 info-hash '{}' is not 1220 followed by 64 hex digits", text));
     }
     std::string hash = lower_case(text.substr(kSha256.size()));
     if (all_zeros(hash)) throw bad_link(link, "its info-hash is all zeros");
@@ -90,7 +91,8 @@ void add_selection(std::string_view text, std::string_view link, std::vector<Mag
         const auto last =
             dash == std::string_view::npos ? first : parse_number<std::uint32_t>(part.substr(dash + 1));
         if (!first || !last || *first > *last) {
-            throw bad_link(link, fmt::format("so={} is no selection of files like so=0,2,4-6", text));
+            throw bad_link(link,
+                           fmt::format("so={} is not a valid file selection, such as so=0,2,4-6", text));
         }
         files.push_back({*first, *last});
     }
@@ -107,7 +109,7 @@ std::string parameter_name(std::string_view text) {
 void add_parameter(const std::string& name, std::string_view raw, std::string_view link, Magnet& magnet) {
     const auto value = percent_decoded(raw);
     if (name == "xt") {
-        if (!value) throw bad_link(link, fmt::format("xt={} has an escape that is none", raw));
+        if (!value) throw bad_link(link, fmt::format("xt={} has an invalid percent escape", raw));
         constexpr std::size_t kPrefix = 9;
         const std::string kind = lower_case(std::string_view(*value).substr(0, kPrefix));
         const std::string_view hash = std::string_view(*value).substr(std::min(value->size(), kPrefix));
@@ -156,7 +158,7 @@ Magnet parse_magnet(const std::string& text) {
                       magnet);
     }
     if (magnet.info_hash().empty()) {
-        throw bad_link(link, "it names no torrent: there is no xt=urn:btih: and no xt=urn:btmh:");
+        throw bad_link(link, "it has no info-hash (xt=urn:btih: or xt=urn:btmh:)");
     }
     return magnet;
 }

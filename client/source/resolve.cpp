@@ -33,7 +33,8 @@ Endpoint from_socket_address(const sockaddr& address, std::uint16_t port) {
 
 std::vector<Endpoint> resolve(const std::string& host_and_port) {
     const auto malformed = [&] {
-        return Error(ExitCode::kUsage, host_and_port, "is not HOST:PORT", "write it like 10.0.0.5:6881");
+        return Error(ExitCode::kUsage, host_and_port, "is not HOST:PORT",
+                     "use an address such as 10.0.0.5:6881");
     };
     if (const auto literal = Endpoint::parse(host_and_port)) {
         if (literal->port == 0 || literal->address.is_unspecified()) throw malformed();
@@ -52,7 +53,7 @@ std::vector<Endpoint> resolve(const std::string& host_and_port) {
     const int result = ::getaddrinfo(host.c_str(), nullptr, &hints, &found);
     const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, &::freeaddrinfo);
     if (result != 0) {
-        throw Error(ExitCode::kNoPeer, host_and_port, ::gai_strerror(result), "check the host's name");
+        throw Error(ExitCode::kNoPeer, host_and_port, ::gai_strerror(result), "check the host name");
     }
     std::vector<Endpoint> endpoints;
     for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {

@@ -34,7 +34,7 @@ std::vector<std::string> named_torrents(const std::vector<std::string>& torrents
     }
     if (all.empty())
         throw Error(ExitCode::kUsage, "TORRENT", "is missing",
-                    "name one, a folder of them, or --from-list FILE");
+                    "pass a torrent, a directory of torrents, or --from-list FILE");
     return all;
 }
 

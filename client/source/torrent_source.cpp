@@ -25,8 +25,9 @@ bool starts_with_any_case(std::string_view text, std::string_view lower_prefix) 
 Error no_torrent(const std::string& url, const std::string& why) {
     return {
         ExitCode::kBadTorrent, url, "not a valid torrent: it " + why,
-        fmt::format("to share the file that is there, make its torrent: torrentgen create FILE --web-seed {}",
-                    url)};
+        fmt::format(
+            "to share the file at this URL, create a torrent for it: torrentgen create FILE --web-seed {}",
+            url)};
 }
 
 /// Stops at the first bytes that cannot be a torrent, because the URL may be that of the content itself.
@@ -73,15 +74,14 @@ std::string path_of(const std::string& torrent) {
         rest.remove_prefix(2);
         const std::string_view host = rest.substr(0, rest.find('/'));
         if (!host.empty() && !starts_with_any_case(host, "localhost")) {
-            throw Error(ExitCode::kUsage, torrent, fmt::format("names a file of the host '{}'", host),
-                        "a file of this machine is file:///PATH");
+            throw Error(ExitCode::kUsage, torrent, fmt::format("refers to a file on the host '{}'", host),
+                        "use file:///PATH for a local file");
         }
         rest.remove_prefix(host.size());
     }
     const auto path = percent_decoded(rest);
     if (!path || !path->starts_with('/')) {
-        throw Error(ExitCode::kUsage, torrent, "is no URL of a file",
-                    "write file:///PATH, or the path alone");
+        throw Error(ExitCode::kUsage, torrent, "is not a valid file URL", "use file:///PATH or a plain path");
     }
     return *path;
 }
@@ -92,15 +92,14 @@ void require_known_scheme(const std::string& torrent) {
     for (const char* known : {"http:", "https:", "file:"})
         if (starts_with_any_case(torrent, known)) return;
     if (starts_with_any_case(torrent, "s3:")) {
-        throw Error(ExitCode::kUsage, torrent,
-                    "an object store is asked over https, with a URL that it signs",
-                    fmt::format("give the URL that 'aws s3 presign {}' prints; with 'torrentgen create "
-                                "--web-seed' it serves the content too",
+        throw Error(ExitCode::kUsage, torrent, "a torrent in an object store needs a presigned HTTPS URL",
+                    fmt::format("pass the URL that 'aws s3 presign {}' prints; to serve the content from the "
+                                "store too, use 'torrentgen create --web-seed'",
                                 torrent));
     }
     throw Error(ExitCode::kUsage, torrent,
-                fmt::format("{} is no way to fetch a torrent", torrent.substr(0, end)),
-                "give a .torrent file, an http(s) URL of one, or a magnet link");
+                fmt::format("the URL scheme {} is not supported", torrent.substr(0, end)),
+                "pass a .torrent file, its http(s) URL, or a magnet link");
 }
 
 TorrentSource load_source(const std::string& torrent, const std::function<bool()>& stopped) {

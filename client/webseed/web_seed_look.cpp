@@ -41,9 +41,9 @@ bool is_private(const IpAddress& address) {
 std::string why_forbidden(const IpAddress& address, const std::string& url, const Rules& rules) {
     const auto holds = [&](const IpNetwork& network) { return network.contains(address); };
     if (!rules.networks.empty() && std::none_of(rules.networks.begin(), rules.networks.end(), holds))
-        return address.to_string() + " is outside of --peers-from";
+        return address.to_string() + " is not allowed by --peers-from";
     if (rules.strangers && url.find('?') != std::string::npos && is_private(address))
-        return "with --profile internet no private address is asked with a query";
+        return "--profile internet forbids URLs with a query on private addresses";
     return {};
 }
 
@@ -73,14 +73,14 @@ Finding bad(std::string why, std::string advice) {
 Finding judge_failure(const fetch::TransferError& failure) {
     using Kind = fetch::TransferError::Kind;
     if (failure.kind == Kind::kTooManyRedirects)
-        return bad(fmt::format("redirects more than {} times, perhaps in a circle", fetch::kMaxRedirects),
-                   "name the URL where the file is");
+        return bad(fmt::format("redirected more than {} times, possibly in a loop", fetch::kMaxRedirects),
+                   "use the file's final URL");
     if (failure.kind == Kind::kClosed || failure.kind == Kind::kTruncated)
-        return bad("closes the connection before it has sent what it promised: " + failure.detail,
-                   "look into the server's log");
+        return bad("closed the connection before the response was complete: " + failure.detail,
+                   "check the server's log");
     return bad(
-        fetch::with_proxy_note("cannot be asked: " + failure.detail, fetch::Route::kDirect, failure.url),
-        "check the URL, its server and the firewalls between");
+        fetch::with_proxy_note("is unreachable: " + failure.detail, fetch::Route::kDirect, failure.url),
+        "check the URL, the server and any firewalls");
 }
 
 Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>& stopped) {
@@ -108,12 +108,12 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
     try {
         answer.head = fetch::send(request, sink);
     } catch (const fetch::TransferError& failure) {
-        answer.failure = forbidden.empty() ? judge_failure(failure)
-                                           : bad("is not asked: " + forbidden,
-                                                 "allow its network, or leave the web seed out");
+        answer.failure = forbidden.empty()
+                             ? judge_failure(failure)
+                             : bad("is blocked: " + forbidden, "allow its network, or remove the web seed");
     } catch (const Error& error) {
         if (error.code() != ExitCode::kInterrupted) throw;
-        answer.failure = Finding{State::kUnclear, "was not looked at", "", {}};
+        answer.failure = Finding{State::kUnclear, "was not checked", "", {}};
         answer.head.url = part.url;
     }
     return answer;
@@ -123,33 +123,33 @@ Finding judge_size(const Answer& answer, const FilePart& part) {
     const auto size = size_told(answer);
     const std::string type = answer.head.field("content-type");
     if (answer.head.status == 200 && type.find("html") != std::string::npos && size != part.file_size)
-        return bad("answers with a web page instead of the file, perhaps to log in",
-                   "name a URL that needs no login, as an object store's signed one");
+        return bad("returned a web page instead of the file, possibly a login page",
+                   "use a URL that needs no login, such as a presigned URL");
     if (size && *size != part.file_size)
-        return bad(fmt::format("has a file of {} bytes there, the torrent's has {}", *size, part.file_size),
-                   "put the torrent's version of the content there");
+        return bad(fmt::format("has a file of {} bytes, but the torrent expects {}", *size, part.file_size),
+                   "upload the version of the content that matches the torrent");
     if (answer.head.status == 416)
-        return bad(fmt::format("has fewer bytes than the torrent's {}", part.file_size),
-                   "put the torrent's version of the content there");
+        return bad(fmt::format("has a file smaller than the expected {} bytes", part.file_size),
+                   "upload the version of the content that matches the torrent");
     if (const std::string& coding = answer.head.content_encoding;
         !coding.empty() && coding != "identity" && coding != "aws-chunked")
-        return bad(fmt::format("sends it as {}, though nobody asked for that", coding),
-                   "switch compression off for these files");
+        return bad(fmt::format("returned the file with the unrequested encoding {}", coding),
+                   "disable compression for these files");
     if (answer.body.size() < part.length)
         return bad(fmt::format("sent {} of {} bytes", answer.body.size(), part.length),
-                   "look into the server's log");
-    return {size ? State::kGood : State::kUnclear, size ? "" : "does not tell the size of its file", "", {}};
+                   "check the server's log");
+    return {size ? State::kGood : State::kUnclear, size ? "" : "does not report the file's size", "", {}};
 }
 
 Finding judge(const Answer& answer, const FilePart& part) {
     if (answer.failure) return *answer.failure;
     const long status = answer.head.status;
     if (status == 200 || status == 206 || status == 416) return judge_size(answer, part);
-    return bad(fmt::format("answers HTTP {}", status_text(status)),
+    return bad(fmt::format("returned HTTP {}", status_text(status)),
                status == 401 || status == 403
-                   ? "let everybody read it, or name a signed URL that has not expired"
-               : status == 404 || status == 410 ? "check that the URL names the content"
-                                                : "look into the server's log");
+                   ? "allow anonymous reads, or use a presigned URL that has not expired"
+               : status == 404 || status == 410 ? "check that the URL points to the content"
+                                                : "check the server's log");
 }
 
 /// The bytes of a piece, padding included; nothing where it did not come whole.
@@ -223,17 +223,17 @@ Finding look_at(const std::string& web_seed, std::string_view manifest_bytes,
         // libtorrent stops in the middle of a folder whose files are redirected one by one.
         const auto moved = moved_base(answer.head.url, part.path);
         if (!moved || (base && *base != *moved))
-            return {State::kBad,
-                    "redirects each file of the folder to a place of its own, which no download follows",
-                    "name the server that has the folder itself", web_seed};
+            return {State::kBad, "redirects each file of the directory separately, which is not supported",
+                    "use the URL of the server that stores the directory", web_seed};
         base = moved;
     }
     if (base) finding.url = *base;
     if (!piece) return finding;
     const manifest::ExpectedHashes expected = manifest::read_hashes(manifest_bytes, web_seed);
     if (has_other_bytes(finding.url, manifest, expected, *piece, rules, stopped))
-        return {State::kBad, fmt::format("has other bytes than the torrent: piece {} of it is wrong", *piece),
-                "put the torrent's version of the content there", web_seed, true};
+        return {State::kBad,
+                fmt::format("has different content than the torrent: piece {} does not match", *piece),
+                "upload the version of the content that matches the torrent", web_seed, true};
     return finding;
 }
 

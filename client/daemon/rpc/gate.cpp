@@ -66,13 +66,12 @@ GateVerdict judge_sender(const GateRules& rules, const GateRequest& request) {
         const bool open = rules.credentials.empty() && rules.token.empty();
         if (open && !known_host(rules, request.host)) {
             return {421,
-                    "421: this name is not known here; use the address, or add the name with "
-                    "--rpc-host-name"};
+                    "421: unknown host name; use the IP address, or allow the name with --rpc-host-name"};
         }
         if (from_a_web_page(request)) return {403, "403: web pages may not use the control port"};
     }
     if (!authorized(rules, request.authorization))
-        return {401, "401: user name and password, or token, needed"};
+        return {401, "401: a valid user name and password, or a token, is required"};
     return {};
 }
 
@@ -93,7 +92,7 @@ GateVerdict judge_rpc(const GateRules& rules, const GateRequest& request) {
 GateVerdict judge_page(const GateRules& rules, const GateRequest& request) {
     GateVerdict verdict = judge_sender(rules, request);
     if (verdict.status != 200) return verdict;
-    if (request.method != "GET") return {405, "405: only GET"};
+    if (request.method != "GET") return {405, "405: only GET is allowed"};
     return {};
 }
 

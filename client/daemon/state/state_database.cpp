@@ -82,7 +82,7 @@ SQLite::Database open(const fs::path& file) {
     const int version = database.execAndGet("PRAGMA user_version").getInt();
     if (version > kLayout)
         throw Error(ExitCode::kFailed, file.string(), "written by a newer version of this program",
-                    "run that one, or choose another --state-dir");
+                    "run the newer version, or choose another --state-dir");
     if (version == 0) {
         SQLite::Transaction transaction(database);
         database.exec(kTables);
@@ -122,7 +122,7 @@ void copy_readable(const fs::path& damaged, const char* table, SQLite::Database&
     }
     transaction.commit();
     log::info(
-        "state copied out of a damaged file",
+        "recovered state from a damaged file",
         {{"what", table}, {"count", std::to_string(numbers.size() - lost)}, {"lost", std::to_string(lost)}});
 }
 
@@ -152,7 +152,7 @@ SQLite::Database open_or_mend(const fs::path& file) {
                 try {
                     copy_readable(aside, table, fresh);
                 } catch (const SQLite::Exception&) {
-                    log::error("nothing can be read of a damaged file",
+                    log::error("cannot recover a table from a damaged file",
                                {{"file", aside.string()}, {"what", table}});
                 }
             }
@@ -246,8 +246,7 @@ void StateStore::Database::remove_orphans() {
     attempt([&] {
         const int orphans =
             database_.exec("DELETE FROM manifest WHERE number NOT IN (SELECT number FROM record)");
-        if (orphans > 0)
-            log::info("manifests without a torrent removed", {{"count", std::to_string(orphans)}});
+        if (orphans > 0) log::info("removed orphaned manifests", {{"count", std::to_string(orphans)}});
     });
 }
 

@@ -45,7 +45,8 @@ auto read_or_set_aside(const fs::path& path, const Read& read)
     -> std::optional<decltype(read(std::string()))> {
     if (is_missing(path)) return std::nullopt;
     try {
-        if (!fs::is_regular_file(path)) throw Error(ExitCode::kFileSystem, path.string(), "is no file");
+        if (!fs::is_regular_file(path))
+            throw Error(ExitCode::kFileSystem, path.string(), "is not a regular file");
         return read(read_file(path, kMostRecordBytes));
     } catch (const std::exception& failure) {
         std::error_code error;

@@ -144,34 +144,36 @@ struct Reader {
             value =
                 rule.bytes && stored.is_object() ? decoded(stored.at("base64"), name) : stored.get<Value>();
         } else if constexpr (std::is_same_v<Value, double>) {
-            if (!std::isfinite(stored.get<double>()) || stored < 0) throw damaged(name, "is no ratio");
+            if (!std::isfinite(stored.get<double>()) || stored < 0)
+                throw damaged(name, "is not a valid ratio");
         } else if constexpr (std::is_same_v<Value, std::vector<std::int8_t>>) {
             for (const json& choice : stored)
                 if (!is_in_range(choice, {.min = -2, .max = 1}))
-                    throw damaged(name, "holds what is no priority");
+                    throw damaged(name, "contains an invalid priority");
         } else if constexpr (std::is_scalar_v<Value> && !std::is_same_v<Value, bool>) {
             if (!is_in_range(stored, rule))
-                throw damaged(name, fmt::format("is no whole number from {} to {}", rule.min, rule.max));
+                throw damaged(name, fmt::format("is not an integer from {} to {}", rule.min, rule.max));
         }
         if constexpr (!std::is_same_v<Value, std::string>) value = stored.get<Value>();
     }
 
     [[nodiscard]] Reader object(const char* name) const {
-        if (!from.at(name).is_object()) throw damaged(name, "is no object");
+        if (!from.at(name).is_object()) throw damaged(name, "is not an object");
         return {from.at(name)};
     }
 };
 
 /// A path that is relative to the daemon's own directory would be somewhere else every time.
 void require_absolute(const char* name, const std::string& path) {
-    if (!std::filesystem::path(path).is_absolute()) throw damaged(name, "is no absolute path");
+    if (!std::filesystem::path(path).is_absolute()) throw damaged(name, "is not an absolute path");
 }
 
 std::vector<bool> have_from(const Reader& read) {
     std::uint64_t pieces = 0;
     read("pieces", pieces, {.max = std::numeric_limits<std::int32_t>::max()});
     const std::string bits = decoded(read.from.at("have"), "have");
-    if (bits.size() != (pieces + 7) / 8) throw damaged("have", fmt::format("is not {} pieces", pieces));
+    if (bits.size() != (pieces + 7) / 8)
+        throw damaged("have", fmt::format("does not match the torrent's {} pieces", pieces));
     std::vector<bool> have(pieces);
     for (std::size_t i = 0; i < have.size(); ++i)
         have[i] = (static_cast<unsigned char>(bits[i / 8]) & 0x80u >> i % 8) != 0;
@@ -230,7 +232,7 @@ TorrentRecord read_record(const std::string& text) {
         read("role", record.role, {.optional = true, .max = 2});
         read("first", record.first, kOptional);
         const auto mark = parse_number<std::uint64_t>(document.value("content_mark", "0"), 16);
-        if (!mark) throw damaged("content_mark", "is no hex number");
+        if (!mark) throw damaged("content_mark", "is not a hexadecimal number");
         record.content_mark = *mark;
         record.have = have_from(read);
         record.swarm_state = decoded(document.at("swarm_state"), "swarm_state");

@@ -64,7 +64,7 @@ class StateStore::ManifestReader {
             throw Error(ExitCode::kFileSystem, file_.string(), failure.what());
         }
         throw Error(ExitCode::kFileSystem, file_.string(),
-                    "has no manifest of torrent " + std::to_string(torrent));
+                    "has no manifest for torrent " + std::to_string(torrent));
     }
 
   private:
@@ -86,12 +86,12 @@ StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience)
         lock_ = FileLock(folder_ / "lock", 0600);
     }
     if (lock_.state() == FileLock::State::kBusy) {
-        throw Error(ExitCode::kFailed, folder_.string(), "another daemon uses this state folder",
+        throw Error(ExitCode::kFailed, folder_.string(), "another daemon is using this state directory",
                     "stop it, or choose another --state-dir");
     }
     if (lock_.state() == FileLock::State::kUnsupported) {
         throw Error(ExitCode::kFailed, folder_.string(),
-                    "its file system has no locks, which a database needs",
+                    "the file system does not support locks, which the state database needs",
                     "choose a --state-dir on a local file system");
     }
     database_ = std::make_unique<Database>(database_file_);
@@ -138,7 +138,7 @@ void StateStore::take_in_files() {
     });
     database_->flush();
     remove_state_files(folder_);
-    if (count > 0) log::info("state files taken into state.db", {{"torrents", std::to_string(count)}});
+    if (count > 0) log::info("imported the state files into state.db", {{"torrents", std::to_string(count)}});
 }
 
 void StateStore::set_aside(const std::string& name, const std::string& text, const std::string& why) const {

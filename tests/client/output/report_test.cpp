@@ -33,7 +33,7 @@ TEST(Report, SaysThatAReleaseWithoutAHeadWaitsForARollout) {
                          {Published::Outcome::kThere, "cam", 7, 4000, std::nullopt, std::nullopt, true});
     };
     EXPECT_EQ(printed_by(false, false, offered),
-              "already published: cam release 7\nit waits for 'shoal rollout cam 7', with a key that may\n");
+              "already published: cam release 7\nto deploy it, run 'shoal rollout cam 7' with a head key\n");
     EXPECT_EQ(printed_by(true, false, offered),
               R"({"event":"published_already","name":"a","info_hash":"ff","channel":"cam",)"
               R"("release":7,"sequence":null,"snapshot":true})"

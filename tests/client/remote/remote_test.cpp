@@ -178,10 +178,10 @@ TEST(TorrentRow, SaysHowOldItIsAndWhoseItsErrorIs) {
     EXPECT_EQ(error_text(one), "");
     one.error_text = "why";
     one.error = 2;
-    EXPECT_EQ(error_text(one), "of the tracker: why");
+    EXPECT_EQ(error_text(one), "tracker: why");
     EXPECT_EQ(error_owner(one), "tracker");
     one.error = 3;
-    EXPECT_EQ(error_text(one), "of this machine: why");
+    EXPECT_EQ(error_text(one), "local: why");
 }
 
 class Match : public testing::Test {
@@ -224,11 +224,11 @@ TEST_F(Match, TakesNumbersHashesNamesAndLabels) {
 
 TEST_F(Match, RefusesWhatIsNobodyOrSeveral) {
     EXPECT_EQ(refused("model.bin"),
-              "torrent model.bin: can be each of 2 torrents: say which by its number: 3, 7");
-    EXPECT_THAT(refused("abcd"), HasSubstr("say which by its number: 3, 7"));
-    EXPECT_EQ(refused("nightyl"), "torrent nightyl: the daemon does not have it: did you mean 'nightly'?");
-    EXPECT_EQ(refused("99"), "torrent 99: the daemon does not have it: see 'shoal list'");
-    EXPECT_THAT(refused("abc"), HasSubstr("does not have it")) << "too short for a hash";
+              "torrent model.bin: is ambiguous: it matches 2 torrents: pass one of these IDs: 3, 7");
+    EXPECT_THAT(refused("abcd"), HasSubstr("pass one of these IDs: 3, 7"));
+    EXPECT_EQ(refused("nightyl"), "torrent nightyl: not found on the daemon: did you mean 'nightly'?");
+    EXPECT_EQ(refused("99"), "torrent 99: not found on the daemon: see 'shoal list'");
+    EXPECT_THAT(refused("abc"), HasSubstr("not found on the daemon")) << "too short for a hash";
 }
 
 TEST_F(Match, ListsAreCutByLabelAndState) {

@@ -74,7 +74,7 @@ TEST(Magnet, ReadsTheChoiceOfFiles) {
     EXPECT_THAT(chosen("so="), IsEmpty());
     for (const char* bad : {"so=a", "so=3-", "so=-4", "so=7-4", "so=1-2-3", "so=\"1\"", "so=99999999999"})
         EXPECT_THAT(why(fmt::format("magnet:?xt=urn:btih:{}&{}", kV1, bad)),
-                    HasSubstr("no selection of files"))
+                    HasSubstr("is not a valid file selection"))
             << bad;
 }
 
@@ -82,15 +82,15 @@ TEST(Magnet, RefusesWhatIsNoneAndSaysWhy) {
     EXPECT_THAT(why("http://x"), HasSubstr("not a magnet link"));
     EXPECT_THAT(why(""), HasSubstr("not a magnet link"));
     EXPECT_THAT(why("magnet:"), HasSubstr("not a magnet link"));
-    EXPECT_THAT(why("magnet:?dn=x"), HasSubstr("names no torrent"));
-    EXPECT_THAT(why("magnet:?xt=urn:ed2k:31D6CFE0D16AE931"), HasSubstr("names no torrent"));
+    EXPECT_THAT(why("magnet:?dn=x"), HasSubstr("has no info-hash"));
+    EXPECT_THAT(why("magnet:?xt=urn:ed2k:31D6CFE0D16AE931"), HasSubstr("has no info-hash"));
     EXPECT_THAT(why("magnet:?xt=urn:btih:12"), HasSubstr("'12' is neither 40 hex digits nor"));
     EXPECT_THAT(why(fmt::format("magnet:?xt=urn:btih:{:z>40}", "")), HasSubstr("neither 40 hex digits nor"));
     EXPECT_THAT(why(fmt::format("magnet:?xt=urn:btih:{:1>32}", "")), HasSubstr("neither 40 hex digits nor"));
     EXPECT_THAT(why(fmt::format("magnet:?xt=urn:btih:{:0>40}", "")), HasSubstr("all zeros"));
     EXPECT_THAT(why("magnet:?xt=urn:btih:%4"), HasSubstr("escape"));
-    EXPECT_THAT(why("magnet:?xt=urn:btmh:1114" + kV2), HasSubstr("1220 and 64 hex digits"));
-    EXPECT_THAT(why("magnet:?xt=urn:btmh:1220" + kV2.substr(1)), HasSubstr("1220 and 64 hex digits"));
+    EXPECT_THAT(why("magnet:?xt=urn:btmh:1114" + kV2), HasSubstr("1220 followed by 64 hex digits"));
+    EXPECT_THAT(why("magnet:?xt=urn:btmh:1220" + kV2.substr(1)), HasSubstr("1220 followed by 64 hex digits"));
 }
 
 TEST(Magnet, SurvivesRandomDamage) {

@@ -68,25 +68,26 @@ TEST(SlowReason, NamesWhoSendsDamageWhereNobodyElseIsLeft) {
     for (const int connected : {0, 1}) {
         SlowFacts facts = silent(connected, connected, 0, 1);
         facts.damaging_peers = 1;
-        facts.damage = "10.0.0.1:7001 sent piece 22 damaged";
-        EXPECT_EQ(why(facts), "10.0.0.1:7001 sent piece 22 damaged, and nobody else sends anything");
+        facts.damage = "10.0.0.1:7001 sent corrupt data for piece 22";
+        EXPECT_EQ(why(facts),
+                  "10.0.0.1:7001 sent corrupt data for piece 22, and no other peer is sending data");
     }
     SlowFacts facts = receiving(2);
     facts.damaging_peers = 1;
-    facts.damage = "10.0.0.1:7001 sent piece 22 damaged";
-    EXPECT_THAT(why(facts), ::testing::Not(::testing::HasSubstr("damaged")));
+    facts.damage = "10.0.0.1:7001 sent corrupt data for piece 22";
+    EXPECT_THAT(why(facts), ::testing::Not(::testing::HasSubstr("corrupt")));
 }
 
 TEST(SlowReason, TellsWhatConnectedPeersDo) {
-    EXPECT_EQ(why(silent(2, 1, 2, 2)), "all 2 connected peers choke us");
-    EXPECT_EQ(why(silent(2, 0, 0, 2)), "none of the 2 connected peers has what is missing");
-    EXPECT_EQ(why(silent(2, 1, 0, 2)), "the 2 connected peers send nothing");
+    EXPECT_EQ(why(silent(2, 1, 2, 2)), "all 2 connected peers are choking this host");
+    EXPECT_EQ(why(silent(2, 0, 0, 2)), "none of the 2 connected peers has the missing pieces");
+    EXPECT_EQ(why(silent(2, 1, 0, 2)), "the 2 connected peers are sending no data");
 }
 
 TEST(SlowReason, CountsToOne) {
     EXPECT_EQ(why(silent(0, 0, 0, 1)), "the only known peer can't be reached");
-    EXPECT_EQ(why(silent(1, 1, 1, 1)), "the only connected peer chokes us");
-    EXPECT_EQ(why(silent(1, 1, 0, 1)), "the only connected peer sends nothing");
+    EXPECT_EQ(why(silent(1, 1, 1, 1)), "the only connected peer is choking this host");
+    EXPECT_EQ(why(silent(1, 1, 0, 1)), "the only connected peer is sending no data");
 }
 
 TEST(SlowReason, KnowsThatAMagnetWaitsForMetadata) {
@@ -97,12 +98,13 @@ TEST(SlowReason, KnowsThatAMagnetWaitsForMetadata) {
 
 TEST(SlowReason, NamesThePeersThatDoNotSend) {
     SlowFacts facts = receiving(1);
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kPeers, "only one connected peer"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kPeers, "upload rate of the only connected peer"));
     facts = receiving(2);
     facts.status.peers = 10;
     facts.status.peers_choking = 5;
     EXPECT_THAT(slow_reason(facts),
-                Is(SlowCause::kPeers, "2 of 10 connected peers send, 5 choke us, 3 have nothing new"));
+                Is(SlowCause::kPeers,
+                   "2 of 10 connected peers are sending, 5 choking this host, 3 without any missing piece"));
 }
 
 TEST(SlowReason, HasNothingToSayWhereManyPeersSend) {
@@ -113,13 +115,13 @@ TEST(SlowReason, HasNothingToSayWhereManyPeersSend) {
 TEST(SlowReason, IsTheLinkNearALimit) {
     SlowFacts facts = receiving(1);
     facts.status.limits_down.torrent = 1'100'000;
-    EXPECT_EQ(why(facts), "receives at this torrent's limit of 1.1 MB/s");
+    EXPECT_EQ(why(facts), "downloading at this torrent's limit of 1.1 MB/s");
     facts.status.limits_down.torrent = 2'000'000;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kPeers, ""));
     // Another torrent takes most of what all may have.
     facts.down.session_rate = 4'900'000;
     facts.status.limits_down.session = 5'000'000;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "the limit of 5.0 MB/s for all torrents together"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "the global limit of 5.0 MB/s"));
 }
 
 TEST(SlowReason, IsTheLinkWhereConnectionsWaitForTheirShareOfALimit) {
@@ -135,7 +137,7 @@ TEST(SlowReason, IsTheLinkWhereConnectionsWaitForTheirShareOfALimit) {
 
 TEST(SlowReason, BlamesOfTwoLimitsTheOneThatBinds) {
     constexpr const char* kOwn = "this torrent's limit";
-    constexpr const char* kCommon = "for all torrents together";
+    constexpr const char* kCommon = "global limit";
     SlowFacts facts = receiving(4);
     const auto with = [&facts](std::uint64_t own, std::uint64_t common) {
         facts.status.limits_down = {own, common};
@@ -162,7 +164,7 @@ TEST(SlowReason, BlamesOfTwoLimitsTheOneThatBinds) {
 TEST(SlowReason, IsTheLinkWhereManySendAndItGetsNoFaster) {
     SlowFacts facts = receiving(5);
     facts.down.steady = true;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "from 5 connected peers as fast as it ever did"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "from 5 connected peers at the highest rate seen"));
     // One or two may just have no more to give.
     facts = receiving(2);
     facts.down.steady = true;
@@ -174,7 +176,8 @@ TEST(SlowReason, IsTheDiskWhereMostConnectionsWaitForIt) {
     facts.status.receiving_waits_for_disk = 2;
     facts.down.steady = true;
     facts.status.rationing_origins = 1;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kDisk, "2 of 4 connected peers wait"));
+    EXPECT_THAT(slow_reason(facts),
+                Is(SlowCause::kDisk, "2 of 4 connected peers are waiting for disk reads"));
     facts.status.receiving_waits_for_disk = 1;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, ""));
 }
@@ -183,7 +186,7 @@ TEST(SlowReason, IsTheDiskWhereItIsASecondBehind) {
     SlowFacts facts = receiving(1);
     facts.status.rationing_origins = 1;  // whose window is full of what waits here
     facts.status.bytes_to_write = 3 << 20;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kDisk, "has 3.00 MiB still to write"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kDisk, "with 3.00 MiB queued for writing"));
     facts.down.rate = 100'000'000;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kRationed, ""));
     facts.down.rate = 1000;
@@ -194,7 +197,7 @@ TEST(SlowReason, IsTheDiskWhereItIsASecondBehind) {
 TEST(SlowReason, IsRationedBesideAnOriginThatRations) {
     SlowFacts facts = receiving(1);
     facts.status.rationing_origins = 1;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kRationed, "an origin rations"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kRationed, "the origin is rationing"));
     facts = silent(2, 1, 1, 2);
     facts.status.rationing_origins = 1;
     facts.tracker_failure = "http://t/announce: timed out";
@@ -210,7 +213,7 @@ TEST(SlowReason, IsTheTrackerWhereItFailsAndPeersAreFew) {
     SlowFacts facts = receiving(2);
     facts.tracker_failure = "http://t/announce: timed out";
     EXPECT_EQ(why(facts),
-              "only 2 connected peers, and no more are found: tracker http://t/announce: timed out");
+              "only 2 connected peers, and no more can be found: tracker http://t/announce: timed out");
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kTracker, ""));
     facts = receiving(3);
     facts.tracker_failure = "http://t/announce: timed out";
@@ -228,10 +231,10 @@ TEST(SlowReason, IsSilentOverASeedThatNobodyAsks) {
 TEST(SlowReason, OfASeedIsItsLimitItsLineOrItsDisk) {
     SlowFacts facts = seeding(4);
     facts.status.limits_up.session = 1'000'000;
-    EXPECT_EQ(why(facts), "sends at the limit of 1.0 MB/s for all torrents together");
+    EXPECT_EQ(why(facts), "uploading at the global limit of 1.0 MB/s");
     facts = seeding(4);
     facts.up.steady = true;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "sends to 4 connected peers"));
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "uploading to 4 connected peers"));
     facts.status.sending_waits_for_disk = 3;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kDisk, "3 of 4 connected peers wait"));
 }

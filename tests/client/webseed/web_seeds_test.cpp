@@ -21,7 +21,7 @@ class WebSeedsOfOneFile : public testing::Test {
     WebSeedsOfOneFile() { seeds_.begin({kUrl}, true, "de", WebSeeds::TimePoint()); }
 
     void answers(State state = State::kGood) {
-        seeds_.take({1, kUrl, {state, "answers HTTP 503", "", kUrl}});
+        seeds_.take({1, kUrl, {state, "returned HTTP 503", "", kUrl}});
     }
 
     std::vector<std::string> done_;
@@ -38,7 +38,7 @@ class WebSeedsOfOneFile : public testing::Test {
 TEST_F(WebSeedsOfOneFile, IsAskedAnewWhenItIsWellAgain) {
     seeds_.failed(kUrl, "503 Service Unavailable", WebSeeds::TimePoint(1s));
     answers(State::kBad);
-    EXPECT_THAT(done_, ElementsAre("answers HTTP 503"));
+    EXPECT_THAT(done_, ElementsAre("returned HTTP 503"));
     done_.clear();
     seeds_.tick(WebSeeds::TimePoint(20s), true);
     answers();

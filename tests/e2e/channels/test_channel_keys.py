@@ -63,7 +63,7 @@ class Builder(FollowingCase):
         machine = Machine(self, "one")
         machine.follow("--label", "canary")
         first = self.release(1)
-        self.assertIn("it waits for 'shoal rollout camera/latest 1'", self.running[-1].output())
+        self.assertIn("to deploy it, run 'shoal rollout camera/latest 1'", self.running[-1].output())
         self.assertIn("has no release yet", self.latest(code=1))
         self.assertIn("camera/latest release 1 is everywhere", self.rollout(1, "--waves", "label=canary,100%"))
         self.assertEqual(machine.current(), {"today": first})

@@ -195,7 +195,7 @@ class Others(FollowingCase):
         machine.wait("fetching", 2)
         (self.folder / "content2" / "today").write_bytes(b"something else")
         self.assertEqual(self.running[1].wait(), MISMATCH)
-        self.assertIn("was changed while it was served", self.running[1].output())
+        self.assertIn("changed while it was being seeded", self.running[1].output())
         self.assertEqual(machine.current(), {"today": first})
         third = self.release(3)
         machine.wait("healthy", 3)

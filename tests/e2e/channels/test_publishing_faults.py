@@ -146,7 +146,7 @@ class Disturbed(DisturbedCase):
                 with self.content.open("ab") as file:
                     file.write(b"more")
         self.relay.disturb = write
-        self.assertIn("was changed while it was served", self.shoal(
+        self.assertIn("changed while it was being seeded", self.shoal(
             "publish", "camera/latest", self.content, "--key", "camera.key", "--seed-for", "1h", "--no-dht", "--no-lsd", code=MISMATCH))
 
 

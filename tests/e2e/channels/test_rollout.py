@@ -164,7 +164,7 @@ class Rollout(FollowingCase):
         self.assertIn("already published: camera/latest release 2\n", self.shoal(*publish, "--staged"))
         self.other.wait("fetched", 2)
         self.assertEqual(self.other.current(), {"today": first})
-        self.assertIn("release 2, staged until now: all switch to it", self.shoal(*publish))
+        self.assertIn("release 2; it was staged, and all hosts now switch to it", self.shoal(*publish))
         for machine in (self.canary, self.other):
             machine.wait("healthy", 2)
             self.assertEqual(machine.current(), {"today": second})

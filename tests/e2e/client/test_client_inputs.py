@@ -84,8 +84,8 @@ class OddBytes(ClientTest):
         page = self.serve(Tracker())
         page.answer = lambda query: b"<html>It works</html>"
         missing = self.serve(FileServer({}))
-        for url, words in ((page.url, "not a tracker's"), (missing.url + "/announce", "answers HTTP 404 Not Found"),
-                           (page.url.replace("/announce", "/key/announce"), "not a tracker's")):
+        for url, words in ((page.url, "not bencoded"), (missing.url + "/announce", "returned HTTP 404 Not Found"),
+                           (page.url.replace("/announce", "/key/announce"), "not bencoded")):
             with self.subTest(url=url):
                 _, _, errors = self.get(self.torrent, self.folder / "target", "--tracker", url, *IN_VAIN)
                 self.assertIn(words, errors)
@@ -97,21 +97,21 @@ class OddBytes(ClientTest):
         wait_until(lambda: "started" in tracker.events(), "the tracker is asked")
         asks.stop()
         _, _, errors = self.get(self.torrent, self.folder / "target", "--tracker", url, *IN_VAIN, "--profile", "internet")
-        self.assertIn("only be asked under /announce", errors)
+        self.assertIn("must begin with /announce", errors)
 
     def test_content_that_is_cut_short_under_a_seed(self):
         process, address = self.seed(self.torrent, self.content)
         os.truncate(self.content, MIB)
         self.start(*self.get_args(self.torrent, self.folder / "target", "--peer", address))
         self.assertEqual(process.wait(), 6, process.output())
-        self.assertIn("was changed while it was served", process.output())
+        self.assertIn("changed while it was being seeded", process.output())
 
     def test_content_that_changes_under_a_seed(self):
         process, _ = self.seed(self.torrent, self.content)
         with open(self.content, "r+b") as file:
             file.write(b"changed")
         self.assertEqual(process.wait(), 6, process.output())
-        self.assertRegex(process.output(), "was changed while it was served: .* was written to, .*differ")
+        self.assertRegex(process.output(), "changed while it was being seeded: .* was written to, .*differ")
 
     def test_content_that_is_replaced_under_a_seed(self):
         process, _ = self.seed(self.torrent, self.content)
@@ -124,7 +124,7 @@ class OddBytes(ClientTest):
     def test_content_that_is_only_touched_under_a_seed(self):
         process, address = self.seed(self.torrent, self.content)
         os.utime(self.content)
-        process.wait_for("was read again, and is the same")
+        process.wait_for("was rechecked and still matches the torrent")
         self.assert_got(self.get(self.torrent, self.folder / "target", "--peer", address))
 
     def test_content_that_changes_under_a_get_that_seeds(self):
@@ -135,7 +135,7 @@ class OddBytes(ClientTest):
         with open(target / self.content.name, "r+b") as file:
             file.write(b"changed")
         self.assertEqual(got.wait(), 6, got.output())
-        self.assertIn("was changed while it was served", got.output())
+        self.assertIn("changed while it was being seeded", got.output())
 
 
 if __name__ == "__main__":

@@ -119,7 +119,7 @@ class ByGet(MagnetTest):
                 self.assert_got(self.get(source, target, "--peer", address, "--seed-for", "0"))
                 self.assertEqual(tree(target), self.wanted)
         self.assert_failed(self.get("file://elsewhere/x.torrent", self.folder / "no"), 2, "elsewhere", "file:///PATH")
-        self.assert_failed(self.get("ftp://elsewhere/x.torrent", self.folder / "no"), 2, "ftp is no way", "http(s)")
+        self.assert_failed(self.get("ftp://elsewhere/x.torrent", self.folder / "no"), 2, "scheme ftp is not supported", "http(s)")
 
     def test_the_choice_of_files(self):
         _, address, shown = self.torrent("v1")
@@ -133,7 +133,7 @@ class ByGet(MagnetTest):
                 self.assertEqual(tree(target), {f"dir/{names[i]}": self.wanted[f"dir/{names[i]}"] for i in chosen})
         nowhere = self.folder / "nowhere"
         self.assert_failed(self.get(f"{link}&so=99", nowhere), 3, "so=99", "dir has 3 files, so=0 to so=2")
-        self.assert_failed(self.get(f"{link}&so=2-1", nowhere), 3, "so=2-1 is no selection")
+        self.assert_failed(self.get(f"{link}&so=2-1", nowhere), 3, "so=2-1 is not a valid file selection")
         self.assert_got(self.get(f"{link}&so=99", nowhere, "--files", names[2], "--seed-for", "0"))
 
     def test_hashes_of_two_torrents(self):

@@ -50,7 +50,7 @@ class Doctor(ClientTest):
         url = tracker.url.replace("/announce", "/key/announce")
         check = self.doctor("--tracker", url, "--profile", "internet", expect=1)[f"tracker {url}"]
         self.assertEqual(check["state"], "fail")
-        self.assertIn("only be asked under /announce", check["found"])
+        self.assertIn("must begin with /announce", check["found"])
         self.assertEqual(self.doctor("--tracker", url)[f"tracker {url}"]["state"], "ok")
 
     def test_a_tracker_is_judged_as_a_download_judges_it(self):
@@ -60,8 +60,8 @@ class Doctor(ClientTest):
         loop = self.serve(Redirector(lambda path: path)).url + "/announce"
         missing = self.serve(FileServer({})).url + "/announce"
         torrent = self.make_torrent(random_file(self.folder / "model.bin", MIB))
-        for url, words in ((missing, "answers HTTP 404 Not Found"), (page.url, "not a tracker's (no bencoding)"),
-                           (loop, "it redirects too often, or to nowhere")):
+        for url, words in ((missing, "returned HTTP 404 Not Found"), (page.url, "the response is not bencoded"),
+                           (loop, "too many redirects, or an invalid one")):
             with self.subTest(url=url):
                 self.assertIn(words, self.doctor("--tracker", url, expect=1)[f"tracker {url}"]["found"])
                 _, _, errors = self.get(torrent, self.folder / "target", "--tracker", url, *IN_VAIN)
@@ -84,8 +84,8 @@ class Doctor(ClientTest):
         wrong = bytearray(content.read_bytes())
         wrong[5] ^= 1
         server = self.serve(FileServer({"/good.bin": content.read_bytes(), "/wrong.bin": bytes(wrong)}))
-        for path, words in (("/good.bin", "has the content"), ("/wrong.bin", "has other bytes than the torrent: piece 0"),
-                            ("/none.bin", "answers HTTP 404 Not Found")):
+        for path, words in (("/good.bin", "has the content"), ("/wrong.bin", "has different content than the torrent: piece 0"),
+                            ("/none.bin", "returned HTTP 404 Not Found")):
             url = server.url + path
             torrent = self.make_torrent(content, "-w", url, "--force")
             check = self.doctor(torrent, expect=0 if path == "/good.bin" else 1)[f"web seed {url}"]

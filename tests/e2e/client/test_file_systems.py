@@ -153,7 +153,7 @@ class WithoutLocks(FileSystemTest):
             with self.subTest(words[0]):
                 done = run([program(words[0]), *words[1:], "--listen", "127.0.0.1:0"], env=self.environment)
                 self.assertNotEqual(done.returncode, 0)
-                self.assertIn("its file system has no locks", done.stderr)
+                self.assertIn("the file system does not support locks", done.stderr)
 
 
 if __name__ == "__main__":

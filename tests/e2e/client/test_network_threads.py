@@ -388,7 +388,7 @@ class Damage(StripesTest):
         self.ports.wait_for_transfer()
         change()
         self.assertEqual(self.origin.wait(), 6, self.origin.output())
-        self.assertRegex(self.origin.output(), r"model\.bin.*was changed while it was served")
+        self.assertRegex(self.origin.output(), r"model\.bin.*changed while it was being seeded")
         self.assertFalse((self.target / "model.bin").exists())
 
     def test_a_source_that_is_cut(self):

@@ -41,7 +41,7 @@ class Slow(ClientTest):
         self.shoal("add", torrent, "--paused")
         self.shoal("limit", "1", "--down", "200kB/s")
         self.shoal("resume", "1")
-        self.assert_slow("link", "receives at this torrent's limit of 200.0 kB/s")
+        self.assert_slow("link", "downloading at this torrent's limit of 200.0 kB/s")
         # Stock clients neither see nor miss it.
         listed = run([tool("transmission-remote"), f"127.0.0.1:{self.host.port}", "-t", "1", "-i"])
         self.assertIn("Name: model.bin", listed.stdout, listed.stderr)
@@ -58,7 +58,7 @@ class Slow(ClientTest):
         self.seed(torrent, self.content)
         self.host = self.daemon("--limit-down", "200kB/s")
         self.shoal("add", torrent)
-        self.assert_slow("link", "limit of 200.0 kB/s for all torrents together")
+        self.assert_slow("link", "global limit of 200.0 kB/s")
 
     def test_nobody_there(self):
         tracker = self.serve(Tracker())
@@ -80,7 +80,7 @@ class Slow(ClientTest):
         _, address = self.seed(torrent, self.content, "--limit-up", "200kB/s")
         self.host = self.daemon()
         self.shoal("add", torrent)
-        self.assert_slow("rationed", "an origin rations its pieces")
+        self.assert_slow("rationed", "the origin is rationing pieces")
         get = self.start(*self.get_args(torrent, self.folder / "target", "--peer", address))
         get.wait_for(r'"slow":"rationed"')
 
@@ -88,7 +88,7 @@ class Slow(ClientTest):
         torrent = self.torrent()
         _, address = self.seed(torrent, self.content, "--limit-up", "200kB/s", "--profile", "internet")
         get = self.start(*self.get_args(torrent, self.folder / "target", "--peer", address))
-        get.wait_for(r'"slow":"peers","slow_why":"there is only one connected peer')
+        get.wait_for(r'"slow":"peers","slow_why":"limited by the upload rate of the only connected peer')
 
     def test_a_seed_is_slow_only_for_those_who_want_something(self):
         torrent = self.torrent()
@@ -100,7 +100,7 @@ class Slow(ClientTest):
         wait_until(lambda: json.loads(self.shoal("list", "--json"))[0]["state"] == "seeding", "the check")
         self.assertIsNone(self.slow())
         self.start(*self.get_args(torrent, self.folder / "target", "--peer", address))
-        self.assert_slow("link", "sends at the limit of 200.0 kB/s for all torrents together")
+        self.assert_slow("link", "uploading at the global limit of 200.0 kB/s")
 
 
 if __name__ == "__main__":

@@ -83,12 +83,12 @@ class WebServer(_Server):
 
 
 REASONS = {
-    "forbidden": "answers HTTP 403 Forbidden",
-    "login": "answers with a web page instead of the file",
-    "loop": "redirects more than 5 times",
-    "short": "has a file of 1000 bytes there",
-    "cut": "closes the connection before it has sent what it promised",
-    "wrong": "has other bytes than the torrent: piece ",
+    "forbidden": "returned HTTP 403 Forbidden",
+    "login": "returned a web page instead of the file",
+    "loop": "redirected more than 5 times",
+    "short": "has a file of 1000 bytes, but",
+    "cut": "closed the connection before the response was complete",
+    "wrong": "has different content than the torrent: piece ",
 }
 
 
@@ -146,10 +146,10 @@ class WebSeeds(ClientTest):
         daemon = self.daemon()
         address = f"127.0.0.1:{daemon.port}"
         self.assertEqual(run([program("shoal"), "add", self.torrent_of(url), "--rpc", address]).returncode, 0)
-        line = f"web seed     {url} answers HTTP 403 Forbidden"
+        line = f"web seed     {url} returned HTTP 403 Forbidden"
         wait_until(lambda: line in run([program("shoal"), "status", "1", "--rpc", address]).stdout, "the reason")
         row, = json.loads(run([program("shoal"), "status", "1", "--json", "--rpc", address]).stdout)
-        self.assertEqual(row["web_seeds"], [{"url": url, "why": "answers HTTP 403 Forbidden"}])
+        self.assertEqual(row["web_seeds"], [{"url": url, "why": "returned HTTP 403 Forbidden"}])
         daemon.wait_for(r"web seed fails .*why=.*403 Forbidden")
 
     def test_the_daemon_downloads_a_redirected_folder(self):
@@ -175,14 +175,14 @@ class WebSeeds(ClientTest):
         url = f"{self.server.url}/signed/one.bin?sig=a%20b"
         code, _, errors = self.get(self.torrent_of(url), self.folder / "target", *IN_VAIN, "--profile", "internet")
         self.assertEqual(code, 4, errors)
-        self.assertIn("no private address is asked with a query", errors)
+        self.assertIn("forbids URLs with a query on private addresses", errors)
         self.assertEqual(self.server.asked, [])
 
     def test_a_web_seed_outside_of_our_networks_is_not_asked(self):
         url = f"{self.server.url}/good/one.bin"
         code, _, errors = self.get(self.torrent_of(url), self.folder / "target", *IN_VAIN, "--peers-from", "10.0.0.0/8")
         self.assertEqual(code, 4, errors)
-        self.assertIn("127.0.0.1 is outside of --peers-from", errors)
+        self.assertIn("127.0.0.1 is not allowed by --peers-from", errors)
         self.assertEqual(self.server.asked, [])
 
     def test_redirects(self):
@@ -199,7 +199,7 @@ class WebSeeds(ClientTest):
         code, events, _ = self.get(scattered, self.folder / "scattered", *IN_VAIN)
         self.assertEqual(code, 4)
         told = [event for event in events if event["event"] == "web_seed_failed"]
-        self.assertIn("redirects each file of the folder to a place of its own", told[0]["why"])
+        self.assertIn("redirects each file of the directory separately", told[0]["why"])
         self.assertEqual(max(event["bytes_done"] for event in events if event["event"] == "progress"), 0, "it did not begin")
 
 

@@ -283,7 +283,7 @@ class DamagedState(DaemonTest):
         self.daemon()
         second = run([program("shoal"), "daemon", "--state-dir", self.state, "--no-rpc-port"])
         self.assertEqual(second.returncode, 1)
-        self.assertIn("another daemon uses this state folder", second.stderr)
+        self.assertIn("another daemon is using this state directory", second.stderr)
 
 
 class FewDescriptors(DaemonTest):
@@ -320,7 +320,7 @@ class WatchFolder(DaemonTest):
         (watch / "one.torrent").write_bytes(torrent.read_bytes())
         wait_until((watch / "added" / "one.torrent").exists, "the good one")
         (watch / "twice.torrent").write_bytes(torrent.read_bytes())
-        for name, words in [("empty.torrent", "not a valid torrent"), ("bad.magnet", "magnet"), ("twice.torrent", "has this torrent already")]:
+        for name, words in [("empty.torrent", "not a valid torrent"), ("bad.magnet", "magnet"), ("twice.torrent", "already has this torrent")]:
             # The daemon writes the reason first, and moves the file then.
             wait_until((watch / "refused" / name).exists, name)
             self.assertIn(words, (watch / "refused" / f"{name}.reason.txt").read_text())

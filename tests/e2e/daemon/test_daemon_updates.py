@@ -215,9 +215,9 @@ class ChangedContent(UpdateTest):
         got = run([program("shoal"), "get", self.old_torrent, "-o", self.folder / "target", "--peer", address, "--listen", "127.0.0.1:0",
                    "--no-dht", "--no-lsd", "--timeout", "8s", "-q"])
         self.assertEqual(got.returncode, 4, got.stderr)
-        self.assertRegex(got.stderr, rf"piece 20 arrived damaged from {address}")
-        self.assertRegex(got.stderr.splitlines()[-1], rf"timed out: {address}.* sent piece 20 damaged")
-        self.assertLessEqual(got.stderr.count("arrived damaged"), 2, got.stderr)
+        self.assertRegex(got.stderr, rf"piece 20 from {address}.* failed its hash check")
+        self.assertRegex(got.stderr.splitlines()[-1], rf"timed out: {address}.* sent corrupt data for piece 20")
+        self.assertLessEqual(got.stderr.count("failed its hash check"), 2, got.stderr)
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ from shoal_testing.processes import Background, run
 from shoal_testing.tools import program
 
 DORMANT = "torrent is dormant"
-BACK = "torrent is back in the session"
+BACK = "dormant torrent reloaded"
 
 
 class DormantTorrents(DaemonTest):

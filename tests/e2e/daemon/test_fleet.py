@@ -95,7 +95,7 @@ class FromAFile(FleetTest):
             self.assertEqual(self.call(daemon, "session-get")["speed-limit-down"], 9000)
 
         again = self.table("add", torrent, "--rpc", hosts)
-        self.assertEqual({" ".join(cells[1:4]) for cells in again.values()}, {"was there already"})
+        self.assertEqual({" ".join(cells[1:3]) for cells in again.values()}, {"already present"})
         # While it is being verified nobody knows whose the content is: the daemon would not delete it.
         wait_until(lambda: {row["state"] for host in self.fleet_json("status", "all", "--rpc", hosts)["hosts"] for row in host["torrents"]}
                    == {"seeding"}, "all is verified")
@@ -103,7 +103,7 @@ class FromAFile(FleetTest):
         self.assertEqual({cells[1] for cells in removed.values()}, {"deleted"})
         wait_until(lambda: not any((self.folder / f"downloads-{number}" / "content.bin").exists() for number in range(5)),
                    "the content is gone from all disks")
-        self.assertEqual(self.fleet("list", "--rpc", hosts).stdout, "no torrents; 'shoal fleet add' brings one\n")
+        self.assertEqual(self.fleet("list", "--rpc", hosts).stdout, "no torrents; add one with 'shoal fleet add'\n")
 
     def test_add_takes_folders_and_lists(self):
         clips, manifests = self.folder / "clips", self.folder / "manifests"
@@ -121,7 +121,7 @@ class FromAFile(FleetTest):
         self.assertEqual(results(manifests), [[("a", "was there already"), ("b", "was there already"), ("c", "added")]] * 2)
         refused = self.fleet("add", f"http://127.0.0.1:{free_port()}/d.torrent", manifests, "--rpc", hosts, expect=1).stderr
         self.assertIn("1 of 4 torrents could not be added", refused)
-        self.assertIn("is for 'shoal fleet add'", self.fleet("list", "--from-list", "list", "--rpc", hosts, expect=2).stderr)
+        self.assertIn("is an option of 'shoal fleet add'", self.fleet("list", "--from-list", "list", "--rpc", hosts, expect=2).stderr)
 
         def options(command):
             return set(re.findall(r"^ +(?:-\w, )?(--[\w-]+)", run([program("shoal"), command, "--help-all"]).stdout, re.M))
@@ -140,8 +140,8 @@ class FromAFile(FleetTest):
         listed = self.fleet_json("list", "content.bin", "--rpc", hosts)
         self.assertEqual([host["result"] for host in listed["hosts"]], ["not there", "done", "done"])
         wrong = self.fleet("list", "--rpc", hosts, "--site", "hall-3", expect=4)
-        self.assertIn("--site hall-3: no host is there: did you mean 'hall-", wrong.stderr)
-        self.assertIn("no host is left", self.fleet("list", "--rpc", daemons[0].address, "--except", daemons[0].address, expect=4).stderr)
+        self.assertIn("--site hall-3: no host belongs to this site: did you mean 'hall-", wrong.stderr)
+        self.assertIn("no hosts are selected", self.fleet("list", "--rpc", daemons[0].address, "--except", daemons[0].address, expect=4).stderr)
 
     def test_who_does_not_answer_is_named_and_the_others_do_it(self):
         _, torrent = self.torrent()
@@ -155,8 +155,8 @@ class FromAFile(FleetTest):
         for host in (nobody, silent.address):
             self.assertRegex(done.stdout, rf"(?m)^{re.escape(host)} +unreachable +-$")
         self.assertRegex(done.stderr, rf"(?m)^shoal: {nobody}: .*: .*connect.*is 'shoal daemon' running there\?")
-        self.assertRegex(done.stderr, rf"(?m)^shoal: {silent.address}: .* did not answer all within 10s$")
-        self.assertIn("shoal: 2 of 3 hosts: 2 not reached in time, 0 failed: see above\n", done.stderr)
+        self.assertRegex(done.stderr, rf"(?m)^shoal: {silent.address}: .* timed out after 10s$")
+        self.assertIn("shoal: 2 of 3 hosts: 2 unreachable, 0 failed: see above\n", done.stderr)
         # The others' reasons differ: no code says them all.
         both = ",".join([daemons[0].address, nobody, daemons[1].address])
         for action in ACTIONS:
@@ -168,7 +168,7 @@ class FromAFile(FleetTest):
                 self.assertEqual((by_host[daemons[0].address]["ok"], by_host[daemons[0].address]["error"]), (True, None))
                 self.assertEqual(by_host[nobody]["result"], "unreachable")
                 self.assertEqual(by_host[daemons[1].address]["result"], "failed")
-                self.assertIn("wants a user name and a password", by_host[daemons[1].address]["error"])
+                self.assertIn("the credentials are missing or wrong", by_host[daemons[1].address]["error"])
                 if action == "remove":  # for the next action
                     self.fleet("add", torrent, "--paused", "--rpc", daemons[0].address)
         self.assertEqual(self.fleet("list", "--rpc", daemons[1].address, expect=2).stdout, "")
@@ -181,8 +181,8 @@ class FromAFile(FleetTest):
         removed = self.table("remove", "content.bin", "--rpc", both)
         self.assertEqual(removed, {daemons[0].address: ["removed", "content.bin"], daemons[1].address: ["not", "there"]})
         refused = self.fleet("remove", "content.bin", "--rpc", both, expect=1)
-        self.assertEqual(refused.stderr.count("torrent content.bin: the daemon does not have it"), 2, refused.stderr)
-        self.assertIn("does not have it", self.fleet("verify", "content.bin", "--rpc", both, expect=1).stderr)
+        self.assertEqual(refused.stderr.count("torrent content.bin: not found on the daemon"), 2, refused.stderr)
+        self.assertIn("not found on the daemon", self.fleet("verify", "content.bin", "--rpc", both, expect=1).stderr)
 
     def test_fewer_at_a_time_than_there_are_hosts(self):
         daemons = [self.start(i) for i in range(3)]
@@ -197,16 +197,16 @@ class FromAFile(FleetTest):
         _, torrent = self.torrent()
         for words, expected in (
                 (["lsit", "--rpc", "a"], "there is no action 'lsit': did you mean 'list'?"),
-                (["list"], "fleet: which hosts?: name them with --rpc @FILE"),
-                (["list", "--rpc", "a", "--tracker", "http://b"], "--rpc and --tracker both say which hosts"),
-                (["list", "--tracker", "udp://b:1"], "--tracker udp://b:1: the tracker's API is asked by HTTP"),
-                (["add", "--rpc", "a"], "fleet add: which torrent?"),
-                (["remove", "--rpc", "a"], "fleet remove: which torrent?"),
-                (["verify", "all", "--down", "1MB/s", "--rpc", "a"], "--down: is for 'shoal fleet limit', not for 'shoal fleet verify'"),
+                (["list"], "fleet: no hosts were specified: list them with --rpc @FILE"),
+                (["list", "--rpc", "a", "--tracker", "http://b"], "--rpc and --tracker cannot be combined"),
+                (["list", "--tracker", "udp://b:1"], "--tracker udp://b:1: not an HTTP(S) URL"),
+                (["add", "--rpc", "a"], "fleet add: no torrent was specified"),
+                (["remove", "--rpc", "a"], "fleet remove: no torrent was specified"),
+                (["verify", "all", "--down", "1MB/s", "--rpc", "a"], "--down: is an option of 'shoal fleet limit', not of 'shoal fleet verify'"),
                 (["limit", "--rpc", "a"], "limit: nothing to change"),
                 (["add", torrent, "--dir", "here", "--rpc", "a"], "--dir here: not an absolute path"),
                 (["list", "--parallel", "0", "--rpc", "a"], "--parallel"),
-                (["list", "--host-timeout", "0s", "--rpc", "a"], "--host-timeout: no host could answer in no time"),
+                (["list", "--host-timeout", "0s", "--rpc", "a"], "--host-timeout: must be greater than zero"),
         ):
             with self.subTest(words=words):
                 refused = self.fleet(*words, expect=2)
@@ -222,7 +222,7 @@ class FromTheTracker(FleetTest):
         self.addCleanup(tracker.stop)
         self.tracker_port = tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
         url = f"http://127.0.0.1:{self.tracker_port}/announce"
-        self.assertIn("no host is left to ask: the tracker knows none", self.fleet("list", "--tracker", url, expect=4).stderr)
+        self.assertIn("no hosts are selected: the tracker lists none", self.fleet("list", "--tracker", url, expect=4).stderr)
         _, torrent = self.torrent()
         # One port on three addresses: the tracker knows no control ports, so a fleet has one for all.
         first = self.start(8, host="127.0.0.8", port=free_port())
@@ -243,7 +243,7 @@ class FromTheTracker(FleetTest):
         done = self.fleet("list", "--tracker", url, *port, expect=4)
         self.assertRegex(done.stderr, rf"(?m)^shoal: 127\.0\.0\.9:{first.port}: ")
         self.fleet("list", "--tracker", url, *port, "--except", "127.0.0.9")
-        self.assertIn("--site hall-7: no host is there: did you mean 'hall-", self.fleet("list", "--tracker", url, *port, "--site", "hall-7", expect=4).stderr)
+        self.assertIn("--site hall-7: no host belongs to this site: did you mean 'hall-", self.fleet("list", "--tracker", url, *port, "--site", "hall-7", expect=4).stderr)
 
     def limit_of(self, daemon):
         rows = json.loads(run([program("shoal"), "list", "--json", "--rpc", daemon.address]).stdout)

@@ -85,7 +85,7 @@ class ManyTorrents(DaemonTest):
         target = self.folder / "got"
         done = run([program("shoal"), "get", self.manifests, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"])
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("named twice", done.stderr)
+        self.assertIn("specified more than once", done.stderr)
         self.assert_copied(target)
         self.assertEqual(origin.stop(), 0)
 
@@ -158,8 +158,8 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(done.returncode, 3, done.stderr)
         self.assertRegex(done.stderr, r"broken\.torrent: not a valid torrent")
         self.assertRegex(done.stderr, r"no such line: No such file")
-        self.assertRegex(done.stderr, r"twin\.torrent: its content is called blob-07, as that of .*/blob-07\.torrent is")
-        self.assertRegex(done.stderr, r"z-again\.torrent: is named twice")
+        self.assertRegex(done.stderr, r"twin\.torrent: has the same content name, blob-07, as .*/blob-07\.torrent:")
+        self.assertRegex(done.stderr, r"z-again\.torrent: was specified more than once")
         self.assertNotIn("README", done.stderr)
         self.assert_copied(target)
 
@@ -469,14 +469,14 @@ class ManyTorrents(DaemonTest):
         events = [json.loads(line) for line in done.stdout.splitlines()]
         self.assertEqual([event["name"] for event in events if event["event"] == "done"],
                          urgent + sorted(set(os.listdir(self.blobs)) - set(urgent)))
-        self.assertNotIn("named twice", done.stdout + done.stderr)
+        self.assertNotIn("specified more than once", done.stdout + done.stderr)
 
     def test_priorities_are_shown_changed_and_kept(self):
         daemon = self.daemon("--add-paused")
         self.shoal(daemon, "add", self.manifests / "blob-00.torrent", "--priority", "high")
         self.shoal(daemon, "add", self.manifests / "blob-01.torrent")
         self.assertIn("changed 2 blob-01", self.shoal(daemon, "limit", "blob-01", "--priority", "low"))
-        self.assertIn("which torrent?", self.shoal(daemon, "limit", "--priority", "low", expect=2))
+        self.assertIn("no torrent was specified", self.shoal(daemon, "limit", "--priority", "low", expect=2))
         self.assertRegex(self.shoal(daemon, "status", "blob-00"), r"priority +high")
         self.remote(daemon, "-t", "2", "-Bn")
         self.assertEqual([row["priority"] for row in self.rows(daemon)], ["high", "normal"])

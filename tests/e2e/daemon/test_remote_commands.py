@@ -74,7 +74,7 @@ class RemoteCommands(DaemonTest):
         self.assertEqual([row["labels"] for row in rows], [["nightly"], ["nightly"]])
         self.assertIn("HOST", self.run_it("status", "--rpc", both).stdout)
         self.assertEqual(len(json.loads(self.run_it("status", "--json", "--rpc", both).stdout)), 2)
-        self.assertEqual(self.run_it("limit", "--up", "1MB/s", "--rpc", both).stdout.count("limits of the whole daemon"), 2)
+        self.assertEqual(self.run_it("limit", "--up", "1MB/s", "--rpc", both).stdout.count("changed the daemon's rate limits"), 2)
         self.assertIn(self.address(second), self.run_it("top", "--once", "--rpc", both).stdout)
         removed = self.run_it("rm", "content.bin", "--rpc", both).stdout
         self.assertEqual(removed.count("removed 1 content.bin"), 2, removed)
@@ -131,7 +131,7 @@ class RemoteCommands(DaemonTest):
         self.assertEqual(ids("--state", "paused"), [1])
         self.assertEqual(ids("--state", "seeding", "--label", "nightly"), [2])
         self.assertEqual(ids("--state", "error"), [])
-        self.assertEqual(self.shoal(daemon, "list", "--state", "error"), "no such torrents\n")
+        self.assertEqual(self.shoal(daemon, "list", "--state", "error"), "no matching torrents\n")
 
     def test_an_error_says_why_and_whose(self):
         content, torrent = self.torrent()
@@ -142,12 +142,12 @@ class RemoteCommands(DaemonTest):
         self.shoal(daemon, "add", torrent)
         wait_until(lambda: self.rows(daemon)[0]["state"] == "error", "the error")
         self.assertEqual(self.rows(daemon)[0]["error_of"], "machine")
-        self.assertRegex(self.shoal(daemon, "list"), r"STATE +NAME +ERROR\n(.*\n)?.* error +content\.bin +of this machine: .*content\.bin")
-        self.assertIn("error        of this machine: ", self.shoal(daemon, "status", "1"))
+        self.assertRegex(self.shoal(daemon, "list"), r"STATE +NAME +ERROR\n(.*\n)?.* error +content\.bin +local: .*content\.bin")
+        self.assertIn("error        local: ", self.shoal(daemon, "status", "1"))
         _, other = self.torrent(name="other.bin", size=1 << 20)
         self.shoal(daemon, "add", other)
         wait_until(lambda: self.rows(daemon)[1]["error_of"] == "tracker", "the tracker's error")
-        self.assertIn(f"error        of the tracker: http://127.0.0.1:{self.tracker_port}/announce: ", self.shoal(daemon, "status", "2"))
+        self.assertIn(f"error        tracker: http://127.0.0.1:{self.tracker_port}/announce: ", self.shoal(daemon, "status", "2"))
 
     def test_content_that_is_deleted_takes_the_folders_that_were_made_for_it(self):
         content, torrent = self.torrent(size=1 << 20)

@@ -1,4 +1,4 @@
-"""The network namespaces of this machine: entering one, finding what runs in them, removing them."""
+"""The network namespaces local: entering one, finding what runs in them, removing them."""
 
 import contextlib
 import ctypes
