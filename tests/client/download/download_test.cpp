@@ -396,7 +396,7 @@ class SecondDownload : public DownloadSteps {
     void finish_first() {
         const auto& [first_id, entry] = *first_swarm_->torrents.begin();
         write(entry.spec.folder / "show/a", 'a');
-        write(entry.spec.folder / "show/b", 'b');
+        if (options_.files.empty()) write(entry.spec.folder / "show/b", 'b');
         first_->handle(Finished{first_id}, now_);
         first_->handle(Flushed{first_id}, now_);
         result_.reset();

@@ -177,7 +177,7 @@ TEST(SlowReason, IsTheDiskWhereMostConnectionsWaitForIt) {
     facts.down.steady = true;
     facts.status.rationing_origins = 1;
     EXPECT_THAT(slow_reason(facts),
-                Is(SlowCause::kDisk, "2 of 4 connected peers are waiting for disk reads"));
+                Is(SlowCause::kDisk, "2 of 4 connected peers are waiting for disk writes"));
     facts.status.receiving_waits_for_disk = 1;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, ""));
 }
@@ -236,7 +236,8 @@ TEST(SlowReason, OfASeedIsItsLimitItsLineOrItsDisk) {
     facts.up.steady = true;
     EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "uploading to 4 connected peers"));
     facts.status.sending_waits_for_disk = 3;
-    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kDisk, "3 of 4 connected peers wait"));
+    EXPECT_THAT(slow_reason(facts),
+                Is(SlowCause::kDisk, "3 of 4 connected peers are waiting for disk reads"));
 }
 
 TEST(SlowReason, WaitsForTheCheck) {

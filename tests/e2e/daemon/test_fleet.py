@@ -179,7 +179,7 @@ class FromAFile(FleetTest):
         both = f"{daemons[0].address},{daemons[1].address}"
         self.fleet("add", torrent, "--paused", "--rpc", daemons[0].address)
         removed = self.table("remove", "content.bin", "--rpc", both)
-        self.assertEqual(removed, {daemons[0].address: ["removed", "content.bin"], daemons[1].address: ["not", "there"]})
+        self.assertEqual(removed, {daemons[0].address: ["removed", "content.bin"], daemons[1].address: ["not", "found"]})
         refused = self.fleet("remove", "content.bin", "--rpc", both, expect=1)
         self.assertEqual(refused.stderr.count("torrent content.bin: not found on the daemon"), 2, refused.stderr)
         self.assertIn("not found on the daemon", self.fleet("verify", "content.bin", "--rpc", both, expect=1).stderr)
