@@ -214,7 +214,7 @@ class Sources(ClientTest):
 
     def test_object_stores(self):
         url = "s3://bucket/model.torrent"
-        self.assert_failed(self.get(url, self.folder / "target"), 2, f"aws s3 presign {url}", "https")
+        self.assert_failed(self.get(url, self.folder / "target"), 2, f"aws s3 presign {url}", "presigned HTTPS URL")
         for words in (["shoal", "add", url], ["torrentgen", "create", self.make_file(), "--web-seed", url]):
             done = run([program(words[0]), *words[1:]])
             self.assertEqual(done.returncode, 2, done.stderr)
