@@ -194,7 +194,7 @@ class Comparing(TreeCase):
         add_shard(place)
         self.assertRegex(self.torrentgen("verify", torrent, place), r"extra +bin/stray.safetensors")
         self.torrentgen("verify", "--exact", torrent, place, code=6)
-        self.assertIn("first bin/stray.safetensors", self.get(torrent))
+        self.assertIn("such as bin/stray.safetensors", self.get(torrent))
         self.assertTrue((place / "bin" / "stray.safetensors").exists())
         self.get(torrent, "--force")
         self.assertEqual(describe(place), self.expected)
