@@ -35,6 +35,7 @@ add_executable(shoal
   commands/publish.cpp
   commands/seed.cpp
   commands/share.cpp
+  commands/wait.cpp
   main.cpp
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal

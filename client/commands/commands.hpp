@@ -31,5 +31,6 @@ void setup_status(CLI::App& app);
 void setup_top(CLI::App& app);
 void setup_unfollow(CLI::App& app);
 void setup_verify(CLI::App& app);
+void setup_wait(CLI::App& app);
 
 }  // namespace shoal::client

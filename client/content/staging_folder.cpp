@@ -72,16 +72,22 @@ StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash)
     : target_(fs::absolute(target)),
       folder_(target_ / fmt::format(".shoal-{}", info_hash.substr(0, kHashDigits))) {}
 
-void StagingFolder::open() {
-    if (lock_.descriptor() >= 0) return;
-    const fs::path inside = folder_ / kContent;
-    const bool is_new = ::mkdir(folder_.c_str(), 0777) == 0 && ::mkdir(inside.c_str(), 0777) == 0;
-    if (!is_new) make_directories(inside);
-    FileLock lock(folder_ / kLock, 0666, O_NOFOLLOW);
-    if (lock.state() == FileLock::State::kBusy) {
-        throw Error(ExitCode::kFileSystem, target_.string(),
-                    "another shoal downloads the same torrent into it",
-                    "wait for that one, or choose another folder with -o");
+bool StagingFolder::try_lock() {
+    if (lock_.descriptor() >= 0) return true;
+    FileLock lock;
+    // The previous holder may delete the lock file and the directory at any point in here.
+    constexpr int kMaxTries = 10;
+    for (int tries = 1;; ++tries) {
+        plain_ = ::mkdir(folder_.c_str(), 0777) == 0;
+        if (!plain_ && errno != EEXIST) make_directories(folder_);
+        try {
+            lock = FileLock(folder_ / kLock, 0666, O_NOFOLLOW);
+        } catch (const Error& error) {
+            if (error.error_number() == ENOENT && tries < kMaxTries) continue;
+            throw;
+        }
+        if (lock.state() == FileLock::State::kBusy) return false;
+        if (lock.is_at(folder_ / kLock) || tries == kMaxTries) break;
     }
     if (lock.state() == FileLock::State::kUnsupported) {
         static std::once_flag warned;
@@ -91,11 +97,25 @@ void StagingFolder::open() {
         });
     }
     lock_ = std::move(lock);
-    if (is_new && ::symlink(kContent, session_folder().c_str()) == 0) {
+    link_ = next_ = nullptr;
+    return true;
+}
+
+void StagingFolder::open() {
+    if (!try_lock()) {
+        throw Error(ExitCode::kFileSystem, target_.string(),
+                    "another shoal process is downloading the same torrent into this directory",
+                    "wait for it, or choose another directory");
+    }
+    if (link_ != nullptr) return;
+    const fs::path inside = folder_ / kContent;
+    plain_ =
+        plain_ && ::mkdir(inside.c_str(), 0777) == 0 && ::symlink(kContent, session_folder().c_str()) == 0;
+    if (plain_) {
         link_ = kContent;
-        plain_ = true;
         return;
     }
+    make_directories(inside);
     // Of a run that was killed when all was delivered: what comes now would be written to its place.
     for (const fs::directory_entry& entry : fs::directory_iterator(folder_ / kContent)) {
         if (entry.is_symlink() && ::unlink(entry.path().c_str()) != 0)
@@ -310,20 +330,25 @@ void StagingFolder::sync() const {
 }
 
 void StagingFolder::remove() {
-    // NFS and FUSE keep a name for a deleted file while it is open.
-    lock_ = FileLock();
-    // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
-    // calls.
-    ::unlink((folder_ / kLock).c_str());
     ::unlink(session_folder().c_str());
     if (next_ != nullptr) ::unlink((folder_ / kNextLink).c_str());
-    if (::rmdir((folder_ / kContent).c_str()) == 0 && ::rmdir(folder_.c_str()) == 0) return;
     std::error_code error;
-    // The note goes last: after a kill in here it tells that all was delivered.
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
-        std::error_code ignored;  // told below
-        if (entry->path().filename() != kDelivery) fs::remove_all(entry->path(), ignored);
+    // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
+    // calls.
+    if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
+        for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
+             entry.increment(error)) {
+            std::error_code ignored;  // told below
+            const fs::path name = entry->path().filename();
+            if (name != kDelivery && name != kLock) fs::remove_all(entry->path(), ignored);
+        }
+        // The note goes last: after a kill in here it tells that all was delivered.
+        ::unlink((folder_ / kDelivery).c_str());
     }
+    // From here on a waiting process may take the directory over, with a new lock file.
+    const bool unlocked = ::unlink((folder_ / kLock).c_str()) == 0;
+    lock_ = FileLock();  // NFS and FUSE keep a name for a deleted file while it is open
+    if (::rmdir(folder_.c_str()) == 0 || errno == ENOENT || (unlocked && is_there(folder_ / kLock))) return;
     fs::remove_all(folder_, error);
     // FUSE learns only a moment later that a file was closed.
     for (int tries = 0; error == std::errc::directory_not_empty && tries < 10; ++tries) {

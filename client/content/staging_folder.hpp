@@ -44,6 +44,9 @@ class StagingFolder {
     StagingFolder(const StagingFolder&) = delete;
     StagingFolder& operator=(const StagingFolder&) = delete;
 
+    /// Takes the lock, and changes nothing else in an existing folder. Throws Error (kFileSystem).
+    /// @return false if another process holds it
+    bool try_lock();
     /// Makes the folder where it is not there. Throws Error (kFileSystem), also where another process
     /// downloads the same torrent into the same target; a file system without locks cannot tell that.
     void open();

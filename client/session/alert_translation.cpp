@@ -87,7 +87,7 @@ TorrentFailed failed(TorrentId id, const lt::error_code& error, std::string path
     const bool cut = error == lt::errors::file_too_short || error == boost::asio::error::eof;
     const bool written = error == lt::errors::mismatching_file_timestamp;
     return {id, std::move(path), system_error_number(error),
-            cut       ? "is shorter than the torrent says"
+            cut       ? "is shorter than the size in the torrent"
             : written ? "was written to"
                       : error.message(),
             cut || written};

@@ -97,7 +97,7 @@ const lt::torrent_handle& SessionTorrents::wake(TorrentId id) {
     entry = {dormant_.wake(id), std::move(read)};
     ids_[entry.handle] = id;
     announcer_.remove(id, false);
-    log::debug("torrent is back in the session", {{"torrent", std::to_string(id)}});
+    log::debug("dormant torrent reloaded", {{"torrent", std::to_string(id)}});
     return entry.handle;
 }
 

@@ -84,7 +84,7 @@ class TorrentSession final : public Swarm {
         const lt::torrent_handle handle =
             on_network_thread(session_, [&] { return session_.add_torrent(std::move(params), error); });
         if (error == lt::errors::duplicate_torrent)
-            throw Error(ExitCode::kFailed, spec.label, "the same torrent is here already");
+            throw Error(ExitCode::kFailed, spec.label, "this torrent has already been added");
         if (error) throw refused(spec, error);
         if (info) show_certificate(handle, *info, profile_);
         for (const Endpoint& peer : spec.peers) handle.connect_peer(to_libtorrent(peer));
@@ -381,7 +381,7 @@ class TorrentSession final : public Swarm {
             if (id) {
                 events.push_back(TorrentFailed{*id, {}, 0, failure.what()});
             } else {
-                log::error("an event of the session is lost",
+                log::error("cannot process a libtorrent event",
                            {{"event", alert.what()}, {"why", failure.what()}});
             }
         }

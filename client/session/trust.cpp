@@ -68,8 +68,8 @@ void set_encryption(lt::settings_pack& settings, Encryption encryption) {
 
 void require_certificate(const lt::torrent_info& info, const SessionProfile& profile) {
     if (info.ssl_cert().empty() || !profile.certificate.empty()) return;
-    throw Error(ExitCode::kUsage, info.name(), "only peers with a certificate may have it",
-                "name yours, signed by the torrent's authority, with --cert and --key");
+    throw Error(ExitCode::kUsage, info.name(), "this SSL torrent requires a certificate",
+                "pass one that the torrent's authority signed, with --cert and --key");
 }
 
 void show_certificate(lt::torrent_handle torrent, const lt::torrent_info& info,

@@ -44,15 +44,15 @@ std::optional<SlowReason> at_limit(const char* verb, const Flow& flow, const Tra
     const bool own = at_own == at_common ? own_is_lower : at_own;
     return SlowReason{SlowCause::kLink,
                       own ? fmt::format("{} at this torrent's limit of {}", verb, rate_text(limits.torrent))
-                          : fmt::format("{} at the limit of {} for all torrents together", verb,
-                                        rate_text(limits.session))};
+                          : fmt::format("{} at the global limit of {}", verb, rate_text(limits.session))};
 }
 
 std::optional<SlowReason> at_best(const char* verb, const Flow& flow, int partners) {
     if (!flow.steady || flow.rate == 0 || partners < kFewPeers) return std::nullopt;
-    return SlowReason{SlowCause::kLink,
-                      fmt::format("{} {} as fast as it ever did here, {}: the line seems to be full", verb,
-                                  count_text(partners), rate_text(flow.session_rate))};
+    return SlowReason{
+        SlowCause::kLink,
+        fmt::format("{} {} at the highest rate seen on this host, {}: the link is probably saturated", verb,
+                    count_text(partners), rate_text(flow.session_rate))};
 }
 
 std::string nobody(const TorrentStatus& status) {
@@ -70,46 +70,46 @@ std::string silence(const TorrentStatus& status) {
         one ? "the only connected peer does not have" : fmt::format("none of {} has", peers);
     if (status.state == TorrentStatus::State::kMetadata) return none + " the metadata";
     if (status.peers_choking == status.peers)
-        return one ? peers + " chokes us" : fmt::format("all {} connected peers choke us", status.peers);
-    if (status.seeds == 0 && status.peers_offering == 0) return none + " what is missing";
-    return peers + (one ? " sends nothing" : " send nothing");
+        return one ? peers + " is choking this host"
+                   : fmt::format("all {} connected peers are choking this host", status.peers);
+    if (status.seeds == 0 && status.peers_offering == 0) return none + " the missing pieces";
+    return peers + (one ? " is sending no data" : " are sending no data");
 }
 
 /// Of connected peers few of which send.
 std::string few(const TorrentStatus& status) {
-    if (status.peers == 1) return "there is only one connected peer, and it sends no faster";
+    if (status.peers == 1) return "limited by the upload rate of the only connected peer";
     std::string text = fmt::format("{} of {} {}", status.peers_sending, count_text(status.peers),
-                                   status.peers_sending == 1 ? "sends" : "send");
-    if (status.peers_choking > 0) text += fmt::format(", {} choke us", status.peers_choking);
+                                   status.peers_sending == 1 ? "is sending" : "are sending");
+    if (status.peers_choking > 0) text += fmt::format(", {} choking this host", status.peers_choking);
     const int useless = status.peers - status.peers_choking - status.peers_offering;
-    if (useless > 0) text += fmt::format(", {} have nothing new", useless);
+    if (useless > 0) text += fmt::format(", {} without any missing piece", useless);
     return text;
 }
 
 std::optional<SlowReason> receiving(const SlowFacts& facts) {
     const TorrentStatus& status = facts.status;
     const bool silent = facts.down.rate == 0 || status.peers_sending == 0;
-    if (auto reason = at_limit("receives", facts.down, status.limits_down, status.receiving_waits_for_limit,
-                               status.peers_offering))
+    if (auto reason = at_limit("downloading", facts.down, status.limits_down,
+                               status.receiving_waits_for_limit, status.peers_offering))
         return reason;
     if (status.bytes_to_write >= std::max(kMuchToWrite, facts.down.rate))
-        return SlowReason{SlowCause::kDisk,
-                          fmt::format("the disk has {} still to write, more than arrives in a second",
-                                      format_size(status.bytes_to_write))};
+        return SlowReason{SlowCause::kDisk, fmt::format("the disk is behind, with {} queued for writing",
+                                                        format_size(status.bytes_to_write))};
     if (most(status.receiving_waits_for_disk, status.peers_offering))
         return SlowReason{SlowCause::kDisk,
-                          fmt::format("{} of {} wait until the disk has written what came",
-                                      status.receiving_waits_for_disk, count_text(status.peers))};
+                          fmt::format("{} of {} are waiting for disk writes", status.receiving_waits_for_disk,
+                                      count_text(status.peers))};
     if (!silent) {
-        if (auto reason = at_best("receives from", facts.down, status.peers_sending)) return reason;
+        if (auto reason = at_best("downloading from", facts.down, status.peers_sending)) return reason;
     }
     if (status.rationing_origins > 0)
-        return SlowReason{SlowCause::kRationed,
-                          "an origin rations its pieces: it chooses which one comes here next, "
-                          "and when, so that the whole fleet is done early"};
+        return SlowReason{
+            SlowCause::kRationed,
+            "the origin is rationing pieces: it schedules its uploads so that all hosts finish sooner"};
     // One that comes back is connected for a moment.
     if (silent && facts.damaging_peers > 0 && status.peers <= facts.damaging_peers)
-        return SlowReason{SlowCause::kPeers, facts.damage + ", and nobody else sends anything"};
+        return SlowReason{SlowCause::kPeers, facts.damage + ", and no other peer is sending data"};
     const bool tracker_fails = !facts.tracker_failure.empty();
     if (status.peers == 0)
         return tracker_fails ? SlowReason{SlowCause::kTracker, fmt::format("{} (tracker {})", nobody(status),
@@ -117,7 +117,7 @@ std::optional<SlowReason> receiving(const SlowFacts& facts) {
                              : SlowReason{SlowCause::kPeers, nobody(status)};
     if (tracker_fails && status.peers < kFewPeers)
         return SlowReason{SlowCause::kTracker,
-                          fmt::format("{}, and no more are found: tracker {}",
+                          fmt::format("{}, and no more can be found: tracker {}",
                                       silent ? silence(status) : "only " + count_text(status.peers),
                                       facts.tracker_failure)};
     if (silent) return SlowReason{SlowCause::kPeers, silence(status)};
@@ -128,14 +128,14 @@ std::optional<SlowReason> receiving(const SlowFacts& facts) {
 std::optional<SlowReason> sending(const SlowFacts& facts) {
     const TorrentStatus& status = facts.status;
     if (status.peers_asking == 0) return std::nullopt;
-    if (auto reason = at_limit("sends", facts.up, status.limits_up, status.sending_waits_for_limit,
+    if (auto reason = at_limit("uploading", facts.up, status.limits_up, status.sending_waits_for_limit,
                                status.peers_served))
         return reason;
     if (most(status.sending_waits_for_disk, status.peers_served))
         return SlowReason{SlowCause::kDisk,
-                          fmt::format("{} of {} wait until the disk has read what they want",
-                                      status.sending_waits_for_disk, count_text(status.peers))};
-    return at_best("sends to", facts.up, status.peers_served);
+                          fmt::format("{} of {} are waiting for disk reads", status.sending_waits_for_disk,
+                                      count_text(status.peers))};
+    return at_best("uploading to", facts.up, status.peers_served);
 }
 
 }  // namespace

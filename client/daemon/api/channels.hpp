@@ -49,6 +49,7 @@ struct FollowView {
     std::string why;                 ///< of a failure, or of what holds it up; may be empty
     std::int64_t current = 0;        ///< number of the release that is the current one here; 0: none
     std::int64_t newest = 0;         ///< of the one that the head names; 0: none was heard of
+    std::int64_t due = 0;            ///< of the one that the head assigns to this host; 0: none
     std::int64_t sequence = 0;       ///< of that head
     bool stale = false;              ///< the head has expired: nobody has vouched for it since
     double progress = 0;             ///< 0 to 1, while it is fetched

@@ -378,6 +378,7 @@ FollowView Follower::view() const {
         if (release.complete) view.kept.push_back(release.name.number);
     if (!head()) return view;
     view.newest = head()->head.release;
+    if (const auto assigned = due()) view.due = assigned->number;
     view.sequence = sequence();
     view.stale = head()->head.expires <= calls_.engine().now();
     const LocalRelease* const next = record_.releases.find(head()->head.newest());

@@ -40,6 +40,8 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     view.check_progress = activity.check_progress;
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
+    view.delivered = torrent.complete() && view.done_at != 0 && torrent.owns_place() &&
+                     !torrent.awaits_files() && !torrent.is<Delivering>() && torrent.record.moving_to.empty();
     view.size = torrent.size;
     view.size_wanted = activity.wanted;
     view.have_verified = activity.done;

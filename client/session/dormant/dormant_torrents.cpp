@@ -104,8 +104,7 @@ class DormantTorrents::Table : public lt::plugin {
             return true;
         } catch (const std::exception& failure) {
             // Its owner will find out too, and knows which torrent it is.
-            log::error("a peer dials for a dormant torrent that cannot be brought back",
-                       {{"why", failure.what()}});
+            log::error("cannot reload a dormant torrent for an incoming peer", {{"why", failure.what()}});
             return false;
         }
     }
@@ -283,7 +282,7 @@ bool DormantTorrents::change(TorrentId id, const std::function<void(DormantTorre
 
 lt::torrent_handle DormantTorrents::wake(TorrentId id) {
     const auto torrent = table_->find(id);
-    if (!torrent) throw Error(ExitCode::kFailed, "dormant torrent", "is not here");
+    if (!torrent) throw Error(ExitCode::kFailed, "dormant torrent", "not found");
     try {
         // The one that is there, where a peer was faster.
         lt::torrent_handle handle = session_.add_torrent(torrent->params(Clock::now()));

@@ -53,7 +53,7 @@ std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet
     if (action == kConnect && packet.size() >= 2 * kHead) {
         said.connection = number_at(packet, kHead, 8);
     } else if (action == kError) {
-        said.answer.why = packet.size() > kHead ? packet.substr(kHead) : "the tracker refuses";
+        said.answer.why = packet.size() > kHead ? packet.substr(kHead) : "the tracker rejected the request";
     } else if (action == kAnnounce && packet.size() >= kCounts) {
         said.answer.interval = count_at(packet, 8);
         said.answer.leechers = count_at(packet, 12);

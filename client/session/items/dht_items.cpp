@@ -20,7 +20,7 @@ namespace {
 template <std::size_t kSize>
 std::array<char, kSize> bytes_of(const lt::bdecode_node& item, const char* name) {
     const lt::string_view value = item.dict_find_string_value(name);
-    if (value.size() != kSize) throw Error(ExitCode::kFailed, "an item for the DHT", "is none of BEP 44");
+    if (value.size() != kSize) throw Error(ExitCode::kFailed, "DHT item", "is not a valid BEP 44 item");
     std::array<char, kSize> bytes{};
     std::copy(value.begin(), value.end(), bytes.begin());
     return bytes;
@@ -33,7 +33,7 @@ void put_item(lt::session& session, const std::string& bytes) {
     const lt::bdecode_node item = lt::bdecode(bytes, error);
     const lt::bdecode_node found =
         error || item.type() != lt::bdecode_node::dict_t ? lt::bdecode_node() : item.dict_find("v");
-    if (!found) throw Error(ExitCode::kFailed, "an item for the DHT", "is none of BEP 44");
+    if (!found) throw Error(ExitCode::kFailed, "DHT item", "is not a valid BEP 44 item");
     lt::entry value;
     value = found;
     const auto key = bytes_of<32>(item, "k");

@@ -114,7 +114,7 @@ lt::add_torrent_params from_manifest(const TorrentSpec& spec) {
 }  // namespace
 
 Error refused(const TorrentSpec& spec, const lt::error_code& error) {
-    return {ExitCode::kBadTorrent, spec.label, "libtorrent does not take it: " + error.message()};
+    return {ExitCode::kBadTorrent, spec.label, "rejected by libtorrent: " + error.message()};
 }
 
 bool tracker_is_enough(const lt::add_torrent_params& params) {
