@@ -24,6 +24,7 @@ struct Config {
     unsigned threads = 0;  ///< 0: one a core
     bool no_udp = false;
     // Who may use it.
+    std::optional<std::filesystem::path> fleet;  ///< see fleet::WatchedFleet
     std::optional<std::filesystem::path> allow_list;
     std::optional<std::filesystem::path> key_file;
     std::optional<std::filesystem::path> token_file;

@@ -41,7 +41,8 @@ UnixSeconds to_seconds(std::chrono::milliseconds duration) {
 IpNetwork parse_network(std::string_view option, std::string_view text) {
     const auto network = IpNetwork::parse(text);
     if (!network)
-        refuse(option, fmt::format("'{}' is no network", text), "write it like 10.1.0.0/16 or 10.1.2.3");
+        refuse(option, fmt::format("'{}' is not a valid network", text),
+               "write it like 10.1.0.0/16 or 10.1.2.3");
     return *network;
 }
 
@@ -72,8 +73,8 @@ Site parse_site(const std::string& text) {
 /// Sites of the same name are merged.
 std::vector<Site> parse_sites(const std::vector<std::string>& texts) {
     if (texts.size() > kMostSites)
-        refuse("--site", fmt::format("there are {}", texts.size()),
-               fmt::format("{} are the most", kMostSites));
+        refuse("--site", fmt::format("there are {} sites", texts.size()),
+               fmt::format("the maximum is {}", kMostSites));
     std::vector<Site> sites;
     std::set<IpNetwork> networks;
     for (const std::string& text : texts) {
@@ -81,7 +82,7 @@ std::vector<Site> parse_sites(const std::vector<std::string>& texts) {
         for (const IpNetwork& network : site.networks) {
             if (!networks.insert(network).second)
                 warn_of("--site",
-                        fmt::format("{} is there twice: leave it in one site only", network.to_string()));
+                        fmt::format("{} is listed twice: leave it in one site only", network.to_string()));
         }
         const auto same = std::find_if(sites.begin(), sites.end(),
                                        [&](const Site& other) { return other.name == site.name; });
@@ -90,7 +91,7 @@ std::vector<Site> parse_sites(const std::vector<std::string>& texts) {
             continue;
         }
         warn_of("--site",
-                fmt::format("'{}' is there twice: write its networks as NAME=CIDR,CIDR", site.name));
+                fmt::format("'{}' is listed twice: write its networks as NAME=CIDR,CIDR", site.name));
         same->networks.insert(same->networks.end(), site.networks.begin(), site.networks.end());
     }
     return sites;
@@ -99,7 +100,7 @@ std::vector<Site> parse_sites(const std::vector<std::string>& texts) {
 void read_secret_into(std::optional<std::string>& value, const std::optional<std::filesystem::path>& file,
                       std::string_view option, std::string_view credential) {
     if (value && file)
-        refuse(fmt::format("{}-file", option), fmt::format("{} is there too", option), "choose one of them");
+        refuse(fmt::format("{}-file", option), fmt::format("{} is also set", option), "choose one of them");
     if (value) return;
     const std::filesystem::path path = file.value_or(credential_file(credential));
     if (!path.empty()) value = read_secret(path);
@@ -123,8 +124,8 @@ void read_secrets(Config& config) {
     read_secret_into(config.admin_token, config.admin_token_file, "--admin-token",
                      "shoal-tracker.admin-token");
     if (!token_from_option && config.admin_token && !can_stand_in_a_header(*config.admin_token))
-        refuse("--admin-token", "it has blanks or letters that no HTTP header can carry",
-               "use letters, digits and signs of ASCII");
+        refuse("--admin-token", "it has spaces or characters that are invalid in an HTTP header",
+               "use visible ASCII characters");
     read_secret_into(config.shared, config.shared_file, "--shared", "shoal-tracker.shared");
     for (auto [file, credential] : {std::pair(&config.key_file, "shoal-tracker.keys"),
                                     std::pair(&config.token_file, "shoal-tracker.tokens")}) {
@@ -135,19 +136,19 @@ void read_secrets(Config& config) {
 
 void check_values(const Config& config) {
     if (config.database.empty())
-        refuse("--db", "it is empty", "name a file, or ':memory:' to keep nothing over a restart");
+        refuse("--db", "it is empty", "name a file, or ':memory:' to keep no state across restarts");
     const bool over_tls = config.shared && RedisAddress::parse(*config.shared).tls;
     if (config.shared_ca && !over_tls)
-        refuse("--shared-ca", "there is no --shared that speaks TLS",
+        refuse("--shared-ca", "it requires a --shared URL with TLS",
                "write it like rediss://10.0.0.5:6379/0");
     if (config.shared_optional && !config.shared)
-        refuse("--shared-optional", "there is no --shared", "name the Redis to share the swarms through");
+        refuse("--shared-optional", "it requires --shared", "name the Redis server");
     if (!config.admin_token) return;
     if (config.admin_token->empty())
         refuse("--admin-token", "it is empty", "choose a long one, or leave the option out");
     if (!can_stand_in_a_header(*config.admin_token))
         warn_of("--admin-token",
-                "it has blanks or characters that HTTP clients may not send: use visible ASCII");
+                "it has spaces or characters that HTTP clients may not send: use visible ASCII");
 }
 
 SwarmOptions swarm_options_of(const Config& config) {
@@ -186,7 +187,7 @@ AccessOptions access_options_of(const Config& config) {
     options.requests_per_second = config.requests_per_second;
     if (config.external_address && !is_dialable(*config.external_address))
         warn_of("--external-address",
-                fmt::format("no other machine can dial {}", config.external_address->to_string()));
+                fmt::format("no other host can connect to {}", config.external_address->to_string()));
     options.external_address = config.external_address;
     return options;
 }
@@ -218,7 +219,7 @@ http::ServerOptions server_options_of(const Config& config) {
     std::set<Endpoint> doubled;
     for (const Endpoint& endpoint : options.listen) {
         if (endpoint.port != 0 && !doubled.insert(endpoint).second)
-            refuse("--listen", fmt::format("{} is there twice", endpoint.to_string()), "name it once");
+            refuse("--listen", fmt::format("{} is listed twice", endpoint.to_string()), "name it once");
     }
     advise_range("--max-connections", config.max_connections, std::size_t{1}, std::size_t{10'000'000},
                  "from 1 to 10000000");

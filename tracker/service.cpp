@@ -19,6 +19,7 @@
 
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/fleet/watched_fleet.hpp"
 #include "common/http/certificate.hpp"
 #include "common/http/server.hpp"
 #include "common/metrics/page.hpp"
@@ -40,6 +41,7 @@
 #include "tracker/udp/udp_responder.hpp"
 #include "tracker/udp/udp_server.hpp"
 #include "tracker/web/api.hpp"
+#include "tracker/web/fleet_gate.hpp"
 #include "tracker/web/routes.hpp"
 #include "tracker/web/vitals.hpp"
 
@@ -186,7 +188,7 @@ void warn_of_empty_lists(const Config& config, const ListCounts& counts) {
         log::warning("the key file is empty: every announce is refused",
                      {{"file", config.key_file->native()}});
     if (counts.tokens == 0)
-        log::warning("the token file is empty: only the admin token lets anybody publish",
+        log::warning("the token file is empty: publishing requires the admin token",
                      {{"file", config.token_file->native()}});
 }
 
@@ -209,7 +211,7 @@ void reload(const Config& config, AccessControl& access, http::Server& server) {
         server.reload_tls();
         report_files("lists and certificate read again", config, access, server.certificate());
     } catch (const Error& failure) {
-        log::error("reload failed, going on with what was there", {{"error", failure.what()}});
+        log::error("reload failed, keeping the previous settings", {{"error", failure.what()}});
     }
 }
 
@@ -281,6 +283,7 @@ void check_service(const Config& config) {
     swarm_options_of(config);
     tracker_id_of(config);
     const AccessControl access(access_options_of(config));
+    const fleet::WatchedFleet fleet(config.fleet.value_or(""));
     warn_of_empty_lists(config, access.counts());
     if (const auto certificate = http::check(server_options_of(config)))
         CertificateWatch(*config.tls_certificate).look(*certificate, std::time(nullptr));
@@ -312,7 +315,9 @@ void run_service(const Config& config) {
     const auto vitals = [&parts, &swarms, started = clock.now()] { return parts.vitals(swarms, started); };
     Api api(swarms, access, channels, config.admin_token, now, vitals, [&parts] { return parts.persist(); });
     AnnounceDesk desk(swarms, access, now);
-    Routes routes(desk, api, tracker_id_of(config));
+    fleet::WatchedFleet fleet(config.fleet.value_or(""));
+    FleetGate gate(fleet, access, api);
+    Routes routes(desk, api, gate, tracker_id_of(config));
     parts.routes = &routes;
     http::ServerOptions server_options = server_options_of(config);
     server_options.body_limit_of = [&api](const http::Request& request) { return api.body_limit(request); };
@@ -356,6 +361,7 @@ void run_service(const Config& config) {
     for (const Endpoint& address : server.addresses())
         log::info("listening", {{"address", address.to_string()}});
 
+    if (access.is_closed()) log::info("closed to outsiders", {{"fleet", fleet.path().string()}});
     if (config.allow_list || config.key_file || config.tls_certificate)
         report_files("lists and certificate read", config, access, server.certificate());
     CertificateWatch certificates(config.tls_certificate.value_or(std::filesystem::path()));
@@ -371,7 +377,9 @@ void run_service(const Config& config) {
     for (unsigned tick = 1; !stop.wait_for(kTick); ++tick) {
         swarms.sweep(clock.now());
         if (tick % kTicksASecond != 0) continue;
-        if (hang_up.take()) reload(config, access, server);
+        const bool hung_up = hang_up.take();
+        gate.refresh(hung_up);
+        if (hung_up) reload(config, access, server);
         look_at_certificate();
         if (tick % (kTicksASecond * 60) == 0) {
             channels.hosts.expire(clock.now());

@@ -3,9 +3,11 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "client/fleet/current_fleet.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
+#include "common/fleet/watched_fleet.hpp"
 #include "common/posix/text_file.hpp"
 
 namespace shoal::client {
@@ -61,7 +63,7 @@ std::string read_pem(const std::filesystem::path& path, const std::string& what)
     constexpr std::size_t kMaxBytes = 1u << 20;
     std::string text = read_text_file(path, kMaxBytes);
     if (text.find(what + "-----") == std::string::npos)
-        throw Error(ExitCode::kUsage, path.string(), "holds no " + what, "a PEM file is needed");
+        throw Error(ExitCode::kUsage, path.string(), "it contains no " + what, "a PEM file is needed");
     return text;
 }
 
@@ -76,6 +78,21 @@ CLI::Validator at_most(std::size_t bytes) {
 }
 
 }  // namespace
+
+void add_fleet_option(CLI::App& command) {
+    authorize_tracker_requests();
+    command
+        .add_option_function<std::string>(
+            "--fleet",
+            [&command](const std::string& path) {
+                // A configuration file also sets the options of commands that do not run.
+                if (command.parsed()) select_fleet_file(path);
+            },
+            fleet::kOptionHelp)
+        ->type_name("FILE")
+        ->check(not_empty())
+        ->group("Trust");
+}
 
 void add_common_options(CLI::App& command, CommonOptions& options) {
     const char* const network = "Network";
@@ -133,6 +150,7 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
         ->type_name("HOST:PORT")
         ->allow_extra_args(false)
         ->group(network);
+    add_fleet_option(command);
     add_trust_options(command, options);
     command.add_flag("--json", options.json, "Print one JSON object per line on standard output");
     command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
@@ -148,8 +166,13 @@ CLI::Validator not_negative() {
 
 SessionProfile session_profile(const CommonOptions& options, bool origin) {
     SessionProfile profile = options.profile;
-    profile.dht = !options.no_dht;
-    profile.lsd = !options.no_lsd;
+    if (!profile.membership) profile.membership = fleet_membership();
+    profile.dht = !options.no_dht && !profile.membership;
+    profile.lsd = !options.no_lsd && !profile.membership;
+    if (profile.membership && !options.no_dht && !profile.dht_bootstrap.empty())
+        throw Error(ExitCode::kUsage, "--dht-bootstrap",
+                    "a closed fleet does not use the DHT, which reveals info-hashes",
+                    "remove the option, or set SHOAL_FLEET=none to work outside the fleet");
     profile.pex = !options.no_pex;
     profile.origin = origin;
     const auto is_extra = [&](int port) {
@@ -161,7 +184,7 @@ SessionProfile session_profile(const CommonOptions& options, bool origin) {
         throw Error(ExitCode::kUsage, "--extra-ports", "the range includes the port of --listen",
                     "choose another first port");
     if (options.certificate.empty() != options.private_key.empty()) {
-        throw Error(ExitCode::kUsage, "--cert and --key", "go together", "name both files");
+        throw Error(ExitCode::kUsage, "--cert and --key", "both are required", "name both files");
     }
     if (!options.certificate.empty()) {
         profile.certificate = read_pem(options.certificate, "CERTIFICATE");

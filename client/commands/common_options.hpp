@@ -28,13 +28,16 @@ struct CommonOptions {
     std::filesystem::path private_key;
 };
 
+/// --fleet, for a command that talks to peers or trackers.
+void add_fleet_option(CLI::App& command);
+
 void add_common_options(CLI::App& command, CommonOptions& options);
 
 /// For numbers. CLI11's own tells in 300 digits that they must not be above the largest double.
 CLI::Validator not_negative();
 
 /// The profile with the switches applied; `origin` has all the content from the start. Throws Error for a
-/// certificate or key that can't be read.
+/// certificate, key or fleet file that can't be read.
 SessionProfile session_profile(const CommonOptions& options, bool origin);
 
 /// Where the profile lets web seeds be asked.

@@ -3,6 +3,7 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/daemon_config.hpp"
 #include "client/commands/options.hpp"
+#include "client/fleet/current_fleet.hpp"
 #include "common/base/log.hpp"
 #include "common/cli/run_cli.hpp"
 #include "common/posix/open_files.hpp"
@@ -89,8 +90,9 @@ void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
               "Accept RPC requests for this host name; repeatable. IP addresses and localhost are always "
               "accepted, and so is any name if credentials are required")
         ->check(not_empty());
-    add_endpoints(command, "--metrics-listen", options.metrics_listen,
-                  "Also serve /metrics and /healthz on this address, without authentication");
+    add_endpoints(
+        command, "--metrics-listen", options.metrics_listen,
+        "Also serve /metrics and /healthz on this address; with a fleet file, /metrics needs the read token");
     command
         .add_option(
             "--metrics-torrents", options.metrics_torrents,
@@ -120,16 +122,37 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
     show_in_help(command, {"--download-dir", "--state-dir", "--watch-dir", "--listen", "--on-done",
                            "--rpc-listen", "--rpc-auth-file", "--check-config"});
     command.footer(
-        "SIGHUP reloads hooks, rate limits, seeding goals and credentials.\n"
+        "SIGHUP reloads hooks, rate limits, seeding goals, credentials and the fleet.\n"
         "Examples:\n  shoal daemon --config /etc/shoal/daemon.toml --check-config\n"
         "  shoal daemon --download-dir /srv/content --watch-dir /srv/incoming");
     return command;
 }
 
-daemon::DaemonOptions reloaded_options() {
+daemon::DaemonOptions parse_options_again() {
     DaemonCommandOptions fresh;
     parse_cli_again(own_arguments(), "shoal", [&](CLI::App& app) { add_daemon(app, fresh); });
     return daemon_options(fresh);
+}
+
+daemon::DaemonOptions reloaded_options() {
+    reload_fleet_file();
+    return parse_options_again();
+}
+
+/// A session cannot be closed to outsiders while it runs, so the daemon restarts when it gets a fleet file.
+/// @return whether it stopped for that reason
+bool run_until_fleet_appears(daemon::DaemonOptions options, const StopSignal& stop) {
+    if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet_file_path().string()}});
+    bool appeared = false;
+    options.must_restart = [&appeared] {
+        if (!appeared && fleet_file_appeared()) {
+            appeared = true;
+            log::info("restarting to use a new fleet file", {{"fleet", fleet_file_path().string()}});
+        }
+        return appeared;
+    };
+    daemon::Daemon(std::move(options), reloaded_options).run(stop);
+    return appeared && !stop.requested();
 }
 
 void configure_log(const DaemonCommandOptions& options) {
@@ -149,8 +172,11 @@ void run_daemon(const DaemonCommandOptions& options) {
     }
     allow_many_open_files(kManyOpenFiles);
     const StopSignal stop;
-    daemon::Daemon daemon(daemon_options(options), reloaded_options);
-    daemon.run(stop);
+    daemon::DaemonOptions next = daemon_options(options);
+    while (run_until_fleet_appears(next, stop)) {
+        forget_fleet_file();
+        next = parse_options_again();
+    }
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 
 #include "channel/ed25519.hpp"
 #include "client/content/verified_note.hpp"
+#include "client/fleet/current_fleet.hpp"
 #include "client/hooks/hook_runner.hpp"
 #include "client/remote/daemons.hpp"
 #include "common/base/error.hpp"
@@ -46,8 +47,8 @@ fs::path default_state_dir() {
         return fs::path(state) / "shoal";
     if (const std::string home = environment("HOME"); !home.empty())
         return fs::path(home) / ".local/state/shoal";
-    throw Error(ExitCode::kUsage, "--state-dir", "missing, and there is no home folder",
-                "name a folder for the state");
+    throw Error(ExitCode::kUsage, "--state-dir", "it is missing, and there is no home directory",
+                "name a directory for the state");
 }
 
 /// What a foreign web page cannot guess.
@@ -74,14 +75,14 @@ void check_goal(const DaemonCommandOptions& options, const char* option,
                 const std::optional<std::chrono::milliseconds>& goal) {
     constexpr auto kLongest = std::chrono::hours(24 * 3650);
     if (goal && *goal > kLongest)
-        object_to(options, option, "it must be 3650d at most", "leave it out to seed without end");
+        object_to(options, option, "it must be 3650d at most", "omit it to seed indefinitely");
 }
 
 void check_once(const std::string& option, const std::vector<Endpoint>& endpoints) {
     std::set<Endpoint> seen;
     for (const Endpoint& endpoint : endpoints) {
         if (endpoint.port != 0 && !seen.insert(endpoint).second)
-            throw Error(ExitCode::kUsage, option, endpoint.to_string() + " is there twice", "name it once");
+            throw Error(ExitCode::kUsage, option, endpoint.to_string() + " is listed twice", "name it once");
     }
 }
 
@@ -99,7 +100,7 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
     check_goal(options, "--seed-for", options.seed_for);
     check_goal(options, "--seed-idle", options.seed_idle);
     if (options.seed_ratio && !std::isfinite(*options.seed_ratio))
-        throw Error(ExitCode::kUsage, "--seed-ratio", "it is no number", "write it like 2.0");
+        throw Error(ExitCode::kUsage, "--seed-ratio", "it is not a number", "write it like 2.0");
     daemon::EngineOptions engine;
     engine.boot = boot_of_machine();
     engine.fitting = fitting_torrents();
@@ -144,6 +145,7 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
         control.listen = options.rpc_listen.empty() ? std::vector{kDefaultControl} : options.rpc_listen;
     control.unix_socket = options.rpc_socket;
     control.metrics = options.metrics_listen;
+    control.may_read_metrics = fleet_allows_reading;
     control.rules.session_id = random_session_id();
     control.rules.host_names = options.rpc_host_names;
     control.rules.credentials = remote::rpc_credentials(
@@ -159,7 +161,7 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     for (const Endpoint& endpoint : control.listen) {
         if (open && !endpoint.address.is_loopback()) {
             throw Error(ExitCode::kUsage, "--rpc-listen " + endpoint.to_string(),
-                        "would let everybody who can reach it control this machine's torrents",
+                        "anyone who reaches this address could control this host's torrents",
                         "add --rpc-auth-file or --rpc-token-file, or listen on 127.0.0.1 or a unix socket");
         }
     }
@@ -188,7 +190,7 @@ void check_hook(const std::string& option, const std::string& command) {
     for (std::string folder; std::getline(folders, folder, ':');) {
         if (runs(folder + "/" + program)) return;
     }
-    throw Error(ExitCode::kFileSystem, option, "'" + program + "' is in no folder of PATH",
+    throw Error(ExitCode::kFileSystem, option, "'" + program + "' was not found in PATH",
                 "name the program with its path");
 }
 

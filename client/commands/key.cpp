@@ -14,13 +14,13 @@ struct KeyOptions {
 
 void run_key(const KeyOptions& options) {
     if (options.name.empty() || options.name.ends_with('/'))
-        throw Error(ExitCode::kUsage, "NAME", "it names no file", "write it like 'camera'");
+        throw Error(ExitCode::kUsage, "NAME", "it is not a file name", "write it like 'camera'");
     const std::string secret = options.name + ".key";
     const std::string open = options.name + ".pub";
     const std::string id = channel::key_name(create_key(secret, open).id);
     if (options.json)
         return print_json(nlohmann::ordered_json{{"key", id}, {"secret", secret}, {"public", open}});
-    fmt::print("key     {}\nsecret  {} (without a password: keep it to yourself)\npublic  {}\n", id, secret,
+    fmt::print("key     {}\nsecret  {} (it has no password, so keep it private)\npublic  {}\n", id, secret,
                open);
 }
 

@@ -7,6 +7,7 @@
 
 #include "client/doctor/machine_checks.hpp"
 #include "client/doctor/network_checks.hpp"
+#include "client/fleet/current_fleet.hpp"
 #include "client/source/magnet.hpp"
 #include "client/source/torrent_source.hpp"
 #include "manifest/manifest.hpp"
@@ -46,6 +47,7 @@ Subject subject_of(const DoctorOptions& options) {
     }
     subject.trackers.insert(subject.trackers.end(), options.trackers.begin(), options.trackers.end());
     subject.dht_nodes.insert(subject.dht_nodes.end(), options.dht_nodes.begin(), options.dht_nodes.end());
+    if (subject.trackers.empty()) subject.trackers = client::fleet_trackers({});
     return subject;
 }
 
@@ -84,8 +86,8 @@ std::vector<Check> check_ports(const DoctorOptions& options) {
 
 Check examine_web_seed(const std::string& url, const Subject& subject, const webseed::Rules& rules) {
     if (!subject.manifest.empty()) return check_web_seed(url, subject.manifest, rules);
-    return {"web seed " + url, Check::State::kWarn,
-            "not asked: a magnet link does not tell what it should have", "give the .torrent file instead"};
+    return {"web seed " + url, Check::State::kWarn, "not checked: a magnet link does not list the files",
+            "give the .torrent file instead"};
 }
 
 }  // namespace
@@ -97,10 +99,16 @@ std::vector<Check> examine(const DoctorOptions& options) {
     checks.push_back(check_space(options.target, subject.bytes));
     checks.push_back(check_disk_speed(options.target));
     checks.push_back(check_file_limit());
+    const auto fleet = client::current_fleet();
+    if (fleet)
+        checks.push_back(
+            {"fleet file", Check::State::kOk, client::fleet_file_path().string() + " is valid", ""});
     std::vector<std::int64_t> clocks;
     std::vector<Check> trackers;
     for (const std::string& url : subject.trackers) {
-        const TrackerCheck tracker = check_tracker(url, subject.info_hash, strangers);
+        const TrackerCheck tracker =
+            fleet ? check_fleet_tracker(url, fleet->announce_url(url), subject.info_hash)
+                  : check_tracker(url, subject.info_hash, strangers);
         trackers.push_back(tracker.check);
         if (const auto proxy = check_tracker_proxy(url)) trackers.push_back(*proxy);
         if (tracker.clock) clocks.push_back(*tracker.clock);
@@ -109,7 +117,10 @@ std::vector<Check> examine(const DoctorOptions& options) {
     checks.insert(checks.end(), trackers.begin(), trackers.end());
     for (const std::string& url : subject.web_seeds)
         checks.push_back(examine_web_seed(url, subject, {{}, strangers}));
-    for (const std::string& node : subject.dht_nodes) checks.push_back(check_dht_node(node));
+    for (const std::string& node : subject.dht_nodes)
+        checks.push_back(fleet ? Check{"DHT node " + node, Check::State::kWarn,
+                                       "not checked: a closed fleet does not use the DHT", ""}
+                               : check_dht_node(node));
     return checks;
 }
 

@@ -46,7 +46,7 @@ std::filesystem::path existing_parent(std::filesystem::path folder) {
 }  // namespace
 
 Check check_port(const Endpoint& endpoint, bool asked) {
-    Check check{"port " + endpoint.to_string(), State::kOk, "free, and takes connections", ""};
+    Check check{"port " + endpoint.to_string(), State::kOk, "free, and accepts connections", ""};
     const SocketAddress address(endpoint);
     const FileDescriptor listener(::socket(address.get()->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const int yes = 1;
@@ -57,8 +57,8 @@ Check check_port(const Endpoint& endpoint, bool asked) {
         check.found = words(error);
         check.advice = error != EADDRINUSE
                            ? "choose an address of this machine and a port above 1023 with --listen"
-                       : asked ? "end the other program ('ss -ltnp' names it), or choose another port"
-                               : "another client runs here; shoal will take the next free port";
+                       : asked ? "stop the other program ('ss -ltnp' names it), or choose another port"
+                               : "another client runs here; shoal will use the next free port";
         return check;
     }
     const FileDescriptor peer(::socket(address.get()->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
@@ -67,15 +67,15 @@ Check check_port(const Endpoint& endpoint, bool asked) {
     const SocketAddress target(reachable(listener.get(), endpoint));
     if (::connect(peer.get(), target.get(), target.size()) != 0) {
         check.state = State::kFail;
-        check.found = "does not take connections: " + words(errno);
+        check.found = "does not accept connections: " + words(errno);
         check.advice = "a firewall on this machine drops them: open the port for TCP, and for UDP (DHT)";
     }
     return check;
 }
 
 Check check_daemons_port(std::uint16_t port) {
-    Check check{fmt::format("port {}", port), State::kOk, "is the running daemon's, and takes connections",
-                ""};
+    Check check{fmt::format("port {}", port), State::kOk,
+                "used by the running daemon, which accepts connections", ""};
     const SocketAddress address(Endpoint{IpAddress::v4({127, 0, 0, 1}), port});
     const FileDescriptor peer(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     timeval patience{3, 0};
@@ -83,8 +83,10 @@ Check check_daemons_port(std::uint16_t port) {
     if (::connect(peer.get(), address.get(), address.size()) == 0) return check;
     // It may listen on an address of its own, where only others reach it.
     check.state = State::kWarn;
-    check.found = "is the running daemon's, and does not take connections from 127.0.0.1: " + words(errno);
-    check.advice = "fine where --listen names another address; else open the port in the firewall";
+    check.found =
+        "used by the running daemon, which does not accept connections from 127.0.0.1: " + words(errno);
+    check.advice =
+        "this is expected if --listen names another address; otherwise open the port in the firewall";
     return check;
 }
 
@@ -94,7 +96,7 @@ Check check_space(const std::filesystem::path& folder, std::optional<std::uint64
     const std::filesystem::path there = existing_parent(folder);
     if (::statvfs(there.c_str(), &info) != 0) {
         return {"disk space", State::kFail, there.string() + ": " + words(errno),
-                "choose another folder with --to"};
+                "choose another directory with --to"};
     }
     const std::uint64_t free = std::uint64_t{info.f_bavail} * info.f_frsize;
     const std::uint64_t size = std::uint64_t{info.f_blocks} * info.f_frsize;
@@ -104,10 +106,10 @@ Check check_space(const std::filesystem::path& folder, std::optional<std::uint64
     if (::access(there.c_str(), W_OK) != 0) {
         check.state = State::kFail;
         check.found += ", not writable";
-        check.advice = "give this user the right to write there, or choose another folder with --to";
+        check.advice = "give this user write permission, or choose another directory with --to";
     } else if (needed && *needed > free) {
         check.state = State::kFail;
-        check.advice = "free some space, or choose another folder with --to";
+        check.advice = "free some space, or choose another directory with --to";
     } else if (free - needed.value_or(0) < size / kSpareShare) {
         check.state = State::kWarn;
         check.advice = "the disk will be nearly full";
@@ -125,7 +127,8 @@ Check check_disk_speed(const std::filesystem::path& folder) {
     // Without a name from the start where the file system can, so that nothing stays whatever happens.
     const FileDescriptor file(::open(there.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
     if (file.get() < 0)
-        return {"disk speed", State::kWarn, "not measured: " + words(errno), "try another folder with --to"};
+        return {"disk speed", State::kWarn, "not measured: " + words(errno),
+                "try another directory with --to"};
     // Not zeros: some disks and file systems do not store those.
     std::vector<char> block(kBlock);
     std::uint32_t noise = 1;
@@ -136,8 +139,7 @@ Check check_disk_speed(const std::filesystem::path& folder) {
         const std::uint64_t left = std::min<std::uint64_t>(kBlock, kMost - written);
         const ssize_t n = ::write(file.get(), block.data(), left);
         if (n <= 0 || ::fdatasync(file.get()) != 0)
-            return {"disk speed", State::kFail, "writing failed: " + words(errno),
-                    "look at the system's log"};
+            return {"disk speed", State::kFail, "writing failed: " + words(errno), "check the system log"};
         written += static_cast<std::uint64_t>(n);
     }
     const double seconds = std::max(1e-6, std::chrono::duration<double>(Clock::now() - start).count());
@@ -145,7 +147,7 @@ Check check_disk_speed(const std::filesystem::path& folder) {
     Check check{"disk speed", State::kOk, fmt::format("writes {}", format_rate(rate)), ""};
     if (rate < kSlow) {
         check.state = State::kWarn;
-        check.advice = "the disk will hold the download back; a network file system, or a busy disk?";
+        check.advice = "the disk will limit the download; it may be busy, or a network file system";
     }
     return check;
 }

@@ -18,6 +18,7 @@
 #include "common/net/socket_address.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/text/text.hpp"
+#include "common/text/url_secrets.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -27,7 +28,7 @@ using State = Check::State;
 constexpr std::chrono::seconds kTimeout{5};
 constexpr std::size_t kMaxAnswer = 64 * 1024;
 constexpr const char* kOwnKey = "use a URL whose path begins with /announce";
-constexpr const char* kUnreachable = "check the address, its machine, and the firewalls between";
+constexpr const char* kUnreachable = "check the address, the host and any firewalls";
 
 /// 40 hex digits -> %xx each.
 std::string escaped_hash(const std::string& hex) {
@@ -90,7 +91,7 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
     } catch (const fetch::TransferError& failure) {
         if (failure.kind == fetch::TransferError::Kind::kTooManyRedirects)
             result.check = {result.check.name, State::kFail, client::http_refusal(302, "302 Found"),
-                            "name the URL that it redirects to in the end"};
+                            "use the final URL of the redirects"};
         else
             result.check = {result.check.name, State::kFail,
                             fetch::with_proxy_note(failure.detail, request.route, url), kUnreachable};
@@ -180,6 +181,29 @@ TrackerCheck check_tracker(const std::string& url, const std::string& info_hash,
             std::nullopt};
 }
 
+TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_with_key,
+                                 const std::string& info_hash) {
+    const std::string name = "tracker " + url;
+    if (url_with_key.empty())
+        return {
+            {name, State::kWarn, "not used: it is not in the fleet file", "use one of the fleet's trackers"},
+            std::nullopt};
+    TrackerCheck result = check_tracker(url_with_key, info_hash, false);
+    result.check.name = name;
+    result.check.found = without_url_secrets(result.check.found);
+    const auto is_refused = [](const TrackerCheck& one) {
+        return one.check.found.find("closed fleet") != std::string::npos;
+    };
+    if (is_refused(result))
+        result.check = {name, State::kFail, "it does not accept this host's fleet file",
+                        "copy the current fleet file to this host and to the tracker"};
+    else if (result.check.state == State::kOk && fetch::is_http(url) &&
+             !is_refused(check_tracker(url, "", false)))
+        result.check = {name, State::kFail, "it also answers outsiders",
+                        "copy the fleet file to the tracker"};
+    return result;
+}
+
 std::optional<Check> check_tracker_proxy(const std::string& url) {
     const std::string proxy = fetch::is_http(url) ? fetch::proxy_in_use(fetch::Route::kTrackerApi, url) : "";
     if (proxy.empty()) return std::nullopt;
@@ -204,7 +228,7 @@ std::optional<Check> check_tracker_proxy(const std::string& url) {
 
 Check check_clock(const std::vector<std::int64_t>& theirs, std::int64_t ours) {
     constexpr std::int64_t kTolerance = 30;  // seconds; TLS and logs of a fleet mind more than that
-    if (theirs.empty()) return {"clock", State::kOk, "not compared: no tracker told its time", ""};
+    if (theirs.empty()) return {"clock", State::kOk, "not compared: no tracker sent its time", ""};
     std::int64_t nearest = ours - theirs.front();
     for (const std::int64_t one : theirs) {
         if (std::abs(ours - one) < std::abs(nearest)) nearest = ours - one;

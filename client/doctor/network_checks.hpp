@@ -23,6 +23,11 @@ struct TrackerCheck {
 /// @param strangers  libtorrent's rule against forged requests holds, as with --profile internet
 TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers);
 
+/// The same in a fleet, whose trackers must accept this host's key and refuse announces without one.
+/// @param url_with_key  see Fleet::announce_url()
+TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_with_key,
+                                 const std::string& info_hash);
+
 /// One request to the tracker's API through SHOAL_PROXY, as channels send them. Nothing without that proxy.
 std::optional<Check> check_tracker_proxy(const std::string& url);
 

@@ -11,6 +11,7 @@
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
 #include "common/posix/portable_runtime.hpp"
+#include "common/fetch/request_filter.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::fetch {
@@ -63,7 +64,7 @@ std::shared_ptr<CURL> open_curl(const std::string& url) {
 }
 
 Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> curl)
-    : request_(std::move(request)), sink_(std::move(sink)), curl_(std::move(curl)) {
+    : request_(filtered(std::move(request))), sink_(std::move(sink)), curl_(std::move(curl)) {
     for (const std::string& header : request_.headers) add_header(header);
     // Otherwise libcurl asks first whether a large body may come, and waits a second for the answer.
     if (request_.method != "GET" && !request_.expect_continue) add_header("Expect:");

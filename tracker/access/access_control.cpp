@@ -44,6 +44,20 @@ std::uint16_t dialable_port(const IpAddress& address, std::uint16_t port) {
     return port == kNotListening || scope == AddressScope::kNowhere ? std::uint16_t{0} : port;
 }
 
+Role role_of_bearer(fleet::Bearer bearer) {
+    switch (bearer) {
+        case fleet::Bearer::kReader:
+            return Role::kRead;
+        case fleet::Bearer::kHost:
+            return Role::kReport;
+        case fleet::Bearer::kOperator:
+            return Role::kOperate;
+        case fleet::Bearer::kUnknown:
+            break;
+    }
+    return Role::kNone;
+}
+
 }  // namespace
 
 AccessControl::AccessControl(AccessOptions options)
@@ -61,6 +75,12 @@ void AccessControl::reload() {
     tokens_ = std::move(tokens);
     allowed_ = std::move(allowed);
     keys_ = std::move(keys);
+}
+
+void AccessControl::set_fleet(std::shared_ptr<const fleet::Fleet> fleet) {
+    const Lock lock(mutex_);
+    fleet_ = std::move(fleet);
+    closed_ = fleet_ != nullptr;
 }
 
 ListCounts AccessControl::counts() const {
@@ -89,11 +109,11 @@ Role AccessControl::role_of(std::string_view token) const {
         if (one.secret.size() == token.size() &&
             CRYPTO_memcmp(one.secret.data(), token.data(), token.size()) == 0)
             role = one.role;
-    return role;
+    return fleet_ ? std::max(role, role_of_bearer(fleet_->bearer_of(token))) : role;
 }
 
 bool AccessControl::asks_for_tokens() const {
-    return options_.token_file.has_value();
+    return options_.token_file.has_value() || is_closed();
 }
 
 std::variant<Source, Failure> AccessControl::admit(const Caller& caller, const InfoHash* swarm,
@@ -101,16 +121,21 @@ std::variant<Source, Failure> AccessControl::admit(const Caller& caller, const I
     const Source source = source_of(caller);
     if (options_.requests_per_second != 0 && !limiter_.admit(source.address, now))
         return Failure{"too many requests from this address", 1};
-    if (const auto failure = check_lists(caller.key, swarm)) return *failure;
+    if (const auto failure = check_lists(caller.key, source.address, swarm)) return *failure;
     return source;
 }
 
-std::optional<Failure> AccessControl::check_lists(std::string_view key, const InfoHash* swarm) const {
-    const bool check_key = options_.key_file.has_value();
+std::optional<Failure> AccessControl::check_lists(std::string_view key, const IpAddress& source,
+                                                  const InfoHash* swarm) const {
+    const bool closed = is_closed();
+    const bool check_key = !closed && options_.key_file.has_value();
     const bool check_swarm = swarm != nullptr && options_.allow_list.has_value();
-    if (!check_key && !check_swarm) return std::nullopt;
+    if (!closed && !check_key && !check_swarm) return std::nullopt;
     if (check_key && key.empty()) return Failure{"this tracker asks for a key: announce to /KEY/announce"};
     const Lock lock(mutex_);
+    // The client may be a host that is about to get the current fleet file, so it should try again.
+    if (closed && !fleet_->accepts_announce(key, source) && !keys_.contains(std::string(key)))
+        return Failure{"this tracker belongs to a closed fleet, and requires its current fleet file", 1};
     if (check_key && !keys_.contains(std::string(key))) return Failure{"this key is not valid here"};
     if (check_swarm && !allowed_.contains(*swarm) && !registered_.contains(*swarm))
         return Failure{"this torrent is not registered with this tracker", kRetryMinutes};

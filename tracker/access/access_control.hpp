@@ -1,7 +1,9 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -12,6 +14,7 @@
 #include <vector>
 
 #include "common/base/mutex.hpp"
+#include "common/fleet/fleet.hpp"
 #include "common/net/ip_network.hpp"
 #include "tracker/access/access_lists.hpp"
 #include "tracker/access/rate_limiter.hpp"
@@ -66,6 +69,10 @@ class AccessControl {
 
     /// Reads the files again; on an error throws and goes on with what it had.
     void reload();
+    /// From now on, announces and scrapes need a key of this fleet or of the key file, and its tokens are
+    /// valid.
+    void set_fleet(std::shared_ptr<const fleet::Fleet> fleet);
+    [[nodiscard]] bool is_closed() const { return closed_; }
     /// What was read last.
     [[nodiscard]] ListCounts counts() const;
     /// Lets a swarm in besides the allow list.
@@ -89,11 +96,14 @@ class AccessControl {
   private:
     [[nodiscard]] bool trusts(const IpAddress& proxy) const;
     [[nodiscard]] Source source_of(const Caller& caller) const;
-    [[nodiscard]] std::optional<Failure> check_lists(std::string_view key, const InfoHash* swarm) const;
+    [[nodiscard]] std::optional<Failure> check_lists(std::string_view key, const IpAddress& source,
+                                                     const InfoHash* swarm) const;
 
     const AccessOptions options_;
     RateLimiter limiter_;
+    std::atomic<bool> closed_{false};  ///< whether `fleet_` is set, so that an open tracker takes no lock
     mutable Mutex mutex_;
+    std::shared_ptr<const fleet::Fleet> fleet_ SHOAL_GUARDED_BY(mutex_);
     std::unordered_set<InfoHash> allowed_ SHOAL_GUARDED_BY(mutex_);     ///< from the file
     std::unordered_set<InfoHash> registered_ SHOAL_GUARDED_BY(mutex_);  ///< through allow()
     std::unordered_map<std::string, std::string> keys_ SHOAL_GUARDED_BY(mutex_);

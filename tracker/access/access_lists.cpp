@@ -65,8 +65,8 @@ std::unordered_map<std::string, std::string> read_keys(const std::filesystem::pa
     read_lines(file, [&](std::string_view word, std::string_view rest) -> std::string_view {
         if (!key_is_well_formed(word)) return "a key has 8 to 64 letters, digits, '-' or '_'";
         const std::string_view name = take_word(rest);
-        if (name.empty()) return "a key needs a name behind it";
-        if (!keys.emplace(word, name).second) return "this key is there twice";
+        if (name.empty()) return "a key must be followed by a name";
+        if (!keys.emplace(word, name).second) return "this key is listed twice";
         return {};
     });
     return keys;
@@ -84,8 +84,8 @@ std::vector<Token> read_tokens(const std::filesystem::path& file) {
         token.secret = take_word(rest);
         if (!key_is_well_formed(token.secret)) return "a token has 8 to 64 letters, digits, '-' or '_'";
         token.name = take_word(rest);
-        if (token.name.empty()) return "a token needs a name behind it";
-        if (!secrets.insert(token.secret).second) return "this token is there twice";
+        if (token.name.empty()) return "a token must be followed by a name";
+        if (!secrets.insert(token.secret).second) return "this token is listed twice";
         tokens.push_back(std::move(token));
         return {};
     });

@@ -12,6 +12,7 @@
 enum class Role {
     kNone,
     kRead,     ///< see which hosts have what, and what was done
+    kReport,   ///< report a host's state: the role of a fleet's hosts
     kPublish,  ///< say which release is the current one; its signatures are asked for all the same
     kOperate   ///< register and remove channels and torrents: the admin token's
 };

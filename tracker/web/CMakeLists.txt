@@ -7,6 +7,7 @@ add_library(shoal_tracker_web STATIC
   api.cpp
   api_query.cpp
   channel_routes.cpp
+  fleet_gate.cpp
   host_report.cpp
   json_answer.cpp
   registration.cpp
@@ -16,6 +17,6 @@ add_library(shoal_tracker_web STATIC
   vitals.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")
 target_link_libraries(shoal_tracker_web
-  PUBLIC shoal_http shoal_metrics shoal_tracker_channels shoal_tracker_swarm
+  PUBLIC shoal_fleet shoal_http shoal_metrics shoal_tracker_channels shoal_tracker_swarm
   PRIVATE shoal_manifest shoal_tracker_access shoal_tracker_desk shoal_tracker_protocol shoal_warnings
     nlohmann_json::nlohmann_json OpenSSL::Crypto)

@@ -10,9 +10,8 @@
 
 #include "channel/release.hpp"
 #include "common/base/error.hpp"
-#include "common/text/base64.hpp"
+#include "common/fleet/fleet.hpp"
 #include "common/text/hex.hpp"
-#include "common/text/text.hpp"
 #include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/swarm/swarm_table.hpp"
@@ -62,7 +61,7 @@ void Api::handle(const http::Request& request, http::Response& response) {
     if (ChannelRoutes::owns(path)) return channels_.handle(request, response);
     if (path != kStatus && path != kEvents) {
         return answer_error(response, 404,
-                            "there is nothing here: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
+                            "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
                             "/api/v1/channels, /api/v1/channels/NAME, /api/v1/status and /api/v1/events");
     }
     if (!reads(request)) return answer_method_not_allowed(response, "GET, HEAD");
@@ -86,7 +85,7 @@ void Api::refuse(const http::Request& request, http::Response& response) const {
         // Who has no token has the smaller limit, and is better told about the token.
         if (!authorized(request, response)) return;
         return answer_error(response, kTooLarge,
-                            fmt::format("the body is larger than {} MiB, the most that a manifest may have",
+                            fmt::format("the body is larger than {} MiB, the maximum for a manifest",
                                         manifest::kMaxManifestBytes >> 20));
     }
     if (response.status == kTooLarge && ChannelRoutes::owns(request.path)) {
@@ -200,7 +199,7 @@ void Api::add_torrent(const http::Request& request, http::Response& response) {
         return answer_error(
             response, 503,
             "the torrent is served, but the database cannot be written: a restart would forget it; "
-            "look at /healthz and the log, then send it again");
+            "check /healthz and the log, then send it again");
     }
     response.status = 201;
     answer_json(response, dump_json(out));
@@ -215,7 +214,7 @@ void Api::remove_torrent(const http::Request& request, const InfoHash& info_hash
         return answer_error(
             response, 503,
             "the torrent is no longer registered, but the database cannot be written: a restart would "
-            "bring it back; look at /healthz and the log");
+            "bring it back; check /healthz and the log");
     }
     answer_json(response, "{}");
 }
@@ -233,24 +232,10 @@ void Api::allow(const channel::Release& release) {
 }
 
 Role Api::role_of(const http::Request& request) const {
-    std::string_view token = request.header("Authorization");
-    std::string password;
-    const auto begins_with = [&](std::string_view scheme) {
-        return equal_ignoring_case(token.substr(0, scheme.size()), scheme);
-    };
-    Role most = Role::kOperate;
-    if (constexpr std::string_view kBasic = "Basic "; begins_with(kBasic)) {
-        // A browser's, with the token as password. It sends that for other sites' pages too: those may only
-        // look.
-        most = Role::kRead;
-        password = decode_base64(token.substr(kBasic.size())).value_or("");
-        token = password;
-        token.remove_prefix(std::min(token.size(), token.find(':') + 1));
-    } else if (constexpr std::string_view kBearer = "Bearer "; begins_with(kBearer)) {
-        token.remove_prefix(kBearer.size());
-    } else {
-        return Role::kNone;
-    }
+    const fleet::Authorization sent = fleet::parse_authorization(request.header("Authorization"));
+    const std::string& token = sent.token;
+    // A browser also sends its password with requests from other sites' pages, so a password may only read.
+    const Role most = sent.basic ? Role::kRead : Role::kOperate;
     // In constant time, so that nobody can feel their way along the token.
     const auto& admin = admin_token_;
     const bool is_admin = admin && token.size() == admin->size() &&

@@ -32,6 +32,9 @@ class Api {
     [[nodiscard]] static bool owns(std::string_view path);
     void handle(const http::Request& request, http::Response& response);
 
+    /// What the token in its Authorization header allows.
+    [[nodiscard]] Role role_of(const http::Request& request) const;
+
     /// How long a request's body may be: a manifest needs more than others, from who may send one.
     [[nodiscard]] std::size_t body_limit(const http::Request& request) const;
     /// Puts into JSON what the server refused by itself. Leaves other paths' answers alone.
@@ -56,7 +59,6 @@ class Api {
     void events(http::Response& response) const;
     /// Its swarms are registered like those that an operator sends.
     void allow(const channel::Release& release);
-    [[nodiscard]] Role role_of(const http::Request& request) const;
     [[nodiscard]] bool may_operate(const http::Request& request) const {
         return role_of(request) == Role::kOperate;
     }

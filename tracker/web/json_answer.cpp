@@ -25,7 +25,7 @@ void answer_error(http::Response& response, int status, std::string_view text) {
 
 void answer_method_not_allowed(http::Response& response, std::string_view allowed) {
     response.headers.emplace_back("Allow", allowed);
-    answer_error(response, 405, fmt::format("this method is not for this path: it takes {}", allowed));
+    answer_error(response, 405, fmt::format("method not allowed: this path accepts {}", allowed));
 }
 
 bool reads(const http::Request& request) {

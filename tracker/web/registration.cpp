@@ -22,7 +22,7 @@ using nlohmann::json;
 InfoHash info_hash_of(const json& value) {
     const auto info_hash =
         value.is_string() ? parse_info_hash(value.get_ref<const std::string&>()) : std::optional<InfoHash>();
-    if (!info_hash) refuse("an info-hash is not one", "write 40 hex digits, or 64 of v2, in quotes");
+    if (!info_hash) refuse("an info-hash is invalid", "write 40 hex digits, or 64 of v2, in quotes");
     return *info_hash;
 }
 
@@ -43,11 +43,11 @@ std::vector<InfoHash> info_hashes_of(const json& fields) {
 std::string name_of(const json& fields) {
     const auto name = fields.find("name");
     if (name == fields.end() || !name->is_string())
-        refuse("'name' is missing or no text", "name the torrent as it should be shown");
+        refuse("'name' is missing or not a string", "name the torrent as it should be shown");
     const auto& text = name->get_ref<const std::string&>();
     if (const auto problem = manifest::name_problem(text))
         refuse(fmt::format("the name '{}' {}", printable(text), *problem),
-               "take a name that a manifest could hold");
+               "use a name that is valid in a manifest");
     return text;
 }
 
@@ -55,19 +55,20 @@ std::uint64_t size_of(const json& fields) {
     const auto size = fields.find("size");
     if (size == fields.end() || !size->is_number_unsigned() || size->get<std::uint64_t>() == 0 ||
         size->get<std::uint64_t>() > manifest::kMaxTorrentBytes)
-        refuse("'size' is missing or no number of bytes", "write a whole number from 1 to 2^48 - 1");
+        refuse("'size' is missing or not a number of bytes", "write a whole number from 1 to 2^48 - 1");
     return size->get<std::uint64_t>();
 }
 
 Registration read_json(std::string_view body) {
     constexpr std::size_t kMost = 4096;
-    if (body.size() > kMost) refuse("it is longer than 4096 bytes of JSON", "send hash, name and size alone");
+    if (body.size() > kMost)
+        refuse("it is longer than 4096 bytes of JSON", "send only the hash, name and size");
     const json fields = json::parse(body, nullptr, false);
     if (!fields.is_object()) refuse("it is not valid JSON", "see docs/tracker.md for an example");
     for (const auto& [key, value] : fields.items()) {
         if (key != "info_hash" && key != "info_hashes" && key != "name" && key != "size")
             refuse(fmt::format("'{}' is unknown", printable(key)),
-                   "there are info_hash, info_hashes, name and size");
+                   "the keys are info_hash, info_hashes, name and size");
     }
     return {info_hashes_of(fields), name_of(fields), size_of(fields)};
 }

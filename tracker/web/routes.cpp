@@ -13,6 +13,7 @@
 #include "tracker/protocol/answer.hpp"
 #include "tracker/protocol/query.hpp"
 #include "tracker/web/api.hpp"
+#include "tracker/web/fleet_gate.hpp"
 #include "tracker/web/json_answer.hpp"
 #include "tracker/web/page.hpp"
 
@@ -29,12 +30,12 @@ void count(std::atomic<std::uint64_t>& counter) {
 void method_not_allowed(http::Response& response) {
     response.status = 405;
     response.headers.emplace_back("Allow", "GET");
-    response.body = "only GET is answered here\n";
+    response.body = "only GET is allowed\n";
 }
 
 void not_found(http::Response& response) {
     response.status = 404;
-    response.body = "there is nothing here; a tracker's paths are /announce and /scrape\n";
+    response.body = "not found; a tracker's paths are /announce and /scrape\n";
 }
 
 void write_page(http::Response& response) {
@@ -70,7 +71,7 @@ void answer_status(Api& api, const http::Request& request, http::Response& respo
     if (!reads(request)) {
         response.status = 405;
         response.headers.emplace_back("Allow", "GET, HEAD");
-        response.body = "only GET and HEAD are answered here\n";
+        response.body = "only GET and HEAD are allowed\n";
     } else if (path == "/") {
         write_page(response);
     } else if (path == "/healthz") {
@@ -82,12 +83,16 @@ void answer_status(Api& api, const http::Request& request, http::Response& respo
 
 }  // namespace
 
-Routes::Routes(AnnounceDesk& desk, Api& api, std::string tracker_id)
-    : desk_(desk), api_(api), tracker_id_(std::move(tracker_id)) {}
+Routes::Routes(AnnounceDesk& desk, Api& api, FleetGate& gate, std::string tracker_id)
+    : desk_(desk), api_(api), gate_(gate), tracker_id_(std::move(tracker_id)) {}
 
 void Routes::handle(const http::Request& request, http::Response& response) {
     const TrackerPath path = parse_tracker_path(request.path);
-    if (path.what == TrackerPath::What::kOther) return answer_status(api_, request, response);
+    if (path.what == TrackerPath::What::kOther) {
+        if (!gate_.admits(request, response)) return;
+        answer_status(api_, request, response);
+        return gate_.track_stream(response);
+    }
     if (request.method != "GET") return method_not_allowed(response);
     response.content_type = "text/plain";
     thread_local std::vector<std::string_view> forwarded_for;

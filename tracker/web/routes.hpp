@@ -14,6 +14,7 @@ namespace shoal::tracker {
 
 class AnnounceDesk;
 class Api;
+class FleetGate;
 struct Caller;
 
 struct HttpCounters {
@@ -28,7 +29,7 @@ struct HttpCounters {
 class Routes {
   public:
     /// @param tracker_id  for the clients to say again in later announces; empty: none
-    Routes(AnnounceDesk& desk, Api& api, std::string tracker_id);
+    Routes(AnnounceDesk& desk, Api& api, FleetGate& gate, std::string tracker_id);
 
     void handle(const http::Request& request, http::Response& response);
     [[nodiscard]] const HttpCounters& counters() const { return counters_; }
@@ -39,6 +40,7 @@ class Routes {
 
     AnnounceDesk& desk_;
     Api& api_;
+    FleetGate& gate_;
     HttpCounters counters_;
     std::string tracker_id_;
 };

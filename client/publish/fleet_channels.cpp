@@ -1,0 +1,199 @@
+#include "client/publish/fleet_channels.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <nlohmann/json.hpp>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "channel/channel_name.hpp"
+#include "client/channels/channel_tracker.hpp"
+#include "client/channels/newest_root.hpp"
+#include "client/fleet/current_fleet.hpp"
+#include "client/fleet/operator_files.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/secret_file.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_readable_file(const fs::path& path) {
+    std::error_code ignored;
+    return fs::is_regular_file(path, ignored) && ::access(path.c_str(), R_OK) == 0;
+}
+
+/// Whether the argument is a channel's name for which the current directory has no file.
+bool names_fleet_channel(const std::string& name) {
+    std::error_code ignored;
+    const bool is_file = fs::exists(name, ignored) && !fs::is_directory(name, ignored);
+    return !is_file && !name.ends_with(".channel") && channel::name_problem(name).empty() &&
+           !fs::exists(channel::channel_file_name(name), ignored) && current_fleet();
+}
+
+fs::path operator_channel_path(const std::string& name) {
+    return OperatorFiles(fleet_file_path()).directory / channel::channel_file_name(name);
+}
+
+/// Returns nothing if the tracker does not have the channel.
+std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker, const std::string& name) {
+    const auto fleet = current_fleet();
+    std::vector<channel::PublicKey> keys;
+    for (const std::string& key : fleet->file().root_keys)
+        keys.push_back(
+            channel::read_public_key("untrusted comment: root\n" + key + "\n", fleet_file_path().string()));
+    const std::string newest = tracker.root(name);
+    if (newest.empty()) return std::nullopt;
+    // If the channel's root key was replaced, the first root leads to the newest one.
+    for (const bool first : {false, true}) {
+        const std::string bytes = first ? tracker.root(name, 1) : newest;
+        if (bytes.empty()) break;
+        channel::SignedRoot root = channel::read_signed_root(bytes, tracker.url());
+        if (root.root.name != name || channel::signers_of(root, keys).empty()) continue;
+        if (!first) return root;
+        return newest_root(std::move(root),
+                           [&name](const std::string& why) { throw Error(ExitCode::kRefused, name, why); });
+    }
+    throw Error(ExitCode::kRefused, name, "no root key in the fleet file has signed this channel",
+                "pass its channel file, or add its root key to 'root-keys'");
+}
+
+/// Returns nothing if no tracker that answers has the channel. Throws if none answers.
+std::optional<channel::SignedRoot> root_from_fleet_trackers(const std::string& name) {
+    const std::vector<std::string> urls = fleet_trackers({});
+    std::size_t unreachable = 0;
+    for (const std::string& url : urls) {
+        try {
+            if (auto root = trusted_root_at(ChannelTracker(url), name)) return root;
+        } catch (const Error& failure) {
+            if (failure.code() != ExitCode::kNoPeer || ++unreachable == urls.size()) throw;
+        }
+    }
+    return std::nullopt;
+}
+
+/// An unreachable tracker does not count: publishing reports it.
+bool a_tracker_lacks(const channel::Root& root) {
+    return std::ranges::any_of(root.trackers, [&root](const std::string& url) {
+        try {
+            return ChannelTracker(url).root(root.name).empty();
+        } catch (const Error& failure) {
+            if (failure.code() != ExitCode::kNoPeer) throw;
+            return false;
+        }
+    });
+}
+
+/// A daemon restarts when its first fleet file appears, and has the DHT turned off afterwards. A script that
+/// installs the file and uses the daemon at once must not fail during that restart.
+void wait_for_daemon_restart(const remote::RpcAddress& daemon) {
+    constexpr std::time_t kRestartSeconds = 15;
+    struct stat file {};
+    if (::stat((fs::path(fleet::kDefaultDirectory) / fleet::kFileName).c_str(), &file) != 0) return;
+    const std::time_t deadline = std::min(file.st_ctime, std::time(nullptr)) + kRestartSeconds;
+    for (; std::time(nullptr) < deadline; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+        try {
+            if (!remote::RpcClient(daemon)
+                     .call("session-get", nlohmann::json::object())
+                     .value("dht-enabled", false))
+                return;
+        } catch (const Error& failure) {
+            if (failure.code() == ExitCode::kUsage) return;  // It runs, and wants credentials.
+        }
+    }
+}
+
+}  // namespace
+
+std::optional<ChannelFile> find_fleet_channel(const std::string& name) {
+    if (!names_fleet_channel(name)) return std::nullopt;
+    if (const fs::path own = operator_channel_path(name); is_readable_file(own)) {
+        ChannelFile file = load_channel(own.string());
+        if (file.root.root.name == name) return file;
+        throw Error(
+            ExitCode::kUsage, name,
+            fmt::format("its file would be {}, which belongs to '{}'", own.string(), file.root.root.name),
+            "choose another name");
+    }
+    auto root = root_from_fleet_trackers(name);
+    if (!root)
+        throw Error(ExitCode::kFailed, name, "the fleet has no channel of this name",
+                    "check the name; 'shoal publish' creates a channel if it has the operator's keys");
+    return ChannelFile{channel::channel_file_name(name), std::move(*root)};
+}
+
+fs::path token_file_or_default(const fs::path& named) {
+    if (!named.empty() || !current_fleet()) return named;
+    const fs::path token = OperatorFiles(fleet_file_path()).token;
+    return is_readable_file(token) ? token : fs::path();
+}
+
+RootOptions with_fleet_defaults(RootOptions options) {
+    if (!current_fleet()) return options;
+    options.trackers = fleet_trackers(options.trackers);
+    const OperatorFiles files(fleet_file_path());
+    if (options.roots.empty() && is_readable_file(files.root_key)) options.roots = {files.root_key};
+    // A next root names its publishers itself, so that a key which was removed cannot return by default.
+    if (options.publishers.empty() && !options.after && is_readable_file(files.publisher_public_key))
+        options.publishers = {files.publisher_public_key};
+    return options;
+}
+
+PublisherOptions with_fleet_defaults(PublisherOptions options) {
+    options.token = token_file_or_default(options.token);
+    if (!options.keys.empty()) return options;
+    if (!current_fleet())
+        throw Error(ExitCode::kUsage, "--key is required", "pass the secret key to sign with");
+    const fs::path key = OperatorFiles(fleet_file_path()).publisher_key;
+    if (!is_readable_file(key))
+        throw Error(ExitCode::kUsage, key.string(), "the operator's key is missing or unreadable",
+                    "run this command where 'shoal init' ran, or pass --key and --token-file");
+    options.keys = {key};
+    return options;
+}
+
+PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn& warn) {
+    PublisherOptions complete = with_fleet_defaults(options);
+    const std::string& name = options.channel;
+    if (!names_fleet_channel(name)) return complete;
+    const fs::path path = operator_channel_path(name);
+    if (!is_readable_file(path)) {
+        if (!is_readable_file(OperatorFiles(fleet_file_path()).root_key) || root_from_fleet_trackers(name))
+            return complete;
+        RootOptions root;
+        root.name = name;
+        root.output = path;
+        create_root(with_fleet_defaults(root));
+        warn(fmt::format("the channel {} did not exist, and was created as {}", name, path.string()));
+        wait_for_daemon_restart({});
+    }
+    if (a_tracker_lacks(load_channel(name).root.root))
+        register_channel(
+            name, complete.token.empty() ? std::string() : read_secret(complete.token),
+            [](const std::string&) {}, warn);
+    return complete;
+}
+
+fs::path release_directory(const fs::path& named, const remote::RpcTargets& rpc,
+                           const std::string& name_or_path) {
+    if (rpc.addresses.empty()) wait_for_daemon_restart(daemons_of(rpc).front());
+    // With a directory and a channel file, following needs no access to the fleet file.
+    if (!named.empty() || !current_fleet()) return named;
+    const std::string channel = load_channel(name_or_path).root.root.name;
+    remote::RpcClient daemon(daemons_of(rpc).front());
+    const nlohmann::json session = daemon.call("session-get", nlohmann::json::object());
+    const nlohmann::json followed = daemon.call("channel-get", nlohmann::json::object());
+    for (const nlohmann::json& one : followed.at("channels"))
+        if (one.at("name") == channel) return one.at("folder").get<std::string>();
+    return fs::path(session.at("download-dir").get<std::string>()) /
+           fs::path(channel::channel_file_name(channel)).stem();
+}
+
+}  // namespace shoal::client

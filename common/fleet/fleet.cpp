@@ -1,0 +1,117 @@
+#include "common/fleet/fleet.hpp"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+#include <openssl/rand.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "common/base/error.hpp"
+#include "common/fleet/secret_text.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::fleet {
+namespace {
+
+using Block = std::array<unsigned char, 32>;
+
+std::string bytes_of(const Block& block, bool succeeded) {
+    if (!succeeded) throw Error(ExitCode::kFailed, "OpenSSL", "a key could not be computed");
+    return {block.begin(), block.end()};
+}
+
+std::string derive_key(const std::string& secret, std::string_view label) {
+    const std::vector<unsigned char> message(label.begin(), label.end());
+    Block key{};
+    const bool succeeded = HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()), message.data(),
+                                message.size(), key.data(), nullptr) != nullptr;
+    return bytes_of(key, succeeded);
+}
+
+std::string random_hex() {
+    Block block{};
+    const bool succeeded = RAND_bytes(block.data(), static_cast<int>(block.size())) == 1;
+    return hex(bytes_of(block, succeeded));
+}
+
+bool same_secret(std::string_view one, std::string_view other) {
+    return one.size() == other.size() && CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
+}
+
+/// Both arguments are concatenated keys.
+bool have_common_key(std::string_view sent, std::string_view own) {
+    if (sent.size() % kKeyLength != 0 || sent.size() > kMaxSecrets * kKeyLength) return false;
+    bool found = false;
+    for (std::size_t i = 0; i < sent.size(); i += kKeyLength)
+        for (std::size_t j = 0; j < own.size(); j += kKeyLength)
+            found = same_secret(sent.substr(i, kKeyLength), own.substr(j, kKeyLength)) || found;
+    return found;
+}
+
+}  // namespace
+
+Fleet::Fleet(FleetFile file, int version) : file_(std::move(file)), version_(version) {
+    for (const std::string& secret : file_.secrets) {
+        peer_keys_.push_back(derive_key(secret, "shoal fleet 1 peer"));
+        announce_key_ += hex(derive_key(secret, "shoal fleet 1 announce")).substr(0, kKeyLength);
+        api_token_ += hex(derive_key(secret, "shoal fleet 1 api")).substr(0, kKeyLength);
+    }
+}
+
+bool Fleet::is_own_tracker(std::string_view url) const {
+    const std::string origin = url_origin(url);
+    return std::ranges::any_of(file_.trackers,
+                               [&](const std::string& own) { return url_origin(own) == origin; });
+}
+
+std::string Fleet::announce_url(std::string_view url) const {
+    const std::string origin = url_origin(url);
+    const bool own = is_own_tracker(origin.starts_with("udp:") ? "http" + origin.substr(3) : origin);
+    return own ? origin + "/announce/" + announce_key_ : std::string();
+}
+
+bool Fleet::accepts_announce(std::string_view key, const IpAddress& source) const {
+    return have_common_key(key, announce_key_) ||
+           std::ranges::any_of(file_.clients, [&](const StandardClient& client) {
+               return client.address.contains(source) && same_secret(key, client.key);
+           });
+}
+
+Bearer Fleet::bearer_of(std::string_view token) const {
+    if (token.empty()) return Bearer::kUnknown;
+    if (have_common_key(token, api_token_)) return Bearer::kHost;
+    const std::string digest = sha256_hex(token);
+    if (same_secret(digest, file_.operator_token_sha256)) return Bearer::kOperator;
+    return same_secret(digest, file_.read_token_sha256) ? Bearer::kReader : Bearer::kUnknown;
+}
+
+Authorization parse_authorization(std::string_view header) {
+    const std::string_view scheme = take_until(header, ' ');
+    if (equal_ignoring_case(scheme, "Bearer")) return {std::string(header), false};
+    if (!equal_ignoring_case(scheme, "Basic")) return {};
+    const std::string pair = decode_base64(header).value_or("");
+    const std::size_t colon = pair.find(':');
+    return {colon == std::string::npos ? pair : pair.substr(colon + 1), true};
+}
+
+std::string new_secret() {
+    return std::string(kSecretPrefix) + random_hex();
+}
+
+std::string new_announce_key() {
+    return random_hex().substr(0, kKeyLength);
+}
+
+std::string sha256_hex(std::string_view text) {
+    Block digest{};
+    const bool succeeded =
+        EVP_Digest(text.data(), text.size(), digest.data(), nullptr, EVP_sha256(), nullptr) == 1;
+    return hex(bytes_of(digest, succeeded));
+}
+
+}  // namespace shoal::fleet

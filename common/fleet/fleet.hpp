@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/fleet/fleet_file.hpp"
+
+namespace shoal::fleet {
+
+/// The holder of a token.
+enum class Bearer { kUnknown, kReader, kHost, kOperator };
+
+/// The credentials that follow from a fleet file. Immutable.
+///
+/// Each secret yields a peer key, an announce key and an API token, as HMAC-SHA-256 of three labels. A host
+/// sends the keys of all its secrets, and one match is enough. Any two files with a secret in common
+/// therefore work together, in whatever order they are distributed. All comparisons take constant time.
+class Fleet {
+  public:
+    /// With an empty FleetFile, nothing is accepted.
+    /// @param version  counts the files that this process has read
+    Fleet(FleetFile file, int version);
+
+    [[nodiscard]] const FleetFile& file() const { return file_; }
+    [[nodiscard]] int version() const { return version_; }
+    [[nodiscard]] const std::vector<std::string>& peer_keys() const { return peer_keys_; }
+    /// What a host sends as "Authorization: Bearer".
+    [[nodiscard]] const std::string& api_token() const { return api_token_; }
+
+    /// Whether the URL has the scheme, host and port of one of the trackers.
+    [[nodiscard]] bool is_own_tracker(std::string_view url) const;
+    /// The URL with the announce key, or an empty string for a tracker outside the fleet. A udp:// URL
+    /// belongs to the http:// tracker with the same host and port.
+    [[nodiscard]] std::string announce_url(std::string_view url) const;
+
+    [[nodiscard]] bool accepts_announce(std::string_view key, const IpAddress& source) const;
+    [[nodiscard]] Bearer bearer_of(std::string_view token) const;
+
+  private:
+    FleetFile file_;
+    int version_;
+    std::vector<std::string> peer_keys_;
+    std::string announce_key_;
+    std::string api_token_;
+};
+
+/// The token in an Authorization header.
+struct Authorization {
+    std::string token;   ///< empty: the header has none
+    bool basic = false;  ///< it was the password of Basic authentication, as a browser sends it
+};
+Authorization parse_authorization(std::string_view header);
+
+/// These two throw Error (kFailed) if the system has no randomness.
+std::string new_secret();
+std::string new_announce_key();
+std::string sha256_hex(std::string_view text);
+
+}  // namespace shoal::fleet

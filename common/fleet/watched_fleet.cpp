@@ -1,0 +1,61 @@
+#include "common/fleet/watched_fleet.hpp"
+
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <string>
+
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
+
+namespace shoal::fleet {
+
+WatchedFleet::WatchedFleet(const std::filesystem::path& option) {
+    if (option == "none") return;
+    path_ = option.empty() ? std::filesystem::path(kDefaultDirectory) / kFileName
+                           : std::filesystem::absolute(option);
+    if (option.empty() && !file_exists()) return;
+    const Lock lock(mutex_);
+    seen_ = stamp();
+    fleet_ = std::make_shared<const Fleet>(read_fleet_file(path_), 1);
+}
+
+std::shared_ptr<const Fleet> WatchedFleet::current() const {
+    const Lock lock(mutex_);
+    return fleet_;
+}
+
+bool WatchedFleet::file_exists() const {
+    struct stat status {};
+    return !path_.empty() && (::lstat(path_.c_str(), &status) == 0 || (errno != ENOENT && errno != ENOTDIR));
+}
+
+WatchedFleet::Stamp WatchedFleet::stamp() const {
+    struct stat status {};
+    if (::stat(path_.c_str(), &status) != 0) return {-1, errno, 0, 0};
+    return {static_cast<std::int64_t>(status.st_ino), status.st_size, nanoseconds_of(status.st_ctim),
+            std::int64_t{status.st_mode} + (std::int64_t{status.st_gid} << 16)};
+}
+
+void WatchedFleet::refresh(bool force) {
+    const Lock lock(mutex_);
+    if (!fleet_ && !file_exists()) return;
+    const Stamp now = stamp();
+    if (now == seen_ && !force) return;
+    seen_ = now;
+    const int version = fleet_ ? fleet_->version() + 1 : 1;
+    try {
+        fleet_ = std::make_shared<const Fleet>(read_fleet_file(path_), version);
+        log::info("fleet file reloaded", {{"file", path_.string()},
+                                          {"secrets", std::to_string(fleet_->file().secrets.size())},
+                                          {"clients", std::to_string(fleet_->file().clients.size())}});
+    } catch (const Error& failure) {
+        log::error(fleet_ ? "the fleet file cannot be used, so its previous content stays in effect"
+                          : "the fleet file cannot be used, so all requests are refused",
+                   {{"error", failure.what()}});
+        if (!fleet_) fleet_ = std::make_shared<const Fleet>(FleetFile{}, version);
+    }
+}
+
+}  // namespace shoal::fleet

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+
+#include "common/base/mutex.hpp"
+#include "common/fleet/fleet.hpp"
+
+namespace shoal::fleet {
+
+inline constexpr const char* kOptionHelp =
+    "Use this fleet file, which keeps outsiders out; 'none' uses no file; default: /etc/shoal/fleet.toml, if "
+    "it exists";
+
+/// The current content of a fleet file. Once it has a fleet, it never returns to having none. Thread-safe.
+class WatchedFleet {
+  public:
+    /// Reads the file, and throws as read_fleet_file().
+    /// @param option  the value of --fleet; empty: the default file, if it exists; "none": no file
+    explicit WatchedFleet(const std::filesystem::path& option);
+
+    [[nodiscard]] const std::filesystem::path& path() const { return path_; }
+    /// Null if there is no fleet.
+    [[nodiscard]] std::shared_ptr<const Fleet> current() const;
+    /// Whether the file exists, or might exist in a directory that cannot be searched.
+    [[nodiscard]] bool file_exists() const;
+
+    /// Reads the file again if it has changed, or if `force` is set. If the file is invalid or gone, it logs
+    /// an error and keeps the previous fleet; without one, the new fleet accepts no one.
+    void refresh(bool force = false);
+
+  private:
+    using Stamp = std::array<std::int64_t, 4>;
+    [[nodiscard]] Stamp stamp() const;
+
+    std::filesystem::path path_;  ///< absolute; empty: none
+    mutable Mutex mutex_;
+    Stamp seen_ SHOAL_GUARDED_BY(mutex_){};
+    std::shared_ptr<const Fleet> fleet_ SHOAL_GUARDED_BY(mutex_);
+};
+
+}  // namespace shoal::fleet
