@@ -42,10 +42,10 @@ std::string first_steps(const std::filesystem::path& path) {
         "Created {1} with your keys and tokens. Hosts must not get it.\n"
         "Next steps:\n"
         "  scp {0} HOST:{2}/    # for each tracker and host\n"
-        "  shoal publish CHANNEL PATH{3}    # here\n"
+        "  {3}shoal publish CHANNEL PATH    # here\n"
         "  shoal follow CHANNEL    # on each host\n",
         path.string(), OperatorFiles(path).directory.string(), fleet::kDefaultDirectory,
-        is_default ? "" : " --fleet " + path.string());
+        is_default ? "" : "SHOAL_FLEET=" + path.string() + " ");
 }
 
 void run_init(const InitOptions& options) {

@@ -1,6 +1,7 @@
 #include "client/fleet/current_fleet.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "common/base/error.hpp"
 #include "common/base/mutex.hpp"
@@ -28,7 +29,11 @@ ProcessFleet& process_fleet() {
 std::shared_ptr<fleet::WatchedFleet> watched_fleet() {
     ProcessFleet& process = process_fleet();
     const Lock lock(process.mutex);
-    if (!process.watched) process.watched = std::make_shared<fleet::WatchedFleet>(process.option);
+    if (process.watched) return process.watched;
+    // The variable also applies to commands that do not have the option.
+    if (const char* variable = std::getenv("SHOAL_FLEET"); variable != nullptr && process.option.empty())
+        process.option = variable;
+    process.watched = std::make_shared<fleet::WatchedFleet>(process.option);
     return process.watched;
 }
 

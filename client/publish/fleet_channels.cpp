@@ -19,6 +19,7 @@
 #include "client/fleet/operator_files.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/secret_file.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::client {
 namespace {
@@ -43,12 +44,8 @@ fs::path operator_channel_path(const std::string& name) {
 }
 
 /// Returns nothing if the tracker does not have the channel.
-std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker, const std::string& name) {
-    const auto fleet = current_fleet();
-    std::vector<channel::PublicKey> keys;
-    for (const std::string& key : fleet->file().root_keys)
-        keys.push_back(
-            channel::read_public_key("untrusted comment: root\n" + key + "\n", fleet_file_path().string()));
+std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker, const std::string& name,
+                                                   const std::vector<channel::PublicKey>& keys) {
     const std::string newest = tracker.root(name);
     if (newest.empty()) return std::nullopt;
     // If the channel's root key was replaced, the first root leads to the newest one.
@@ -67,12 +64,21 @@ std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker
 
 /// Returns nothing if no tracker that answers has the channel. Throws if none answers.
 std::optional<channel::SignedRoot> root_from_fleet_trackers(const std::string& name) {
-    const std::vector<std::string> urls = fleet_trackers({});
+    const auto fleet = current_fleet();
+    std::vector<channel::PublicKey> keys;
+    for (const std::string& key : fleet->file().root_keys)
+        keys.push_back(
+            channel::read_public_key("untrusted comment: root\n" + key + "\n", fleet_file_path().string()));
+    const std::vector<std::string>& urls = fleet->file().trackers;
     std::size_t unreachable = 0;
     for (const std::string& url : urls) {
         try {
-            if (auto root = trusted_root_at(ChannelTracker(url), name)) return root;
+            if (auto root = trusted_root_at(ChannelTracker(url), name, keys)) return root;
         } catch (const Error& failure) {
+            if (failure.code() == ExitCode::kUsage)
+                throw Error(ExitCode::kUsage, url,
+                            "the tracker does not accept " + fleet_file_path().string(),
+                            "copy the current fleet file to this host and to the tracker");
             if (failure.code() != ExitCode::kNoPeer || ++unreachable == urls.size()) throw;
         }
     }
@@ -89,25 +95,6 @@ bool a_tracker_lacks(const channel::Root& root) {
             return false;
         }
     });
-}
-
-/// A daemon restarts when its first fleet file appears, and has the DHT turned off afterwards. A script that
-/// installs the file and uses the daemon at once must not fail during that restart.
-void wait_for_daemon_restart(const remote::RpcAddress& daemon) {
-    constexpr std::time_t kRestartSeconds = 15;
-    struct stat file {};
-    if (::stat((fs::path(fleet::kDefaultDirectory) / fleet::kFileName).c_str(), &file) != 0) return;
-    const std::time_t deadline = std::min(file.st_ctime, std::time(nullptr)) + kRestartSeconds;
-    for (; std::time(nullptr) < deadline; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
-        try {
-            if (!remote::RpcClient(daemon)
-                     .call("session-get", nlohmann::json::object())
-                     .value("dht-enabled", false))
-                return;
-        } catch (const Error& failure) {
-            if (failure.code() == ExitCode::kUsage) return;  // It runs, and wants credentials.
-        }
-    }
 }
 
 }  // namespace
@@ -135,7 +122,7 @@ fs::path token_file_or_default(const fs::path& named) {
     return is_readable_file(token) ? token : fs::path();
 }
 
-RootOptions with_fleet_defaults(RootOptions options) {
+RootOptions with_fleet_root(RootOptions options) {
     if (!current_fleet()) return options;
     options.trackers = fleet_trackers(options.trackers);
     const OperatorFiles files(fleet_file_path());
@@ -146,7 +133,7 @@ RootOptions with_fleet_defaults(RootOptions options) {
     return options;
 }
 
-PublisherOptions with_fleet_defaults(PublisherOptions options) {
+PublisherOptions with_operator_keys(PublisherOptions options) {
     options.token = token_file_or_default(options.token);
     if (!options.keys.empty()) return options;
     if (!current_fleet())
@@ -160,7 +147,7 @@ PublisherOptions with_fleet_defaults(PublisherOptions options) {
 }
 
 PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn& warn) {
-    PublisherOptions complete = with_fleet_defaults(options);
+    PublisherOptions complete = with_operator_keys(options);
     const std::string& name = options.channel;
     if (!names_fleet_channel(name)) return complete;
     const fs::path path = operator_channel_path(name);
@@ -170,7 +157,7 @@ PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn&
         RootOptions root;
         root.name = name;
         root.output = path;
-        create_root(with_fleet_defaults(root));
+        create_root(with_fleet_root(root));
         warn(fmt::format("the channel {} did not exist, and was created as {}", name, path.string()));
         wait_for_daemon_restart({});
     }
@@ -181,19 +168,39 @@ PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn&
     return complete;
 }
 
-fs::path release_directory(const fs::path& named, const remote::RpcTargets& rpc,
-                           const std::string& name_or_path) {
-    if (rpc.addresses.empty()) wait_for_daemon_restart(daemons_of(rpc).front());
+void complete_first_follow(remote::Rpc& daemon, const std::string& name_or_path, nlohmann::json& arguments) {
     // With a directory and a channel file, following needs no access to the fleet file.
-    if (!named.empty() || !current_fleet()) return named;
-    const std::string channel = load_channel(name_or_path).root.root.name;
-    remote::RpcClient daemon(daemons_of(rpc).front());
-    const nlohmann::json session = daemon.call("session-get", nlohmann::json::object());
-    const nlohmann::json followed = daemon.call("channel-get", nlohmann::json::object());
-    for (const nlohmann::json& one : followed.at("channels"))
-        if (one.at("name") == channel) return one.at("folder").get<std::string>();
-    return fs::path(session.at("download-dir").get<std::string>()) /
-           fs::path(channel::channel_file_name(channel)).stem();
+    if (arguments.contains("channel") && arguments.contains("folder")) return;
+    const channel::SignedRoot root = load_channel(name_or_path).root;
+    arguments["channel"] = encode_base64(channel::write_signed_root(root));
+    if (arguments.contains("folder")) return;
+    if (!current_fleet())
+        throw Error(ExitCode::kUsage, "--to", "it is missing",
+                    "name the directory for the channel's releases");
+    const fs::path downloads =
+        daemon.call("session-get", nlohmann::json::object()).at("download-dir").get<std::string>();
+    arguments["folder"] = (downloads / fs::path(channel::channel_file_name(root.root.name)).stem()).string();
+}
+
+void wait_for_daemon_restart(const remote::RpcTargets& rpc) {
+    constexpr std::time_t kRestartSeconds = 15;
+    struct stat file {};
+    if (!rpc.addresses.empty() ||
+        ::stat((fs::path(fleet::kDefaultDirectory) / fleet::kFileName).c_str(), &file) != 0)
+        return;
+    const std::time_t deadline = std::min(file.st_ctime, std::time(nullptr)) + kRestartSeconds;
+    const remote::RpcAddress daemon = daemons_of(rpc).front();
+    for (; std::time(nullptr) < deadline; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+        try {
+            // The DHT is off after the restart.
+            if (!remote::RpcClient(daemon)
+                     .call("session-get", nlohmann::json::object())
+                     .value("dht-enabled", false))
+                return;
+        } catch (const Error& failure) {
+            if (failure.code() == ExitCode::kUsage) return;  // It runs, and wants credentials.
+        }
+    }
 }
 
 }  // namespace shoal::client

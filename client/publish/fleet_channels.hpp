@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 
@@ -22,15 +23,18 @@ std::optional<ChannelFile> find_fleet_channel(const std::string& name);
 std::filesystem::path token_file_or_default(const std::filesystem::path& named);
 
 /// Adds the fleet's trackers and the operator's keys where the options name none.
-RootOptions with_fleet_defaults(RootOptions options);
+RootOptions with_fleet_root(RootOptions options);
 /// Adds the operator's key and token where the options name none. Throws Error (kUsage) if no key results.
-PublisherOptions with_fleet_defaults(PublisherOptions options);
+PublisherOptions with_operator_keys(PublisherOptions options);
 /// The same, and creates and registers the channel with the operator's keys if a tracker does not have it.
 PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn& warn);
 
-/// Returns `named`, or else the directory in which the first daemon follows the channel already, or else a
-/// new one in its download directory.
-std::filesystem::path release_directory(const std::filesystem::path& named, const remote::RpcTargets& rpc,
-                                        const std::string& name_or_path);
+/// Completes the arguments of channel-follow for a daemon that does not follow the channel yet. In a fleet,
+/// the directory defaults to one in that daemon's download directory.
+void complete_first_follow(remote::Rpc& daemon, const std::string& name_or_path, nlohmann::json& arguments);
+
+/// The local daemon restarts when its first fleet file appears. If that file is only seconds old, this waits
+/// for the restart, so that a script can install the file and use the daemon at once.
+void wait_for_daemon_restart(const remote::RpcTargets& rpc);
 
 }  // namespace shoal::client
