@@ -39,6 +39,8 @@ NEVER_PRINTED = [
     ("packages_of", "--search", ".*", "it is an argument of dpkg-query"),
     ("library_licenses", "--show --showformat", ".*", "they are arguments of dpkg-query"),
     ("apply_tree_options", "--each", "shoal publish", "it always selects from one tree"),
+    ("create_root", "--root --publisher --tracker --head --root-expires --expires --former-root", "shoal publish", "it passes valid defaults"),
+    ("refuse", "--token-file --admin-token-file", "shoal (follow|unfollow|wait)", "they replace this advice with one about the fleet file"),
     ("bad_piece_size", "--piece-size", "shoal publish", "it does not set a piece size"),
 ]
 

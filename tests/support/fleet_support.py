@@ -1,0 +1,116 @@
+"""What the tests of closed fleets share: hosts in network namespaces, and the keys that follow from a fleet file."""
+
+import hashlib
+import hmac
+import http.client
+import json
+import os
+import pathlib
+import shutil
+import tempfile
+import tomllib
+import unittest
+
+from shoal_testing import namespaces
+from shoal_testing.network import Network
+from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.tools import program
+
+REFUSED_PEER = "refused a peer that is not a member"
+
+
+def derived(fleet_file, purpose):
+    """The announce key or the API token of a host with this file."""
+    secrets = tomllib.loads(fleet_file.read_text())["secrets"]
+    return "".join(hmac.new(secret.encode(), f"shoal fleet 1 {purpose}".encode(), hashlib.sha256).hexdigest()[:32] for secret in secrets)
+
+
+def bearer(token):
+    return {"Authorization": f"Bearer {token}"}
+
+
+class FleetCase(unittest.TestCase):
+    """Three hosts and a fleet whose tracker is to run on `origin`. A program is in the fleet only if it gets `fleet=FILE`."""
+
+    def setUp(self):
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-fleet-"))
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.origin, self.member, self.outsider = self.enterContext(Network(3)).hosts
+        self.tracker_url = f"http://{self.origin.address}:6969/announce"
+        self.programs = []
+        self.outputs = []
+        self.fleet = self.new_fleet("fleet")
+        self.operator = self.fleet.parent / "operator"
+
+    def new_fleet(self, name):
+        self.shoal(self.origin, "init", "--tracker", self.tracker_url, "-o", name)
+        return self.folder / name / "fleet.toml"
+
+    def token(self, name):
+        return (self.operator / f"{name}.token").read_text().strip()
+
+    def distribute(self, host_name):
+        """Copies the fleet file, without the operator's files."""
+        (self.folder / host_name).mkdir(exist_ok=True)
+        return pathlib.Path(shutil.copy(self.fleet, self.folder / host_name))
+
+    def options(self, fleet):
+        return {"cwd": self.folder, "env": {**os.environ, "SHOAL_FLEET": str(fleet)}}
+
+    def shoal(self, host, *words, fleet="none", code=0):
+        done = run([program("shoal"), *words], host, **self.options(fleet))
+        self.outputs.append(done.stdout + done.stderr)
+        self.assertEqual(done.returncode, code, f"{words}: {done.stdout}{done.stderr}")
+        return done.stderr if code else done.stdout
+
+    def start(self, host, *words, fleet="none", name="shoal"):
+        started = Background([program(name), *words], self.folder / f"{len(self.programs)}.log", host, **self.options(fleet))
+        self.programs.append(started)
+        self.addCleanup(started.stop)
+        return started
+
+    def start_tracker(self, fleet, *options):
+        tracker = self.start(self.origin, "--db", ":memory:", "--interval", "1s", "--threads", "1", *options, fleet=fleet, name="shoal-tracker")
+        tracker.wait_for("listening")
+        return tracker
+
+    def start_daemon(self, host, fleet, *options):
+        daemon = self.start(host, "daemon", "--state-dir", f"state{host.number}", *options, fleet=fleet)
+        daemon.wait_for("control port")
+        return daemon
+
+    def wait_for_release(self, host, number):
+        def healthy():
+            view = json.loads(self.shoal(host, "follow", "--json"))[0]
+            return (view["state"], view["current"]) == ("healthy", number)
+        wait_until(healthy, f"release {number} on host {host.number}")
+
+    def open_request(self, host, path, method="GET", body=None, headers=None, server=None):
+        with namespaces.inside(host.namespace):
+            connection = http.client.HTTPConnection(*(server or (self.origin.address, 6969)), timeout=PATIENCE)
+            self.addCleanup(connection.close)
+            connection.request(method, path, body, headers or {})
+        return connection.getresponse()
+
+    def request(self, host, path, **more):
+        """(status, body); of an event stream, only the first event."""
+        with self.open_request(host, path, **more) as response:
+            if response.getheader("Content-Type") == "text/event-stream":
+                return response.status, response.readline() + response.readline()
+            return response.status, response.read()
+
+    def announce(self, host, info_hash, key=""):
+        """The body of the answer."""
+        escaped = "".join(f"%{byte:02x}" for byte in bytes.fromhex(info_hash))
+        query = f"info_hash={escaped}&peer_id=-XX0000-000000000000&port=1&uploaded=0&downloaded=0&left=1&compact=1"
+        return self.request(host, f"/announce{'/' + key if key else ''}?{query}")[1]
+
+    def assert_no_secret_leaked(self, *fleet_files):
+        """In any output or log so far, or in a manifest, a channel file or a daemon's state."""
+        secrets = [self.token("admin"), self.token("read")]
+        for file in fleet_files:
+            secrets += [*tomllib.loads(file.read_text())["secrets"], derived(file, "announce")[:32], derived(file, "api")[:32]]
+        places = {f"output {number}": text.encode() for number, text in enumerate(self.outputs)}
+        for pattern in ("*.log", "**/*.torrent", "**/*.channel*", "state*/**/*"):
+            places |= {str(path): path.read_bytes() for path in self.folder.glob(pattern) if path.is_file()}
+        self.assertEqual([name for name, content in places.items() if any(secret.encode() in content for secret in secrets)], [])
