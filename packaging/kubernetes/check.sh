@@ -18,5 +18,8 @@ mkdir -p "$work"
 cp "$repo/packaging/kubernetes/check.mjs" "$work/check.mjs"
 node "$work/check.mjs" "$work" "$repo"/packaging/kubernetes/*.yaml
 
+rm -rf "$work/fleet"
+"$bin/shoal" init --tracker http://shoal-tracker:6969/announce -o "$work/fleet" >/dev/null
+export SHOAL_FLEET=$work/fleet/fleet.toml
 "$bin/shoal-tracker" --config "$work/shoal-tracker.toml" --check-config
 "$bin/shoal" daemon --config "$work/daemon.toml" --check-config

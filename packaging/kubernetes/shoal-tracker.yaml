@@ -1,6 +1,9 @@
 # The tracker: one pod, whose swarms outlive it, at port 6969 of the node that has this label: kubectl label node NODE shoal-tracker=true
 # Its URL is http://NODE:6969/announce, and inside the cluster also http://shoal-tracker:6969/announce.
-# Secrets, all of them optional: kubectl create secret generic shoal-tracker --from-literal=shoal-tracker.admin-token=TOKEN
+# It needs the fleet file (docs/fleet.md), and notices when the secret is replaced:
+#   shoal init --tracker http://NODE:6969/announce -o fleet && kubectl create secret generic shoal-fleet --from-file=fleet/fleet.toml
+# Prometheus must send fleet/operator/read.token as its bearer token.
+# Other secrets, all of them optional: kubectl create secret generic shoal-tracker --from-literal=shoal-tracker.admin-token=TOKEN
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -82,6 +85,8 @@ spec:
       containers:
         - name: tracker
           image: shoal-tracker:0.2.0
+          env:
+            - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
           ports:
             - {name: http, containerPort: 6969, hostPort: 6969, protocol: TCP}
             - {name: udp, containerPort: 6969, hostPort: 6969, protocol: UDP}
@@ -105,11 +110,14 @@ spec:
           volumeMounts:
             - {name: state, mountPath: /var/lib/shoal-tracker}
             - {name: configuration, mountPath: /etc/shoal-tracker, readOnly: true}
+            - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
       volumes:
         - name: state
           persistentVolumeClaim: {claimName: shoal-tracker}
         - name: configuration
           configMap: {name: shoal-tracker}
+        - name: fleet
+          secret: {secretName: shoal-fleet, defaultMode: 0440}
         - name: secrets
           secret: {secretName: shoal-tracker, optional: true, defaultMode: 0440}

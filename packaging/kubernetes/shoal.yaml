@@ -1,5 +1,8 @@
 # The daemon on every node: content is in the node's /var/lib/shoal/downloads, where pods mount it with a hostPath of their own.
-# Secrets, all of them optional: kubectl create secret generic shoal --from-literal=shoal.rpc-auth=USER:PASSWORD
+# It needs the fleet file (docs/fleet.md), and notices when the secret is replaced:
+#   shoal init --tracker http://NODE:6969/announce -o fleet && kubectl create secret generic shoal-fleet --from-file=fleet/fleet.toml
+# Prometheus must send fleet/operator/read.token as its bearer token.
+# Other secrets, all of them optional: kubectl create secret generic shoal --from-literal=shoal.rpc-auth=USER:PASSWORD
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -60,6 +63,8 @@ spec:
       containers:
         - name: daemon
           image: shoal:0.2.0
+          env:
+            - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
           ports:
             - {name: peers, containerPort: 6881, hostPort: 6881, protocol: TCP}
             - {name: metrics, containerPort: 9190, hostPort: 9190, protocol: TCP}
@@ -67,10 +72,15 @@ spec:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+          # Name your channel here. The kubelet repeats the command until the daemon follows it, so the pod is not ready before the
+          # channel exists. Its current release is then in the node's /var/lib/shoal/downloads/app-stable/current.
+          # Without a channel, use httpGet: {path: /healthz, port: metrics}
           startupProbe:
-            httpGet: {path: /healthz, port: metrics}
-            failureThreshold: 60
-            periodSeconds: 1
+            exec:
+              command: [/usr/bin/shoal, follow, app/stable]
+            failureThreshold: 17280
+            periodSeconds: 5
+            timeoutSeconds: 30
           livenessProbe:
             tcpSocket: {port: metrics}
             periodSeconds: 30
@@ -83,11 +93,14 @@ spec:
           volumeMounts:
             - {name: state, mountPath: /var/lib/shoal}
             - {name: configuration, mountPath: /etc/shoal, readOnly: true}
+            - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
       volumes:
         - name: state
           hostPath: {path: /var/lib/shoal, type: DirectoryOrCreate}
         - name: configuration
           configMap: {name: shoal}
+        - name: fleet
+          secret: {secretName: shoal-fleet, defaultMode: 0440}
         - name: secrets
           secret: {secretName: shoal, optional: true, defaultMode: 0440}

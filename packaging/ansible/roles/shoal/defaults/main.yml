@@ -12,6 +12,16 @@ shoal_debs: []
 # As the hosts reach it, without /announce.
 shoal_tracker_url: http://127.0.0.1:6969
 
+# The directory on the controlling machine that 'shoal init --tracker URL -o DIR' wrote, with shoal_tracker_url as its tracker.
+# Every host gets its fleet.toml, and origins with shoal_releases also get the operator's publisher key, root key and token.
+# Empty: the fleet is open to anyone who reaches it, and has no channels.
+shoal_fleet_directory: ""
+# Of an origin: what to publish, as [{channel: llm/prod, path: /srv/shoal/model}]. Paths are below shoal_content_folder.
+shoal_releases: []
+# Of a follower: the channels to follow, as [{name: llm/prod, options: [--label, canary]}]. The options are those of 'shoal follow'.
+# Releases are in a directory such as llm-prod in shoal_content_folder.
+shoal_channels: []
+
 # Options of /etc/shoal-tracker/shoal-tracker.toml and of [daemon] in /etc/shoal/daemon.toml, by their names there.
 shoal_tracker_options: {}
 shoal_daemon_options: {}

@@ -23,27 +23,35 @@
   register: shoal_shown
   changed_when: false
 
+- name: Token for the tracker
+  ansible.builtin.set_fact:
+    shoal_token: "{{ lookup('file', shoal_fleet_directory + '/operator/admin.token') if shoal_fleet_directory else shoal_admin_token }}"
+  no_log: true
+
 - name: Whether the tracker knows it
   ansible.builtin.uri:
     url: "{{ shoal_tracker_url }}/api/v1/torrents/{{ (shoal_shown.stdout | from_json).info_hash_v1 }}"
+    headers:
+      Authorization: "Bearer {{ shoal_token }}"
     status_code: [200, 404]
     return_content: true
+  no_log: true
   register: shoal_known
-  when: shoal_admin_token | length > 0
+  when: shoal_token | length > 0
 
 - name: Register it at the tracker
   ansible.builtin.uri:
     url: "{{ shoal_tracker_url }}/api/v1/torrents"
     method: POST
     headers:
-      Authorization: "Bearer {{ shoal_admin_token }}"
+      Authorization: "Bearer {{ shoal_token }}"
     src: "{{ shoal_manifest_folder }}/{{ shoal_path | basename }}.torrent"
     remote_src: true
     status_code: [201]
   no_log: true
   changed_when: true
   when:
-    - shoal_admin_token | length > 0
+    - shoal_token | length > 0
     - shoal_known.status == 404 or not (shoal_known.json.registered | default(false))
 
 - name: "Serve {{ shoal_path | basename }}"
