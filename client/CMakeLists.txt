@@ -1,5 +1,6 @@
 add_subdirectory(policy)
 add_subdirectory(swarm)
+add_subdirectory(fleet)
 add_subdirectory(session)
 add_subdirectory(hooks)
 add_subdirectory(source)
@@ -13,6 +14,7 @@ add_subdirectory(remote)
 add_subdirectory(output)
 add_subdirectory(seeding)
 add_subdirectory(publish)
+add_subdirectory(init)
 add_subdirectory(portable)
 
 add_executable(shoal
@@ -28,6 +30,7 @@ add_executable(shoal
   commands/fleet.cpp
   commands/follow.cpp
   commands/get.cpp
+  commands/init.cpp
   commands/inspect.cpp
   commands/key.cpp
   commands/options.cpp
@@ -39,7 +42,7 @@ add_executable(shoal
   main.cpp
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal
-  PRIVATE shoal_doctor shoal_portable shoal_publish shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
+  PRIVATE shoal_doctor shoal_init shoal_portable shoal_publish shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
 target_compile_options(shoal PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")

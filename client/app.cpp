@@ -38,7 +38,7 @@ void setup_program(CLI::App& app) {
     add_group(app, "Publish and follow releases",
               {setup_publish, setup_follow, setup_unfollow, setup_rollout, setup_rollback, setup_channel,
                setup_key});
-    add_group(app, "Other tools", {setup_doctor, setup_dht_node, setup_portable});
+    add_group(app, "Other tools", {setup_init, setup_doctor, setup_dht_node, setup_portable});
     app.footer(
         "Examples:\n"
         "  shoal share model.bin --tracker http://tracker:6969/announce\n"

@@ -42,5 +42,6 @@ target_link_libraries(shoal_common
 
 add_subdirectory(cli)
 add_subdirectory(fetch)
+add_subdirectory(fleet)
 add_subdirectory(http)
 add_subdirectory(metrics)

@@ -12,6 +12,7 @@
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/run_cli.hpp"
+#include "common/fleet/watched_fleet.hpp"
 #include "tracker/config.hpp"
 #include "tracker/options.hpp"
 #include "tracker/service.hpp"
@@ -84,6 +85,7 @@ void add_serving(CLI::App& app, Config& config) {
 }
 
 void add_access(CLI::App& app, Config& config) {
+    add_file(app, "--fleet", config.fleet, fleet::kOptionHelp, kAccess);
     add_file(
         app, "--allow-list", config.allow_list,
         "Serve only the info-hashes in this file (one on each line) and those registered through the API",

@@ -8,6 +8,7 @@
 #include "client/output/print.hpp"
 #include "client/publish/channel_root.hpp"
 #include "client/publish/current_release.hpp"
+#include "client/publish/fleet_channels.hpp"
 #include "client/publish/follow_request.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/secret_file.hpp"
@@ -31,7 +32,8 @@ struct ChannelOptions {
 };
 
 std::string token_of(const ChannelOptions& options) {
-    return options.token.empty() ? std::string() : read_secret(options.token);
+    const fs::path file = token_file_or_default(options.token);
+    return file.empty() ? std::string() : read_secret(file);
 }
 
 /// The actions that end by printing the channel's file.
@@ -44,7 +46,7 @@ void run_root_action(const ChannelOptions& options) {
         register_channel(options.root.name, token_of(options), registered, print_warning);
         if (!options.json) return;
     }
-    const DraftFile file = action == "create" ? create_root(options.root)
+    const DraftFile file = action == "create" ? create_root(with_fleet_root(options.root))
                            : action == "sign" ? sign_root(options.root)
                                               : load_draft(options.root.name);
     print_root(file.draft, file.path, options.json);
@@ -198,7 +200,10 @@ void setup_channel(CLI::App& app) {
         add_command(app, "channel", "Create, register and inspect channels of releases", run_channel);
     std::vector<std::string> names;
     for (const ActionHelp& action : channel_actions()) names.push_back(action.name);
-    add_actions(command, options.action, channel_actions())->check(CLI::IsMember(names));
+    std::vector<ActionHelp> actions = channel_actions();
+    for (ActionHelp& action : actions)
+        if (action.name != "sign" && action.name != "import") action.more_options.emplace_back("--fleet");
+    add_actions(command, options.action, actions)->check(CLI::IsMember(names));
     command
         .add_option("NAME", options.root.name,
                     "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
@@ -241,6 +246,7 @@ void setup_channel(CLI::App& app) {
     add_value(command, "--content", options.content, "PATH",
               "Local copy of the release, for 'import'; the path is on the daemon's host, such as a "
               "removable disk");
+    add_fleet_option(command);
     add_rpc_options(command, options.rpc, options.json);
     command.footer(
         "Examples:\n"

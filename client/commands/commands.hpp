@@ -15,6 +15,7 @@ void setup_doctor(CLI::App& app);
 void setup_fleet(CLI::App& app);
 void setup_follow(CLI::App& app);
 void setup_get(CLI::App& app);
+void setup_init(CLI::App& app);
 void setup_key(CLI::App& app);
 void setup_limit(CLI::App& app);
 void setup_list(CLI::App& app);

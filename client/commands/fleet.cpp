@@ -144,7 +144,7 @@ std::vector<ActionHelp> fleet_actions() {
         action.options.insert(action.options.end(), {"--rpc", "--tracker", "--site", "--except", "--json"});
         action.more_options.insert(action.more_options.end(),
                                    {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file", "--rpc-port",
-                                    "--parallel", "--host-timeout"});
+                                    "--parallel", "--host-timeout", "--fleet"});
     }
     return actions;
 }
@@ -164,6 +164,7 @@ void setup_fleet(CLI::App& app) {
                        "directory of them, a URL or a magnet link");
     add_rpc_options(command, options.hosts.rpc, options.json);
     add_fleet_host_options(command, options.hosts);
+    add_fleet_option(command);
     {
         const OptionGroup group(command, "For add");
         add_torrent_list_options(command, options.list);

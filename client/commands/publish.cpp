@@ -3,6 +3,7 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/print.hpp"
+#include "client/publish/fleet_channels.hpp"
 #include "client/publish/publish.hpp"
 #include "client/publish/rollback.hpp"
 #include "client/publish/rollout.hpp"
@@ -19,7 +20,8 @@ struct PublishCommand : PublishOptions {
 
 void run_publish(const PublishCommand& options) {
     run_job(options.common, [&](Job& job) {
-        const Publisher publisher(options.publisher, Signs::kReleases, job.warn());
+        const Publisher publisher(with_fleet_channel(options.publisher, job.warn()), Signs::kReleases,
+                                  job.warn());
         PublishOptions release = options;
         release.create.content = canonical_content(options.create.content);
         apply_tree_options(options.tree, torrentgen::Selects::kTree, release.create);
@@ -37,7 +39,7 @@ struct RolloutCommand : RolloutOptions {
 
 void run_rollout(const RolloutCommand& options) {
     const StopSignal stop;
-    const Publisher publisher(options.publisher, Signs::kHeads, print_warning);
+    const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
     const auto print_event = [&](const RolloutEvent& event) {
         nlohmann::ordered_json out{
             {"event", event.name}, {"channel", publisher.root().name}, {"release", options.release}};
@@ -70,8 +72,8 @@ void run_rollback(const RollbackOptions& options) {
         if (back.already)
             fmt::print("the last call did it, and was cut off; another one goes back further\n");
     };
-    roll_back(Publisher(options.publisher, Signs::kHeads, print_warning), options.release, print_result,
-              print_warning);
+    roll_back(Publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning), options.release,
+              print_result, print_warning);
 }
 
 void add_publisher_options(CLI::App& command, PublisherOptions& options) {
@@ -81,8 +83,8 @@ void add_publisher_options(CLI::App& command, PublisherOptions& options) {
                     "directory")
         ->required();
     add_value(command, "-k,--key", options.keys, "FILE",
-              "Secret key to sign with; repeat it if releases and rollouts have separate keys")
-        ->required();
+              "Secret key to sign with; repeat it if releases and rollouts have separate keys. In a fleet, "
+              "the default is the operator's key");
     add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
               "Read a publisher or admin token for the trackers from this file; a manifest larger than 1 MiB "
               "needs one, and trackers may always require one");
@@ -117,6 +119,7 @@ void setup_publish(CLI::App& app) {
 void setup_rollout(CLI::App& app) {
     auto [command, options] =
         add_command(app, "rollout", "Switch a channel's followers to a release in waves", run_rollout);
+    add_fleet_option(command);
     add_publisher_options(command, options.publisher);
     command.add_option("RELEASE", options.release, "The release number; 'shoal publish --staged' prints it")
         ->required();
@@ -144,6 +147,7 @@ void setup_rollout(CLI::App& app) {
 void setup_rollback(CLI::App& app) {
     auto [command, options] =
         add_command(app, "rollback", "Return a channel to an earlier release", run_rollback);
+    add_fleet_option(command);
     add_publisher_options(command, options.publisher);
     add_value(command, "--release", options.release, "NUMBER",
               "Release to return to; default: the previous one");

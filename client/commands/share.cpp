@@ -1,5 +1,6 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/fleet/current_fleet.hpp"
 #include "client/seeding/share_each.hpp"
 #include "common/cli/s3_options.hpp"
 #include "common/posix/open_files.hpp"
@@ -23,7 +24,7 @@ ShareOptions share_options(const ShareCommand& options) {
     ShareOptions share = options.share;
     const Selects one = origin::is_remote(share.create.content.string()) ? Selects::kUrl : Selects::kTree;
     apply_tree_options(options.tree, options.each ? Selects::kEach : one, share.create);
-    if (!options.trackers.empty()) share.create.trackers = {options.trackers};
+    if (const auto urls = fleet_trackers(options.trackers); !urls.empty()) share.create.trackers = {urls};
     share.origin = {{}, options.s3.endpoint, options.s3.region, options.s3.presign};
     share.secrets = {options.common.private_key};
     return share;

@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "common/fleet/secret_text.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
@@ -102,7 +103,9 @@ void SourceCheck::run(const manifest::Walk& walk, const std::function<void(const
 }
 
 void SourceCheck::refuse_secret(const manifest::WalkedFile& file) const {
-    const bool may_be_key = file.size >= kKeyCharacters && file.size <= kMaxKeyFileBytes;
+    const bool may_be_key =
+        file.size >= fleet::kSecretLength &&
+        file.size <= (file.on_disk.ends_with("fleet.toml") ? kMaxSecretBytes : kMaxKeyFileBytes);
     const bool may_be_named = std::any_of(secrets_.begin(), secrets_.end(),
                                           [&](const Secret& one) { return one.bytes.size() == file.size; });
     if (file.size == 0 || (!may_be_key && !may_be_named)) return;
@@ -112,6 +115,7 @@ void SourceCheck::refuse_secret(const manifest::WalkedFile& file) const {
                      "move it out of the content, or leave it out with --exclude");
     };
     if (contains_secret_key(bytes)) throw refusal("contains a secret key");
+    if (fleet::contains_secret(bytes)) throw refusal("contains a fleet's secret");
     for (const Secret& secret : secrets_)
         if (secret.bytes == bytes) throw refusal("contains the secret of " + printable(secret.path));
 }

@@ -85,9 +85,15 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
         http::ServerOptions pages = server_options();
         pages.threads = 1;
         pages.listen = options.metrics;
-        servers_.push_back(
-            std::make_unique<http::Server>(pages, [this](const http::Request& q, http::Response& a) {
+        servers_.push_back(std::make_unique<http::Server>(
+            pages, [this, may_read = options.may_read_metrics](const http::Request& q, http::Response& a) {
                 if (q.path == "/healthz") return answer_health(a);
+                if (!may_read(q.header("Authorization"))) {
+                    a.status = 401;
+                    a.headers.emplace_back("WWW-Authenticate", "Bearer");
+                    a.body = "401: send the fleet's read token\n";
+                    return;
+                }
                 if (q.path == "/metrics") return answer_metrics(q, a);
                 a.status = 404;
                 a.body = "404: not found; the available paths are /metrics and /healthz\n";

@@ -28,6 +28,8 @@ struct ControlOptions {
     std::vector<Endpoint> listen;       ///< TCP, for the RPC and everything else
     std::filesystem::path unix_socket;  ///< the same; empty: none
     std::vector<Endpoint> metrics;      ///< TCP, only /metrics and /healthz, open to everybody
+    /// Restricts /metrics on those addresses. It gets the Authorization header.
+    std::function<bool(std::string_view)> may_read_metrics = [](std::string_view) { return true; };
     GateRules rules;
 };
 

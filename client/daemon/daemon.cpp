@@ -145,7 +145,7 @@ class Daemon::Parts {
             log::info("control socket", {{"path", options_.control.unix_socket.string()}});
         notifier_.send("READY=1");
         SteadyTime next_tick = std::chrono::steady_clock::now();
-        while (!stop.requested() && !engine_.close_requested()) {
+        while (!stop.requested() && !engine_.close_requested() && !options_.must_restart()) {
             next_tick = step(next_tick);
         }
         finish();
@@ -255,7 +255,7 @@ class Daemon::Parts {
     }
 
     void finish() {
-        notifier_.send("STOPPING=1");
+        notifier_.send(options_.must_restart() ? "RELOADING=1" : "STOPPING=1");
         log::info("stopping");
         // Answers what is being asked, so that a session-close gets its success.
         const SteadyTime limit = std::chrono::steady_clock::now() + kStopLimit;

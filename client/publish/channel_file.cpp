@@ -6,6 +6,7 @@
 #include "channel/channel_name.hpp"
 #include "client/channels/newest_root.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/publish/fleet_channels.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/text_file.hpp"
@@ -44,11 +45,14 @@ std::string read_channel_bytes(const fs::path& path) {
 }  // namespace
 
 DraftFile load_draft(const std::string& name_or_path) {
+    if (const auto file = find_fleet_channel(name_or_path))
+        return {file->path, channel::RootDraft(channel::write_signed_root(file->root), name_or_path)};
     const fs::path path = file_of(name_or_path);
     return {path, channel::RootDraft(read_channel_bytes(path), path.string())};
 }
 
 ChannelFile load_channel(const std::string& name_or_path) {
+    if (auto file = find_fleet_channel(name_or_path)) return std::move(*file);
     const fs::path path = file_of(name_or_path);
     return {path, channel::read_signed_root(read_channel_bytes(path), path.string())};
 }

@@ -28,7 +28,9 @@ std::shared_ptr<const Fleet> WatchedFleet::current() const {
 
 bool WatchedFleet::file_exists() const {
     struct stat status {};
-    return !path_.empty() && (::lstat(path_.c_str(), &status) == 0 || (errno != ENOENT && errno != ENOTDIR));
+    // A user who may not search the directory has always been able to use the programs, outside any fleet.
+    return !path_.empty() &&
+           (::lstat(path_.c_str(), &status) == 0 || (errno != ENOENT && errno != ENOTDIR && errno != EACCES));
 }
 
 WatchedFleet::Stamp WatchedFleet::stamp() const {

@@ -24,7 +24,8 @@ class WatchedFleet {
     [[nodiscard]] const std::filesystem::path& path() const { return path_; }
     /// Null if there is no fleet.
     [[nodiscard]] std::shared_ptr<const Fleet> current() const;
-    /// Whether the file exists, or might exist in a directory that cannot be searched.
+    /// Whether the file exists, or might exist because looking for it failed for another reason than
+    /// permissions.
     [[nodiscard]] bool file_exists() const;
 
     /// Reads the file again if it has changed, or if `force` is set. If the file is invalid or gone, it logs

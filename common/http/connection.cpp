@@ -292,7 +292,7 @@ void Connection<Stream>::stream_events() {
 
 template <class Stream>
 void Connection<Stream>::push(const EventChannel::Frame& frame) {
-    if (frames_.size() >= kMostFrames) {
+    if (!frame || frames_.size() >= kMostFrames) {
         stream_.close();
         return;
     }

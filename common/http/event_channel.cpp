@@ -11,6 +11,11 @@ void EventChannel::publish(std::string_view event, std::string_view data) {
     for (const auto& [id, subscriber] : subscribers_) subscriber(frame);
 }
 
+void EventChannel::disconnect_all() {
+    const Lock lock(mutex_);
+    for (const auto& [id, subscriber] : subscribers_) subscriber(nullptr);
+}
+
 std::size_t EventChannel::subscribers() const {
     const Lock lock(mutex_);
     return subscribers_.size();

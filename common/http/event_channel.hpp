@@ -21,6 +21,8 @@ class EventChannel {
 
     /// `data` as one event; a client that is too slow to take it in time is disconnected.
     void publish(std::string_view event, std::string_view data);
+    /// Closes the connections of all subscribers, by passing them a null frame.
+    void disconnect_all();
     [[nodiscard]] std::size_t subscribers() const;
 
     /// For the server. A subscriber is called under the channel's lock: it may only pass the frame on.

@@ -7,6 +7,7 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
+  # In a closed fleet, add to both jobs: authorization: {credentials_file: /etc/prometheus/read.token}
   - job_name: shoal-tracker
     static_configs:
       - targets: ["tracker.fleet:6969"]

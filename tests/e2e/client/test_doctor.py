@@ -75,7 +75,7 @@ class Doctor(ClientTest):
         port = self.rpc(daemon, "session-get", {"fields": ["peer-port"]})["peer-port"]
         done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--rpc", f"127.0.0.1:{daemon.port}"])
         checks = {check["check"]: check for check in json.loads(done.stdout)["checks"]}
-        self.assertEqual(checks[f"port {port}"]["found"], "is the running daemon's, and takes connections")
+        self.assertEqual(checks[f"port {port}"]["found"], "used by the running daemon, which accepts connections")
         named = self.doctor("--listen", f"127.0.0.1:{port}", "--rpc", f"127.0.0.1:{daemon.port}")
         self.assertEqual(named[f"port {port}"]["state"], "ok")
 

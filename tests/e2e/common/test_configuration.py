@@ -184,7 +184,7 @@ class Daemon(ConfigurationTest):
         (self.folder / "open").chmod(0o644)
         for options, code, says in (
                 (["--hook-timeout", "0"], 2, "--hook-timeout: it must be from 1s to 24h"),
-                (["--seed-ratio", "nan"], 2, "--seed-ratio: it is no number"),
+                (["--seed-ratio", "nan"], 2, "--seed-ratio: it is not a number"),
                 (["--seed-ratio", "-1"], 2, "--seed-ratio: "),
                 (["--seed-idle", "9999d"], 2, "--seed-idle: it must be 3650d at most"),
                 (["--seed-for", "9999d"], 2, "--seed-for: it must be 3650d at most"),
@@ -203,14 +203,14 @@ class Daemon(ConfigurationTest):
                 (["--rpc-token-file", ""], 2, "--rpc-token-file: the value is empty"),
                 (["--rpc-token-file", "blank"], 2, "blank: the file contains only blank lines"),
                 (["--rpc-host-name", ""], 2, "--rpc-host-name: the value is empty"),
-                (["--rpc-listen", "127.0.0.1:1", "--rpc-listen", "127.0.0.1:1"], 2, "--rpc-listen: 127.0.0.1:1 is there twice"),
-                (["--listen", "127.0.0.1:1", "--listen", "127.0.0.1:1"], 2, "--listen: 127.0.0.1:1 is there twice"),
-                (["--rpc-listen", "0.0.0.0:9091"], 2, "--rpc-listen 0.0.0.0:9091: would let everybody"),
-                (["--cert", "content"], 2, "--cert and --key: go together"),
-                (["--cert", "content", "--key", "content"], 2, "content: holds no CERTIFICATE"),
+                (["--rpc-listen", "127.0.0.1:1", "--rpc-listen", "127.0.0.1:1"], 2, "--rpc-listen: 127.0.0.1:1 is listed twice"),
+                (["--listen", "127.0.0.1:1", "--listen", "127.0.0.1:1"], 2, "--listen: 127.0.0.1:1 is listed twice"),
+                (["--rpc-listen", "0.0.0.0:9091"], 2, "--rpc-listen 0.0.0.0:9091: anyone who reaches this address"),
+                (["--cert", "content"], 2, "--cert and --key: both are required"),
+                (["--cert", "content", "--key", "content"], 2, "content: it contains no CERTIFICATE"),
                 (["--watch-dir", "content"], 5, f"{self.folder}/content: Not a directory"),
                 (["--on-done", "/no/such/program -x"], 5, "/no/such/program: No such file"),
-                (["--on-error", "no-such-program"], 5, "--on-error: 'no-such-program' is in no folder of PATH")):
+                (["--on-error", "no-such-program"], 5, "--on-error: 'no-such-program' was not found in PATH")):
             with self.subTest(options=options):
                 refused = self.check(*options)
                 self.assertEqual((refused.returncode, refused.stdout), (code, ""), refused.stderr)

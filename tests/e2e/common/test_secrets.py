@@ -65,11 +65,11 @@ class Secrets(unittest.TestCase):
     def test_what_cannot_be_is_refused(self):
         token = self.secret("token", "s3cret\n")
         for options, code, says in (
-                (["--admin-token", "a", "--admin-token-file", token], 2, "--admin-token-file: --admin-token is there too: choose one"),
-                (["--shared", "redis://h", "--shared-file", token], 2, "--shared-file: --shared is there too: choose one"),
+                (["--admin-token", "a", "--admin-token-file", token], 2, "--admin-token-file: --admin-token is also set: choose one"),
+                (["--shared", "redis://h", "--shared-file", token], 2, "--shared-file: --shared is also set: choose one"),
                 (["--admin-token-file", self.secret("open", "x\n", 0o644)], 2, f"{self.folder}/open: the file is readable by all users"),
                 (["--admin-token-file", self.secret("empty", "\n")], 2, f"{self.folder}/empty: the file contains only blank lines"),
-                (["--admin-token-file", self.secret("words", "two words\n")], 2, "--admin-token: it has blanks"),
+                (["--admin-token-file", self.secret("words", "two words\n")], 2, "--admin-token: it has spaces"),
                 (["--admin-token-file", "none"], 5, "none: No such file"),
                 (["--admin-token-file", ""], 2, "--admin-token-file: the value is empty")):
             with self.subTest(options=options):

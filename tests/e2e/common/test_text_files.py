@@ -60,7 +60,7 @@ class TextFiles(DaemonTest):
             with self.subTest(form):
                 self.write("keys", saved_forms("first-key hall1", "first-key hall2")[form])
                 done = run([program("shoal-tracker"), "--check-config", "--config", self.write("a.toml", content)], cwd=self.folder)
-                self.assertRegex(done.stderr, r"^shoal-tracker: keys:\d: this key is there twice")
+                self.assertRegex(done.stderr, r"^shoal-tracker: keys:\d: this key is listed twice")
 
     def test_a_comment_is_no_secret(self):
         daemon = self.daemon("--rpc-auth-file", self.write("auth", saved_forms("fleet:pass#word")["blanks and comments"]),

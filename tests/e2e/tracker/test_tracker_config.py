@@ -51,10 +51,10 @@ class Values(ConfigTest):
         (["--db", ""], "--db: it is empty"),
         (["--allow-list", ""], "--allow-list: the value is empty"),
         (["--key-file", ""], "--key-file: the value is empty"),
-        (["--trusted-proxy", ""], "--trusted-proxy: '' is no network"),
+        (["--trusted-proxy", ""], "--trusted-proxy: '' is not a valid network"),
         (["--site", "=10.0.0.0/8"], "--site: '=10.0.0.0/8' has no name"),
-        (["--site", "a="], "--site: '' is no network"),
-        (["--listen", "127.0.0.1:6969", "--listen", "127.0.0.1:6969"], "--listen: 127.0.0.1:6969 is there twice"),
+        (["--site", "a="], "--site: '' is not a valid network"),
+        (["--listen", "127.0.0.1:6969", "--listen", "127.0.0.1:6969"], "--listen: 127.0.0.1:6969 is listed twice"),
     )
 
     # Version 0.1 started with these.
@@ -67,12 +67,12 @@ class Values(ConfigTest):
         (["--max-header-size", "1TiB"], "--max-header-size: it should be from 1KiB to 1MiB"),
         (["--idle-timeout", "0"], "--idle-timeout: it should be from 1s to 24h"),
         (["--max-interval", "0s"], "--max-interval: it should be from 1s to 24h"),
-        (["--admin-token", "two words"], "--admin-token: it has blanks"),
-        (["--external-address", "0.0.0.0"], "--external-address: no other machine can dial 0.0.0.0"),
-        (["--external-address", "127.0.0.1"], "--external-address: no other machine can dial 127.0.0.1"),
-        (["--external-address", "ff02::1"], "--external-address: no other machine can dial ff02::1"),
-        (["--site", "a=10.0.0.0/8", "--site", "a=11.0.0.0/8"], "--site: 'a' is there twice"),
-        (["--site", "a=10.0.0.0/8", "--site", "b=11.0.0.0/8,10.0.0.0/8"], "--site: 10.0.0.0/8 is there twice"),
+        (["--admin-token", "two words"], "--admin-token: it has spaces"),
+        (["--external-address", "0.0.0.0"], "--external-address: no other host can connect to 0.0.0.0"),
+        (["--external-address", "127.0.0.1"], "--external-address: no other host can connect to 127.0.0.1"),
+        (["--external-address", "ff02::1"], "--external-address: no other host can connect to ff02::1"),
+        (["--site", "a=10.0.0.0/8", "--site", "a=11.0.0.0/8"], "--site: 'a' is listed twice"),
+        (["--site", "a=10.0.0.0/8", "--site", "b=11.0.0.0/8,10.0.0.0/8"], "--site: 10.0.0.0/8 is listed twice"),
     )
 
     def test_doubtful_values_are_valid_with_a_warning(self):

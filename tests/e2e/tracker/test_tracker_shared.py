@@ -235,7 +235,7 @@ class BadInput(SharedTest):
 
     def test_no_url(self):
         self.assertIn("--shared", self.refused("--shared", "http://somewhere", code=2))
-        self.assertIn("there is no --shared", self.refused("--shared-optional", code=2))
+        self.assertIn("it requires --shared", self.refused("--shared-optional", code=2))
 
 
 if __name__ == "__main__":
