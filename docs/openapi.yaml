@@ -248,6 +248,23 @@ paths:
         "409": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+    post:
+      tags: [tracker]
+      operationId: forgetHost
+      summary: With `?forget`, removes a host from the channel's list until it reports again
+      description: It needs the role `operate`. The status is 409 if several hosts have the name.
+      security: [{bearer: []}]
+      requestBody:
+        required: true
+        description: The host's name or id
+        content: {text/plain: {schema: {type: string}}}
+      responses:
+        "200": {description: "The host as it was listed", content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}}
+        "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
     delete:
       tags: [tracker]
       operationId: removeChannel
@@ -335,6 +352,7 @@ components:
       type: object
       required: [channels]
       properties:
+        now: {type: integer, description: "the tracker's clock, in Unix seconds"}
         channels:
           type: array
           items:
@@ -362,20 +380,44 @@ components:
                   required: [number, digest, size, note, published_at, hosts]
                   properties: {published_at: {type: integer, description: "Unix seconds; 0: it waits for a rollout"}}
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
-              failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/HostReport"}}
+              failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/Host"}}
+              attention:
+                type: object
+                description: The number of hosts that need attention, and the ten most urgent
+                required: [total, hosts]
+                properties: {total: {type: integer}, hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}}
     HostReport:
       type: object
       required: [host, name, labels, state, why, current, newest, sequence]
       properties:
         host: {type: string, minLength: 1, maxLength: 64, description: "chosen by the host, and its own"}
         name: {type: string, maxLength: 255, description: of the machine}
-        place: {type: string, maxLength: 64, description: "only in reports: a digest of the channel's directory. A new host replaces the one with the same name, place and address"}
+        place: {type: string, maxLength: 64, description: "a digest of the channel's directory. A new host replaces the one with the same name, place and address, or else the only one with its name if that is silent"}
         labels: {type: array, maxItems: 8, items: {type: string}}
-        state: {type: string, enum: [waiting, fetching, fetched, switched, healthy, failed]}
+        state: {type: string, enum: [waiting, fetching, fetched, switched, healthy, failed, left], description: "`left` removes the host from the list"}
         why: {type: string, maxLength: 500}
         current: {type: integer, minimum: 0, description: "the release that it uses; 0: none"}
         newest: {type: integer, minimum: 0, description: the release that its state is about}
         sequence: {type: integer, minimum: 0, description: of the head that it knows}
+        interval: {type: integer, minimum: 1, maximum: 300, default: 300, description: the maximum number of seconds until its next report}
+        percent: {type: number, minimum: 0, maximum: 100, description: "of the release's bytes, while it is fetching"}
+        bytes_per_second: {type: integer, minimum: 0, description: while it is fetching}
+    Host:
+      type: object
+      description: A host's last report with the tracker's assessment; see HostReport for the keys that are not described
+      required: [host, name, labels, state, why, attention, current, newest, sequence, percent, bytes_per_second, since, seen_at]
+      properties:
+        state:
+          type: string
+          enum: [failed, silent, behind, waiting, fetching, switched, fetched, healthy]
+          description: >-
+            `silent`: no report for three of its intervals. `behind`: it has not reported on the current release. Otherwise the reported state.
+        attention: {type: boolean, description: "false if it has no problem, and is healthy or waits for its wave or for a first release"}
+        percent: {type: [number, "null"]}
+        bytes_per_second: {type: [integer, "null"]}
+        interval: {type: integer, description: absent if the host does not report it}
+        since: {type: integer, description: "when it entered this state, in Unix seconds"}
+        seen_at: {type: integer, description: "when it was last heard, in Unix seconds"}
     ChannelFacts:
       type: object
       anyOf:
@@ -383,7 +425,7 @@ components:
         - required: [hosts]
           properties:
             now: {type: integer, description: "the tracker's clock, by which `seen_at` is to be read"}
-            hosts: {type: array, items: {$ref: "#/components/schemas/HostReport"}}
+            hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
         - required: [events]
           properties: {events: {type: array, items: {type: object, required: [at, from, what]}}}
     Bencoded: {type: string, pattern: "^d[\\s\\S]*e$"}

@@ -28,7 +28,8 @@ std::optional<std::string> words_of(const std::string& body) {
 std::string channels_url(std::string_view announce_url) {
     const std::size_t host = announce_url.find("://");
     if (host == std::string_view::npos || !announce_url.starts_with("http"))
-        throw Error(ExitCode::kUsage, announce_url, "it is no http:// or https:// URL", "name the tracker's");
+        throw Error(ExitCode::kUsage, announce_url, "not an http:// or https:// URL",
+                    "use the tracker's announce URL");
     return std::string(announce_url.substr(0, announce_url.find_first_of("/?#", host + 3))) +
            "/api/v1/channels";
 }
@@ -67,14 +68,17 @@ void ChannelTracker::refuse(const Answer& answer) const {
     switch (answer.status) {
         case 401:
             throw Error(ExitCode::kUsage, url_, words,
-                        "pass a token that may do it with --token-file (or --admin-token-file)");
+                        "pass a token with the necessary role in --token-file (or --admin-token-file)");
         case 403:
+            if (words.find("token") != std::string::npos)
+                throw Error(ExitCode::kRefused, url_, words, "check the tracker's tokens and their roles");
+            [[fallthrough]];
         case 409:
-            throw Error(ExitCode::kRefused, url_, words, "look with 'shoal channel latest' at what is there");
+            throw Error(ExitCode::kRefused, url_, words, "'shoal channel latest' shows the current release");
         case 404:
             throw Error(ExitCode::kFailed, url_, words, "register it with 'shoal channel register FILE'");
         default:
-            throw Error(ExitCode::kFailed, url_, words, "look at the tracker's log");
+            throw Error(ExitCode::kFailed, url_, words, "check the tracker's log");
     }
 }
 
@@ -112,6 +116,18 @@ std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) 
     if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())
         return std::nullopt;
     return swarm["seeds"].get<std::int64_t>();
+}
+
+std::optional<std::string> ChannelTracker::forget(const std::string& name, const std::string& host) const {
+    Answer answer = call("POST", "/" + name + "?forget", host);
+    if (answer.status == 404) return std::nullopt;
+    if (answer.status == 405)
+        throw Error(ExitCode::kFailed, url_, "this tracker cannot remove hosts", "upgrade shoal-tracker");
+    if (answer.status == 409)
+        throw Error(ExitCode::kUsage, name, words_of(answer.body).value_or("the name is ambiguous"),
+                    "pass the id that 'shoal channel hosts' shows");
+    if (answer.status != 200) refuse(answer);
+    return std::move(answer.body);
 }
 
 void ChannelTracker::send_root(std::string_view file) const {

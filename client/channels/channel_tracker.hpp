@@ -43,6 +43,9 @@ class ChannelTracker {
     /// How many hosts announce that they have the whole torrent; nothing where the tracker does not say.
     /// @param info_hash  40 hex digits
     [[nodiscard]] std::optional<std::int64_t> seeds(const std::string& info_hash) const;
+    /// Removes a host from the channel's list. Returns the host's JSON, or nothing if it is not listed.
+    /// @param host  its name or id
+    [[nodiscard]] std::optional<std::string> forget(const std::string& name, const std::string& host) const;
     void send_root(std::string_view file) const;
     void send_publication(const std::string& name, std::string_view bytes) const;
     /// A channel::Package, for a head that comes later.

@@ -121,7 +121,7 @@ channel::Package ChannelTrackers::package(const channel::ReleaseName& name) cons
             channel::Package one = channel::read_package(bytes, root_, kMaxManifestOfRelease, tracker.url());
             if (one.release.name() != name)
                 throw Error(ExitCode::kRefused, tracker.url(),
-                            fmt::format("sends another release than {}", name.number), "ask another tracker");
+                            fmt::format("sent a release other than {}", name.number), "ask another tracker");
             found = std::move(one);
         } catch (const Error& failure) {
             if (failure.code() == ExitCode::kNoPeer) throw;
@@ -130,6 +130,18 @@ channel::Package ChannelTrackers::package(const channel::ReleaseName& name) cons
     });
     if (!found) throw Error(*refused);
     return std::move(*found);
+}
+
+std::string ChannelTrackers::forget(const std::string& host) const {
+    std::string removed;
+    each([&](const ChannelTracker& tracker) {
+        // Trackers that share their state may have removed it already.
+        if (auto one = tracker.forget(root_.name, host)) removed = std::move(*one);
+    });
+    if (removed.empty())
+        throw Error(ExitCode::kUsage, host, fmt::format("no host of {} has this name or id", root_.name),
+                    "'shoal channel hosts' lists them");
+    return removed;
 }
 
 void ChannelTrackers::publish(const channel::Publication& publication) const {

@@ -51,6 +51,10 @@ class ChannelTrackers {
     /// Whether every tracker says that no host has all of the release. False where one cannot tell.
     [[nodiscard]] bool has_no_seed(const channel::Release& release) const;
 
+    /// Removes a host, given by name or id, at all trackers, and returns its JSON. Throws Error (kUsage) if
+    /// none lists it.
+    [[nodiscard]] std::string forget(const std::string& host) const;
+
     void publish(const channel::Publication& publication) const;
     /// A release that waits for a head.
     void offer(const channel::SignedRelease& release, std::string_view manifest) const;

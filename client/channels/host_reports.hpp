@@ -1,7 +1,11 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
+#include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,8 +13,32 @@
 
 namespace shoal::client {
 
-/// Tells all trackers of a channel how this host is doing: at once when there is something new, and every few
-/// minutes that it is still there. One that does not take it hears it later.
+/// What a host reports about a channel that it follows: HostReport in docs/openapi.yaml.
+struct HostReport {
+    struct Download {
+        double progress = 0;     ///< 0 to 1
+        std::uint64_t rate = 0;  ///< bytes a second
+        std::string bottleneck;  ///< reported if `why` is empty
+    };
+
+    std::string host;
+    std::string name;
+    std::string directory;  ///< only its digest is sent
+    std::vector<std::string> labels;
+    std::string state;
+    std::string why;
+    std::int64_t current = 0;
+    std::int64_t newest = 0;
+    std::int64_t sequence = 0;
+    std::optional<Download> download;  ///< A change of this alone waits for the next periodic report.
+};
+
+/// The maximum time between two reports. A tracker calls a host silent after three of them; 1,000 hosts send
+/// it about 80 reports a second.
+inline constexpr std::chrono::seconds kReportInterval{15};
+
+/// Sends this host's reports to all trackers of a channel. A change is sent at once, and then repeated at
+/// intervals that grow to kReportInterval, so that a short soak gets its confirmation early.
 class HostReports {
   public:
     using Time = std::chrono::steady_clock::time_point;
@@ -23,24 +51,49 @@ class HostReports {
     HostReports& operator=(const HostReports&) = delete;
     ~HostReports();
 
-    /// @param report  JSON, see docs/openapi.yaml
-    void tell(const std::string& report, Time now);
+    /// Whether tell() would send a report even if nothing has changed.
+    [[nodiscard]] bool is_due(Time now) const;
+    void tell(const HostReport& report, Time now);
+    /// Whether every tracker has accepted or refused this report.
+    [[nodiscard]] bool is_answered(const HostReport& report) const;
     /// True where the news is of a request of its own.
     bool take(const fetch::HttpLoop::News& news, Time now);
 
   private:
     struct Tracker {
         std::string url;
-        fetch::HttpRequests::Id request = 0;  ///< 0: none is under way
-        std::string sent;                     ///< the last one
-        bool refused = false;                 ///< and it was not taken
-        Time again_at{};                      ///< also without news
+        fetch::HttpRequests::Id request = 0;  ///< 0: none is in flight
+        std::string sent;                     ///< the last report, without its download
+        long status = 0;                      ///< of the response to it; 0: there was none
+        std::chrono::seconds pause{0};        ///< after it, if it is accepted
+        Time again_at{};                      ///< the next report, or the timeout of the request
     };
-    [[nodiscard]] Time later(Time now, std::chrono::seconds about) const;
 
     fetch::HttpRequests& http_;
     std::vector<Tracker> trackers_;
     std::function<double()> random_;
+};
+
+/// Reports to the trackers that this host has stopped following channels, and retries for up to an hour.
+class Departures {
+  public:
+    using Time = HostReports::Time;
+
+    /// @param reports  the channel's, so that a report in flight arrives before the last one
+    void add(const std::string& channel, std::unique_ptr<HostReports> reports, HostReport last, Time now);
+    /// For a channel that is followed again.
+    void cancel(const std::string& channel) { pending_.erase(channel); }
+    [[nodiscard]] bool empty() const { return pending_.empty(); }
+    void take(const fetch::HttpLoop::News& news, Time now);
+    void tick(Time now);
+
+  private:
+    struct Departure {
+        std::unique_ptr<HostReports> reports;
+        HostReport last;
+        Time until;
+    };
+    std::map<std::string, Departure> pending_;
 };
 
 }  // namespace shoal::client

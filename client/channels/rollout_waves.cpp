@@ -7,6 +7,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 
 #include "client/channels/tracker_json.hpp"
 #include "common/base/error.hpp"
@@ -45,7 +46,8 @@ void add_label(channel::Wave& wave, const std::string& word) {
     wave.labels.push_back(std::move(label));
     std::sort(wave.labels.begin(), wave.labels.end());
     wave.labels.erase(std::unique(wave.labels.begin(), wave.labels.end()), wave.labels.end());
-    if (wave.labels.size() > channel::kMostLabels) throw no_wave(word, "is one label too many");
+    if (wave.labels.size() > channel::kMostLabels)
+        throw no_wave(word, fmt::format("there are more than {} labels", channel::kMostLabels));
 }
 
 /// Since 1970, within what sums can bear.
@@ -56,7 +58,7 @@ std::int64_t seconds_of(const nlohmann::json& from, const char* name, std::int64
 
 /// The release that its state is about, whether it uses that or not.
 bool has_fetched(const HostStatus& host) {
-    return host.state != "waiting" && host.state != "fetching";
+    return host.state != "waiting" && host.state != "fetching" && host.state != "silent";
 }
 
 }  // namespace
@@ -76,6 +78,8 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) 
             host.newest = one.value("newest", std::int64_t{0});
             host.sequence = one.value("sequence", std::int64_t{0});
             host.seen_at = seconds_of(one, "seen_at", 0) + behind;
+            host.current = one.value("current", std::int64_t{0});
+            host.interval = one.value("interval", std::int64_t{0});
             hosts.push_back(std::move(host));
         }
         return hosts;
@@ -113,26 +117,51 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
                          std::int64_t since) {
     WaveProgress progress;
     const bool staged = channel::is_for_nobody(wave);
+    std::set<std::string> unused(wave.labels.begin(), wave.labels.end());
     for (const HostStatus& host : hosts) {
-        if (host.seen_at < since) continue;
         if (!staged && !channel::is_in(wave, channel, host.id, host.labels)) continue;
+        bool labelled = false;
+        for (const std::string& label : host.labels) {
+            labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);
+            unused.erase(label);
+        }
+        if (host.seen_at < since && !labelled && (release == 0 || host.current != release)) continue;
         ++progress.hosts;
         const bool of_it = host.sequence >= sequence && host.newest == release;
         if (of_it && (staged ? has_fetched(host) : host.state == "healthy"))
-            ++progress.healthy;
+            progress.healthy.push_back(host);
         else if (of_it && host.state == "failed")
             progress.failed.push_back(host);
         else
             progress.missing.push_back(host);
     }
+    // A wave must not pass because its hosts were removed from the list.
+    for (const std::string& label : unused) {
+        HostStatus& absent = progress.missing.emplace_back();
+        absent.name = "label " + label;
+        absent.state = "silent";
+        absent.why = "no host has it any more";
+        ++progress.hosts;
+    }
     return progress;
+}
+
+void require_reports_since(WaveProgress& progress, std::int64_t at) {
+    const auto unconfirmed = std::stable_partition(
+        progress.healthy.begin(), progress.healthy.end(),
+        [&](const HostStatus& host) { return host.interval == 0 || host.seen_at >= at; });
+    for (auto host = unconfirmed; host != progress.healthy.end(); ++host) {
+        host->why = "no report since the end of the soak";
+        progress.missing.push_back(std::move(*host));
+    }
+    progress.healthy.erase(unconfirmed, progress.healthy.end());
 }
 
 bool all_have(const std::vector<HostStatus>& hosts, std::int64_t release, std::int64_t sequence,
               std::int64_t now) {
     bool any = false;
     for (const HostStatus& host : hosts) {
-        if (host.seen_at + kSilentHost < now) continue;
+        if (host.state == "silent" || host.seen_at + kSilentHost < now) continue;
         any = true;
         if (host.sequence < sequence ||
             (host.newest == release ? !has_fetched(host) : host.sequence == sequence))

@@ -19,9 +19,11 @@ struct HostStatus {
     std::int64_t newest = 0;    ///< the release that its state is about
     std::int64_t sequence = 0;  ///< of the head that it knows
     std::int64_t seen_at = 0;   ///< seconds since 1970, by the clock of who reads it
+    std::int64_t current = 0;   ///< the release that it uses
+    std::int64_t interval = 0;  ///< between its reports, in seconds; 0: an older follower or tracker
 };
 
-/// A host says something each five minutes or so: one that was silent for this long is off. In seconds.
+/// A host that was last heard this many seconds ago counts as switched off.
 inline constexpr std::int64_t kSilentHost = 900;
 
 /// The hosts of a tracker's answer to "hosts". Throws Error (kFailed) for what is none.
@@ -36,17 +38,22 @@ std::vector<channel::Wave> parse_waves(const std::string& text);
 /// hosts count, and those that have fetched it are healthy.
 struct WaveProgress {
     std::size_t hosts = 0;
-    std::size_t healthy = 0;
+    std::vector<HostStatus> healthy;
     std::vector<HostStatus> failed;
-    std::vector<HostStatus> missing;  ///< still at it, or silent since the head came
+    std::vector<HostStatus> missing;  ///< not finished or silent; also a label that no host has
 };
 
 /// @param share     everybody where the head has no wave
 /// @param sequence  of the wave's head: what a host said before it heard of that does not count
-/// @param since     hosts that were silent since then are left out
+/// @param since     hosts that were last heard before then are left out, unless they have a label of the wave
+///                  or use its release
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
                          std::string_view channel, std::int64_t release, std::int64_t sequence,
                          std::int64_t since);
+
+/// Moves healthy hosts that have not reported since `at` to the missing ones: they may have died too recently
+/// to be silent. Older followers report too rarely for this.
+void require_reports_since(WaveProgress& progress, std::int64_t at);
 
 /// Have all hosts that are there this release, whether they use it or not? Who was told of another one since
 /// needs it no more. False where there are no hosts.

@@ -15,7 +15,7 @@ auto read_tracker_json(std::string_view source, const Read& read) {
     try {
         return read();
     } catch (const nlohmann::json::exception&) {
-        throw Error(ExitCode::kFailed, source, "does not answer as shoal-tracker does",
+        throw Error(ExitCode::kFailed, source, "its response is not in shoal-tracker's format",
                     "use the same version of shoal everywhere, and no proxy that changes answers");
     }
 }

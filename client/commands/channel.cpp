@@ -5,6 +5,7 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/channel_report.hpp"
+#include "client/output/host_list_report.hpp"
 #include "client/output/print.hpp"
 #include "client/publish/channel_root.hpp"
 #include "client/publish/current_release.hpp"
@@ -13,6 +14,7 @@
 #include "common/posix/file_io.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {
@@ -27,6 +29,7 @@ struct ChannelOptions {
     std::optional<fs::path> state;
     fs::path token;
     fs::path content;
+    std::string host;
     remote::RpcTargets rpc;
     bool json = false;
 };
@@ -64,7 +67,7 @@ void run_export(const ChannelOptions& options) {
     const auto [head, file] = export_channel(options.root.name, options.root.output.value_or(fs::path()),
                                              token_of(options), print_warning);
     if (!options.json)
-        return fmt::print("{} release {} in {}, good until {}\n", head.channel, head.release, file.string(),
+        return fmt::print("{} release {} in {}, valid until {}\n", head.channel, head.release, file.string(),
                           utc(head.expires));
     print_json(nlohmann::ordered_json{{"channel", head.channel},
                                       {"release", head.release},
@@ -83,9 +86,9 @@ void run_import(const ChannelOptions& options) {
     for (const auto& [host, why] : replies.answers) {
         if (!why.empty())
             refused = Error(ExitCode::kRefused, host_prefix(host) + options.root.name, why,
-                            "what is current stays");
+                            "the current release stays in use");
         list.push_back(with_host({{"name", request.name}, {"refused", why}}, host));
-        if (why.empty() && !options.json) fmt::print("{}{} taken\n", host_prefix(host), request.name);
+        if (why.empty() && !options.json) fmt::print("{}{} imported\n", host_prefix(host), request.name);
     }
     if (options.json) print_json(list);
     if (refused) throw Error(*refused);
@@ -109,7 +112,23 @@ void run_tracker_query(const ChannelOptions& options) {
     print_json(status);
 }
 
+void run_forget(const ChannelOptions& options) {
+    if (options.host.empty())
+        throw Error(ExitCode::kUsage, "HOST", "it is missing",
+                    "name a host that 'shoal channel hosts' lists");
+    const std::string token = token_of(options);
+    const channel::Root root = load_channel(options.root.name).root.root;
+    const json host = parse_json(ChannelTrackers(root, token, print_warning).forget(options.host));
+    if (options.json) return print_json(host);
+    fmt::print("removed {} from {}\n", printable(host.at("name").get<std::string>()), root.name);
+    if (host.at("state") != "silent")
+        print_warning("the host reported recently, and will be listed again unless it runs 'shoal unfollow'");
+}
+
 void run_channel(const ChannelOptions& options) {
+    if (options.action == "forget") return read_tracker_json("the tracker", [&] { run_forget(options); });
+    if (!options.host.empty())
+        throw Error(ExitCode::kUsage, options.host, "unexpected argument", "only 'forget' takes a host");
     if (options.action == "latest") return run_latest(options);
     if (options.action == "export") return run_export(options);
     if (options.action == "import") return run_import(options);
@@ -157,7 +176,7 @@ std::vector<ActionHelp> channel_actions() {
              {},
              "shoal channel latest camera/latest -o release.torrent"},
             {"status",
-             "Show the releases and how many hosts use each",
+             "Show the releases, and the hosts that need attention",
              "CHANNEL",
              file,
              {"--token-file", "--json"},
@@ -170,6 +189,13 @@ std::vector<ActionHelp> channel_actions() {
              {"--token-file", "--json"},
              {},
              "shoal channel hosts camera/latest --json"},
+            {"forget",
+             "Remove a host from a channel's host list",
+             "CHANNEL",
+             file,
+             {"HOST", "--token-file", "--json"},
+             {},
+             "shoal channel forget camera/latest gpu4 --token-file admin.token"},
             {"log",
              "Show a channel's history",
              "CHANNEL",
@@ -209,6 +235,7 @@ void setup_channel(CLI::App& app) {
                     "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
                     "'import' takes a bundle")
         ->required();
+    command.add_option("HOST", options.host, "The name or id of the host that 'forget' removes");
     add_value(command, "--root", options.root.roots, "FILE",
               "Secret root key that signs the channel file; repeatable. With 'create', pass the public key "
               "of a signer who will run 'sign' later");
@@ -240,9 +267,10 @@ void setup_channel(CLI::App& app) {
               "torrent, and 'export' the bundle (default: NAME.bundle)");
     add_value(command, "--state", options.state, "FILE",
               "File in which 'latest' records what it has seen; default: beside the channel file");
-    add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
-              "Read a tracker token from this file; only its owner and group may have access. 'register' "
-              "needs an admin token; the other actions need a read token if the tracker requires one");
+    add_value(
+        command, "--admin-token-file,--token-file", options.token, "FILE",
+        "Read a tracker token from this file; only its owner and group may have access. 'register' "
+        "and 'forget' need an admin token; the other actions need a read token if the tracker requires one");
     add_value(command, "--content", options.content, "PATH",
               "Local copy of the release, for 'import'; the path is on the daemon's host, such as a "
               "removable disk");

@@ -22,16 +22,8 @@ void run_follow(const FollowCommand& options) {
         print_followed(replies, options.json);
         return finish(replies);
     }
-    const ChannelRequest request = follow_request(options);
-    const auto replies = ask_daemons(
-        options.rpc, [&](remote::Rpc& client) { return client.call("channel-follow", request.arguments); });
-    const std::string folder = request.arguments.at("folder");
-    json list = json::array();
-    for (const auto& [host, answer] : replies.answers) {
-        list.push_back(with_host({{"name", request.name}, {"folder", folder}}, host));
-        if (!options.json) fmt::print("{}following {} in {}\n", host_prefix(host), request.name, folder);
-    }
-    if (options.json) print_json(list);
+    const auto replies = follow_channel(options);
+    if (!replies.answers.empty()) print_following(replies, options.json);
     finish(replies);
 }
 
@@ -44,9 +36,18 @@ void run_unfollow(const FollowCommand& options) {
         options.rpc, [&](remote::Rpc& client) { return client.call("channel-unfollow", request); });
     for (const auto& [host, answer] : replies.answers)
         if (!options.json)
-            fmt::print("{}not following {} any more; its releases stay\n", host_prefix(host), name);
+            fmt::print("{}no longer following {}; its releases are kept\n", host_prefix(host), name);
     if (options.json) print_json(request);
     finish(replies);
+}
+
+/// CLI11 would turn an empty value into an absent one.
+void add_hook(CLI::App& command, const std::string& name, std::optional<std::string>& hook,
+              const std::string& help) {
+    command
+        .add_option_function<std::string>(
+            name, [&hook](const std::string& value) { hook = value; }, help)
+        ->type_name("CMD");
 }
 
 }  // namespace
@@ -56,7 +57,8 @@ void setup_follow(CLI::App& app) {
         add_command(app, "follow", "Follow a channel's releases, or list the followed channels", run_follow);
     command.add_option(
         "CHANNEL", options.channel,
-        "The channel file, or the channel's name; a name works if NAME.channel is in the current directory");
+        "The channel file, or the channel's name; a name works if it is already followed or NAME.channel is "
+        "in the current directory. For a followed channel, only the given options change");
     add_value(command, "--to", options.to, "DIR",
               "Directory for the releases; its entry 'current' is the active release");
     command
@@ -64,21 +66,23 @@ void setup_follow(CLI::App& app) {
                     "How 'current' is switched; link replaces a symbolic link, and exchange swaps "
                     "directories, for programs that do not follow links")
         ->check(CLI::IsMember({"link", "exchange"}))
-        ->capture_default_str();
-    add_value(command, "--check", options.check, "CMD",
-              "Program that must accept a release before the switch; exit code 0 accepts it. The release is "
-              "in SHOAL_HOOK_PATH. It may have arguments, and runs without a shell");
-    add_value(command, "--on-switch", options.on_switch, "CMD",
-              "Program to run after the switch; if it fails, the previous release is restored");
+        ->default_str("link");
+    add_hook(command, "--check", options.check,
+             "Program that must accept a release before the switch; '' removes it. Exit code 0 accepts the "
+             "release, which is in SHOAL_HOOK_PATH. It may have arguments, and runs without a shell");
+    add_hook(command, "--on-switch", options.on_switch,
+             "Program to run after the switch; '' removes it. If it fails, the previous release is restored");
     add_duration(command, "--hook-timeout", options.hook_timeout,
-                 "Kill a program that runs longer than this, and count it as failed");
+                 "Kill a program that runs longer than this, and count it as failed")
+        ->default_str("1m");
     add_value(command, "--label", options.labels, "WORD",
-              "Label by which a rollout can select this host; repeatable");
+              "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
+              "ones, and '' removes them");
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
     command.footer(
         "Examples:\n  shoal follow camera-latest.channel --to /srv/camera\n"
-        "  shoal follow cam.channel --to /srv/cam --on-switch 'systemctl reload cam'");
+        "  shoal follow camera/latest --on-switch 'systemctl reload cam' --check ''");
 }
 
 void setup_unfollow(CLI::App& app) {

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <cmath>
 
-#include "client/channels/rollout_waves.hpp"
+#include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
@@ -72,73 +72,12 @@ void print_roles(const Root& root) {
     print_keys("heads", root.head_keys, root.publish_keys, false, " (may only roll out and back)");
 }
 
-std::string text_of(const json& from, const char* name) {
-    return printable(from.value(name, std::string()));
-}
-
-std::string number_text(const json& from, const char* name) {
-    const std::int64_t number = from.value(name, std::int64_t{0});
-    return number == 0 ? "-" : std::to_string(number);
-}
-
-std::string ago(std::int64_t at, std::int64_t now) {
-    return format_duration(std::chrono::seconds(std::max<std::int64_t>(0, now - at)));
-}
-
-bool is_silent(const json& host, std::int64_t now) {
-    return host.value("seen_at", std::int64_t{0}) + kSilentHost < now;
-}
-
-std::string state_text(const json& host, std::int64_t now) {
-    if (!is_silent(host, now)) return text_of(host, "state");
-    return "silent " + ago(host.value("seen_at", std::int64_t{0}), now);
-}
-
-bool needs_attention(const json& host, std::int64_t now) {
-    return host.value("state", "") != "healthy" || is_silent(host, now) || !text_of(host, "why").empty();
-}
-
-Table host_table(const json& hosts, std::int64_t now, bool only_behind) {
-    Table table({host_column(),
-                 {"CURRENT", Table::kRight},
-                 {"STATE"},
-                 {"SINCE", Table::kRight, 0, 1},
-                 {"LABELS", Table::kLeft, 6, 2},
-                 {"WHY", Table::kLeft, 12}});
-    for (const json& host : hosts) {
-        if (only_behind && !needs_attention(host, now)) continue;
-        std::string labels;
-        for (const json& label : host.value("labels", json::array()))
-            labels += (labels.empty() ? "" : ",") + printable(label.get<std::string>());
-        table.add({text_of(host, "name"), number_text(host, "current"), state_text(host, now),
-                   ago(host.value("since", now), now), labels, text_of(host, "why")});
-    }
-    return table;
-}
-
-/// @param users  hosts by the release that they use
-Table release_table(const json& status, std::map<std::int64_t, std::size_t> users) {
-    Table releases({{"RELEASE", Table::kRight},
-                    {"HOSTS", Table::kRight},
-                    {"SIZE", Table::kRight, 0, 1},
-                    {"PUBLISHED"},
-                    {"NOTE", Table::kLeft, 8}});
-    for (const json& release : status.value("releases", json::array())) {
-        const std::int64_t number = release.value("number", std::int64_t{0});
-        const std::int64_t published_at = release.value("published_at", std::int64_t{0});
-        releases.add({std::to_string(number), std::to_string(users[number]),
-                      format_size(release.value("size", std::uint64_t{0})),
-                      published_at == 0 ? "waits for a rollout" : utc(published_at),
-                      text_of(release, "note")});
-    }
-    return releases;
-}
-
 /// What an operator wants to know beside the numbers.
 std::string remark(const json& channel) {
     std::string why = channel.at("why");
     if (why.empty()) why = channel.at("trackerTrouble");
-    if (why.empty() && channel.at("stale").get<bool>()) why = "stale: nobody has vouched for it since";
+    if (why.empty() && channel.at("stale").get<bool>())
+        why = "stale: the release has expired; publish it again";
     return why;
 }
 
@@ -153,7 +92,7 @@ void print_root(const RootDraft& draft, const fs::path& file, bool as_json) {
     fmt::print("tracker    {}\n", fmt::join(root.trackers, " "));
     fmt::print("magnet     {}\n", fmt::join(magnets_of(root), "\n           "));
     fmt::print("keep       {}\n", count_of(static_cast<std::uint64_t>(root.keep), "release"));
-    fmt::print("expires    {}; each head after {}\n", utc(root.expires),
+    fmt::print("expires    {}; a release is valid for {}\n", utc(root.expires),
                format_duration(std::chrono::seconds(root.lifetime)));
     fmt::print("file       {}\n", file.string());
     if (draft.complete()) return;
@@ -188,53 +127,28 @@ void print_latest(const channel::Publication& publication, std::int64_t now, boo
     fmt::print("release   {}\n", release.number);
     fmt::print("size      {}\n", format_size(static_cast<std::uint64_t>(release.size)));
     if (!release.note.empty()) fmt::print("note      {}\n", release.note);
-    fmt::print("expires   {}{}\n", utc(head.expires),
-               stale ? " (stale: its publisher has said nothing since)" : "");
-}
-
-void print_channel_status(const std::string& name, const json& status, const json& hosts, std::int64_t now) {
-    const std::size_t width = terminal_width();
-    if (!status.contains("release") || status["release"].is_null()) {
-        fmt::print("{} has no current release; {} it\n", name, count_of(hosts.size(), "host") + " follow");
-        if (!status.value("releases", json::array()).empty())
-            fmt::print("'shoal rollout' makes one of these the current one:\n{}",
-                       release_table(status, {}).text(width));
-        return;
-    }
-    const std::int64_t newest = status["release"].value("number", std::int64_t{0});
-    std::map<std::int64_t, std::size_t> users;
-    std::size_t healthy = 0;
-    for (const json& host : hosts) {
-        ++users[host.value("current", std::int64_t{0})];
-        const bool there =
-            host.value("state", "") == "healthy" && host.value("newest", std::int64_t{0}) == newest;
-        healthy += there && !is_silent(host, now) ? 1U : 0U;
-    }
-    fmt::print("{} release {}, sequence {}: {} of {} healthy\n", name, newest,
-               status.value("sequence", std::int64_t{0}), healthy, count_of(hosts.size(), "host"));
-    if (const json& wave = status["wave"]; wave.is_object()) {
-        std::string who = fmt::format("{:g} %", 100 * wave.value("share", 0.0));
-        for (const json& label : wave.value("labels", json::array()))
-            who += " and label " + printable(label.get<std::string>());
-        const std::string others =
-            wave["others"].is_object() ? number_text(wave["others"], "number") : "none";
-        fmt::print("it is for {} of them; the others stay with {}\n", who, others);
-    }
-    fmt::print("{}", release_table(status, std::move(users)).text(width));
-    if (healthy != hosts.size() ||
-        std::any_of(hosts.begin(), hosts.end(), [&](const json& host) { return needs_attention(host, now); }))
-        fmt::print("\n{}", host_table(hosts, now, true).text(width));
-}
-
-void print_channel_hosts(const std::string& name, const json& hosts, std::int64_t now) {
-    if (hosts.empty()) return fmt::print("no host follows {}\n", name);
-    print_table(host_table(hosts, now, false));
+    fmt::print("expires   {}{}\n", utc(head.expires), stale ? " (stale: expired and not renewed)" : "");
 }
 
 void print_channel_log(const json& log) {
     for (const json& entry : log.at("events"))
-        fmt::print("{}  {}  {}\n", utc(entry.value("at", std::int64_t{0})), text_of(entry, "from"),
-                   text_of(entry, "what"));
+        fmt::print("{}  {}  {}\n", utc(entry.value("at", std::int64_t{0})), text_cell(entry, "from"),
+                   text_cell(entry, "what"));
+}
+
+void print_following(const remote::Replies<json>& replies, bool as_json) {
+    json all = json::array();
+    for (const auto& [host, one] : replies.answers) {
+        all.push_back(with_host(one, host));
+        if (as_json) continue;
+        const std::string prefix = host_prefix(host);
+        fmt::print("{}following {} in {}\n", prefix, text_cell(one, "name"), text_cell(one, "folder"));
+        for (const auto& [key, title] : {std::pair("check", "check"), std::pair("onSwitch", "on-switch"),
+                                         std::pair("previousFolder", "earlier releases stay in")})
+            if (const std::string value = text_cell(one, key); !value.empty())
+                fmt::print("{}  {}: {}\n", prefix, title, value);
+    }
+    if (as_json) print_json(all);
 }
 
 void print_followed(const remote::Replies<json>& replies, bool as_json) {
@@ -244,14 +158,19 @@ void print_followed(const remote::Replies<json>& replies, bool as_json) {
                  {"NEWEST", Table::kRight},
                  {"STATE"},
                  {"FOLDER", Table::kLeft, 12, 1},
+                 {"LABELS", Table::kLeft, 6, 2, true},
+                 {"CHECK", Table::kLeft, 10, 0, true},
+                 {"ON-SWITCH", Table::kLeft, 10, 0, true},
                  {"WHY", Table::kLeft, 12}});
     json all = json::array();
     for (const auto& [host, channels] : replies.answers) {
         for (const json& one : channels) {
             std::string state = one.at("state");
-            if (state == "fetching") state += fmt::format(" {:.0f}%", 100 * one.at("progress").get<double>());
-            table.add({host, text_of(one, "name"), number_text(one, "current"), number_text(one, "newest"),
-                       state, text_of(one, "folder"), printable(remark(one))});
+            if (state == "fetching")
+                state += fmt::format(" {:.1f}%", std::floor(1000 * one.at("progress").get<double>()) / 10);
+            table.add({host, text_cell(one, "name"), release_cell(one, "current"),
+                       release_cell(one, "newest"), state, text_cell(one, "folder"), labels_cell(one),
+                       text_cell(one, "check"), text_cell(one, "onSwitch"), printable(remark(one))});
             all.push_back(with_host(one, host));
         }
     }

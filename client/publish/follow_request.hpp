@@ -3,6 +3,7 @@
 #include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,15 +11,16 @@
 
 namespace shoal::client {
 
+/// For a channel that is already followed, an option that is absent or empty stays as it is.
 struct FollowOptions {
     remote::RpcTargets rpc;
     std::string channel;
     std::filesystem::path to;
-    std::string place = "link";
-    std::vector<std::string> labels;
-    std::string check;
-    std::string on_switch;
-    std::chrono::milliseconds hook_timeout = std::chrono::seconds(60);
+    std::string place;
+    std::vector<std::string> labels;       ///< replace all others; an empty string alone clears them
+    std::optional<std::string> check;      ///< an empty string clears it
+    std::optional<std::string> on_switch;  ///< the same
+    std::optional<std::chrono::milliseconds> hook_timeout;
 };
 
 /// A request to daemons about one channel.
@@ -27,8 +29,9 @@ struct ChannelRequest {
     nlohmann::json arguments;
 };
 
-/// For channel-follow. If there are hooks, it writes them into the daemon's state folder. Throws Error.
-ChannelRequest follow_request(const FollowOptions& options);
+/// Calls channel-follow, and returns each daemon's view of the channel. Hooks are written into the daemon's
+/// state directory first, and taken back if the call fails. Throws Error.
+remote::Replies<nlohmann::json> follow_channel(const FollowOptions& options);
 
 /// For channel-import, with which a daemon validates a bundle as if a tracker had sent it. Throws Error.
 /// @param path  of what export_channel() has written, or an http(s) URL

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <ctime>
+#include <optional>
+#include <utility>
 
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -70,13 +72,13 @@ class Rollout {
         if (!current && !first)
             throw Error(
                 ExitCode::kUsage, name_, "has no current release",
-                "publish one with 'shoal publish --staged'; where a new root took it away, name what all "
-                "others are to have with 'shoal rollback' first");
+                "publish one with 'shoal publish --staged'; if a new root dropped the current release, first "
+                "choose another with 'shoal rollback'");
         for (const channel::ReleaseName& kept : history.releases)
             if (kept.number == options_.release) release_ = kept;
         if (release_.number != options_.release || release_.digest == channel::Sha256{})
             throw Error(ExitCode::kUsage, fmt::format("release {}", options_.release),
-                        "is not at the trackers", "'shoal channel status' lists those that are");
+                        "the trackers do not have it", "'shoal channel status' lists their releases");
         torrent_ = control_.torrent_of(release_);
         if (first) return std::nullopt;
         const channel::Head& head = current->said.head.head;
@@ -85,7 +87,7 @@ class Rollout {
         others_ = goes_on ? head.wave->others : current->everybodys();
         if (release_ == others_)
             throw Error(ExitCode::kUsage, fmt::format("release {}", options_.release),
-                        "is everybody's already", "publish with --staged what is to come in waves");
+                        "is already fully rolled out", "publish the next release with --staged");
         others_torrent_ = torrent_of_others();
         return goes_on ? head.wave : std::nullopt;
     }
@@ -116,11 +118,10 @@ class Rollout {
     /// A label that was misspelt must not let a release pass to the next wave untried.
     void require_hosts(const std::vector<channel::Wave>& waves) const {
         const std::vector<HostStatus> hosts = control_.hosts();
-        const std::int64_t since = std::time(nullptr) - kSilentHost;
         for (const channel::Wave& wave : waves) {
             for (const std::string& label : wave.labels) {
                 const bool borne = std::any_of(hosts.begin(), hosts.end(), [&](const HostStatus& host) {
-                    return host.seen_at >= since &&
+                    return host.seen_at >= since_ &&
                            std::find(host.labels.begin(), host.labels.end(), label) != host.labels.end();
                 });
                 if (!borne)
@@ -128,8 +129,8 @@ class Rollout {
                                 "'shoal channel hosts' shows their labels");
             }
         }
-        if (progress_of(hosts, waves.back(), name_, 0, 0, since).hosts == 0)
-            throw Error(ExitCode::kUsage, name_, "no host follows it", "'shoal follow' on a machine does");
+        if (progress_of(hosts, waves.back(), name_, 0, 0, since_).hosts == 0)
+            throw Error(ExitCode::kUsage, name_, "no host follows it", "run 'shoal follow' on the hosts");
     }
 
     /// Tries again while no tracker can be reached.
@@ -147,11 +148,11 @@ class Rollout {
             }
             if (Clock::now() >= until)
                 throw Error(kRolloutDeadline, fmt::format("release {}", release.number),
-                            "no tracker could be told of it until the deadline",
-                            "look whether they run, then call rollout again");
+                            "no tracker was reachable before the deadline",
+                            "check that the trackers are running, then run rollout again");
             if (stop_.wait_for(kLookEvery))
                 throw Error(ExitCode::kInterrupted, fmt::format("release {}", release.number),
-                            "interrupted; no tracker was told of it", "call rollout again");
+                            "interrupted before a tracker was reached", "run rollout again");
         }
     }
 
@@ -183,32 +184,56 @@ class Rollout {
         return words;
     }
 
-    /// Until all hosts of the wave are healthy; or, where they are and it is to soak, for that long.
+    /// Until all hosts of the wave are healthy; or, where they are and it is to soak, for that long. A silent
+    /// host starts the soak again, and it ends only when every host has reported after its last second.
     void watch(const channel::Wave& wave, bool soaking) {
-        const Clock::time_point soaked = Clock::now() + options_.soak;
-        const std::int64_t since = std::time(nullptr) - kSilentHost;
+        Clock::time_point soaked = Clock::now() + options_.soak;
+        std::optional<std::int64_t> soak_ended_at;  // seconds since 1970
         while (true) {
-            if (const auto progress = look(wave, since)) {
-                if (limit_.exceeded(progress->failed.size(), progress->hosts)) stop(wave, *progress, since);
-                const bool all = progress->missing.empty();
-                if (all && (!soaking || Clock::now() >= soaked)) {
+            if (auto progress = look(wave)) {
+                if (limit_.exceeded(progress->failed.size(), progress->hosts)) stop(wave, *progress);
+                if (warn_of_silent_hosts(*progress)) {
+                    soaked = Clock::now() + options_.soak;
+                    soak_ended_at.reset();
+                }
+                if (!soak_ended_at && Clock::now() >= soaked) soak_ended_at = std::time(nullptr);
+                if (soaking && soak_ended_at && options_.soak.count() > 0)
+                    require_reports_since(*progress, *soak_ended_at);
+                if (progress->missing.empty() && (!soaking || soak_ended_at)) {
                     if (!soaking) say_done(*progress);
                     return;
                 }
-                if (Clock::now() >= ends_at_) {
-                    throw Error(
-                        kRolloutDeadline,
-                        fmt::format("{}: {} of {} hosts", wave_, progress->missing.size(), progress->hosts),
-                        "are missing at the deadline", names_of(progress->missing, true));
-                }
+                if (Clock::now() >= ends_at_) throw deadline_error(*progress);
             } else if (Clock::now() >= ends_at_) {
-                throw Error(kRolloutDeadline, wave_, "no tracker could be asked until the deadline",
-                            "look whether they run, then call rollout again");
+                throw Error(kRolloutDeadline, wave_, "no tracker answered before the deadline",
+                            "check that the trackers are running, then run rollout again");
             }
             if (stop_.wait_for(kLookEvery))
                 throw Error(ExitCode::kInterrupted, wave_, "interrupted; the wave stays as it is",
-                            "call rollout again to go on, or 'shoal rollback'");
+                            "run rollout again to continue, or 'shoal rollback'");
         }
+    }
+
+    /// @return whether there are any
+    bool warn_of_silent_hosts(const WaveProgress& progress) {
+        std::vector<HostStatus> silent = progress.missing;
+        std::erase_if(silent, [](const HostStatus& host) { return host.state != "silent"; });
+        const std::string names = names_of(silent, true);
+        if (std::exchange(silent_, names) != names && !silent.empty())
+            warn_(
+                fmt::format("{}: waiting for {}; 'shoal channel forget' removes a host that is gone for good",
+                            wave_, names));
+        return !silent.empty();
+    }
+
+    [[nodiscard]] Error deadline_error(const WaveProgress& progress) const {
+        if (progress.missing.empty())
+            return {kRolloutDeadline, wave_, "the deadline passed during the soak",
+                    "run rollout again with a longer --deadline"};
+        return {kRolloutDeadline, wave_,
+                fmt::format("{} of {} not ready at the deadline", progress.missing.size(),
+                            count_of(progress.hosts, "host")),
+                names_of(progress.missing, true)};
     }
 
     void say_done(const WaveProgress& progress) const {
@@ -217,19 +242,21 @@ class Rollout {
                        fmt::format("{} is on {}, and waits for 'shoal rollout' without --staged", wave_,
                                    count_of(progress.hosts, "host")),
                        {{"hosts", progress.hosts}});
-        say("healthy", fmt::format("{}: {} of {} healthy", wave_, progress.healthy, progress.hosts),
-            {{"hosts", progress.hosts}, {"healthy", progress.healthy}});
+        say("healthy", fmt::format("{}: {} of {} healthy", wave_, progress.healthy.size(), progress.hosts),
+            {{"hosts", progress.hosts}, {"healthy", progress.healthy.size()}});
     }
 
     /// Nothing where no tracker answers: without reports no further wave begins.
-    std::optional<WaveProgress> look(const channel::Wave& wave, std::int64_t since) {
+    std::optional<WaveProgress> look(const channel::Wave& wave) {
         try {
             if (const std::int64_t there = control_.current_sequence(); there > sequence_)
-                throw Error(ExitCode::kRefused, name_,
-                            fmt::format("somebody else has published: sequence {} is there, ours was {}",
-                                        there, sequence_),
-                            "look at 'shoal channel log'");
-            return progress_of(control_.hosts(), wave, name_, release_.number, sequence_, since);
+                throw Error(
+                    ExitCode::kRefused, name_,
+                    fmt::format(
+                        "somebody else has published: the channel is at sequence {}, this rollout at {}",
+                        there, sequence_),
+                    "see 'shoal channel log'");
+            return progress_of(control_.hosts(), wave, name_, release_.number, sequence_, since_);
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
             warn_away(failure);
@@ -237,11 +264,11 @@ class Rollout {
         }
     }
 
-    [[noreturn]] void stop(const channel::Wave& wave, const WaveProgress& bad, std::int64_t since) {
+    [[noreturn]] void stop(const channel::Wave& wave, const WaveProgress& bad) {
         if (!others_)
             throw Error(kRolloutStopped, fmt::format("release {}", release_.number),
                         "stopped, because hosts have failed: " + names_of(bad.failed, true),
-                        "there is none before it to go back to; publish a better one");
+                        "there is no earlier release to go back to; publish a corrected one");
         // Also after the deadline: what is bad must not stay for want of a tracker.
         say_head(*others_, std::nullopt, std::max(ends_at_, Clock::now() + kBackWithin), true);
         say("stopped",
@@ -253,7 +280,7 @@ class Rollout {
         do {
             try {
                 missing =
-                    progress_of(control_.hosts(), wave, name_, others_->number, sequence_, since).missing;
+                    progress_of(control_.hosts(), wave, name_, others_->number, sequence_, since_).missing;
             } catch (const Error&) {  // a tracker that went away: said below
                 missing = bad.missing;
             }
@@ -275,6 +302,9 @@ class Rollout {
     const std::string& name_ = control_.root().name;
     const FailureLimit limit_{options_.stop_at};
     const Clock::time_point ends_at_ = Clock::now() + options_.deadline;
+    /// Fixed for the whole rollout, so that a host that dies during it stays in its wave.
+    const std::int64_t since_ = std::time(nullptr) - kSilentHost;
+    std::string silent_;  ///< the hosts of the last warning
     channel::ReleaseName release_;
     std::optional<channel::ReleaseName> others_;  ///< what everybody had before; none: it is the first one
     std::optional<channel::InfoHash> torrent_;    ///< of the release

@@ -446,3 +446,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "t", info_hash: "h"}
             exp_annotations: {summary: '2 hosts get nothing of h'}
+  - name: a host of a channel is silent, and another one downloads
+    interval: 1m
+    input_series:
+      - series: 'shoal_tracker_channel_hosts{instance="t",channel="app",release="1",state="silent"}'
+        values: '2x20'
+      - series: 'shoal_tracker_channel_hosts{instance="t",channel="app",release="2",state="fetching"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ShoalHostsUnhealthy
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: ShoalHostsUnhealthy
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "app", state: "silent"}
+            exp_annotations: {summary: '2 hosts of app are in the state silent'}

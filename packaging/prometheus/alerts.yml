@@ -147,6 +147,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} hosts get nothing of {{ $labels.info_hash }}"
+      - alert: ShoalHostsUnhealthy
+        expr: sum by (instance, channel, state) (shoal_tracker_channel_hosts{state=~"failed|silent|behind"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} hosts of {{ $labels.channel }} are in the state {{ $labels.state }}"
       - alert: ShoalPeersLost
         expr: >-
           shoal_tracker_torrent_peers{state="lost"}

@@ -1,4 +1,4 @@
-"""A channel with hosts that nobody has, for pictures and tests of the page."""
+"""A channel with hosts that nobody has, for tests of the page."""
 
 import http.client
 import json
@@ -35,18 +35,19 @@ class ChannelFleet:
         self.shoal("publish", "camera/latest", "today", *signers, "--seed-for", "0s", "--no-dht", "--no-lsd", "--listen",
                    "127.0.0.1:0", *words)
 
-    def report(self, number, state, newest, sequence, current, why="", labels=()):
+    def report(self, number, state, newest, sequence, current, why="", labels=(), **figures):
         body = {"host": f"{number:016x}", "name": f"node{number:03}", "labels": list(labels), "state": state, "why": why, "current": current,
-                "newest": newest, "sequence": sequence}
+                "newest": newest, "sequence": sequence, "interval": 300, **figures}
         client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=20)
         client.request("PUT", "/api/v1/channels/camera/latest?host", json.dumps(body), {"Content-Type": "application/json"})
         assert client.getresponse().status == 200
         client.close()
 
     def roll_out(self, hosts=300):
-        """Release 2 has reached its first wave, where two hosts could not use it."""
-        self.publish(4 << 30, "--note", "the morning")
-        self.publish(5 << 30, "--note", "new lens", "--staged")
+        """Release 2 has reached its first wave, where two hosts could not use it. Every fifth of the others is
+        downloading, and one is about to fall silent."""
+        self.publish(4 << 20, "--note", "the morning")
+        self.publish(5 << 20, "--note", "new lens", "--staged")
         for number in range(hosts):
             labels = ["canary"] if number < 20 else []
             self.report(number, "fetched", 2, 2, 1, labels=labels)
@@ -57,4 +58,5 @@ class ChannelFleet:
             elif number < 20:
                 self.report(number, "failed", 2, 3, 1, "--check: try-model ended with 1: too dark", ["canary"])
             elif number % 5 == 0:
-                self.report(number, "fetching", 2, 3, 1)
+                self.report(number, "fetching", 2, 3, 1, percent=100 - 99 * number / hosts, bytes_per_second=112_000_000)
+        self.report(21, "fetched", 2, 3, 1, interval=1)

@@ -253,20 +253,51 @@ class Page(unittest.TestCase):
         self.open()
         self.browser.wait_for("document.querySelector('#channels h3')?.innerText === 'camera/latest'")
         self.assertIn("no release yet", self.text("#channels article"))
-        fleet.roll_out(100)
-        self.browser.wait_for("document.querySelector('#channels .trouble.bad')?.innerText === '2 failed'")
+        fleet.roll_out(1000)
+        self.browser.wait_for("[...document.querySelectorAll('#channels .trouble.bad')].map(one => one.innerText).join() === '2 failed,1 silent'")
         shown = self.text("#channels article").replace("\u00a0", " ")
-        for words in ("release 2", "new lens", "canary", "18 of 100", "node018", "too dark"):
+        for words in ("release 2", "new lens", "canary", "18 of 1,000", "199 hosts need attention", "too dark", "stopped reporting", "1.5 %", "112.0 MB/s"):
             self.assertIn(words, shown)
-        for window, size in (("desktop", DESKTOP), ("phone", PHONE)):
-            for scheme in ("light", "dark"):
-                with self.subTest(window=window, scheme=scheme):
-                    self.open(size, scheme)
-                    self.browser.wait_for("document.querySelector('#channels table') !== null")
-                    self.picture(f"channel-{window}-{scheme}")
+        self.assertEqual(self.host_names("#channels")[:4], ["node018", "node019", "node021", "node995"], "failed, silent, then the slowest")
+        for folded in ("the morning", "camera/latest 1"):
+            self.assertNotIn(folded, self.text("main"))
+        self.browser.evaluate("document.querySelectorAll('main summary').forEach(one => one.click())")
+        fleet.report(22, "failed", 2, 3, 1)
+        self.browser.wait_for("document.querySelector('#channels .trouble.bad').innerText === '3 failed'")
+        for unfolded in ("the morning", "camera/latest 1"):
+            self.assertIn(unfolded, self.text("main"), "what was opened stays open")
+        for window, size in (("desktop", DESKTOP), ("tablet", (980, 1000)), ("phone", PHONE)):
+            for scheme, view in (("light", ""), ("dark", ""), ("dark", "#channel/camera/latest")):
+                with self.subTest(window=window, scheme=scheme, view=view):
+                    self.browser.open(f"{self.tracker.url}/{view}", *size, scheme)
+                    self.browser.wait_for("[...document.querySelectorAll('.hosts td')].some(one => one.getClientRects().length)"
+                                          f" && location.hash === {view!r}")
+                    self.picture(f"channel-{window}-{scheme}{'-hosts' if view else ''}")
                     self.assertEqual(self.browser.evaluate(OVERFLOW), [])
                     self.assertEqual(self.browser.evaluate(ORPHANS), [])
                     self.assertGreaterEqual(self.browser.evaluate(CONTRAST)["ratio"], 4.5)
+        self.assertEqual(self.browser.named("Runtime.exceptionThrown"), [])
+
+    def host_names(self, within):
+        return self.browser.evaluate(f"[...document.querySelectorAll('{within} td.name')].map(one => one.innerText.split(' ')[0])")
+
+    def test_a_link_leads_to_all_hosts_of_a_channel(self):
+        fleet = ChannelFleet(self.tracker, self.enterContext(tempfile.TemporaryDirectory()), TOKEN)
+        fleet.roll_out(250)
+        self.open()
+        self.browser.wait_for("document.querySelector('#channels .counts')?.innerText.includes('1 silent')")
+        self.assertLess(*(self.browser.evaluate(f"document.getElementById('{name}').getBoundingClientRect().top") for name in ("channels", "fleet")))
+        self.browser.evaluate("document.querySelector('#channels caption a').click()")
+        self.browser.wait_for("document.getElementById('range').innerText === '1 to 100 of 250'")
+        self.assertEqual(self.host_names("#host-list")[:3], ["node018", "node019", "node021"])
+        self.browser.evaluate("document.getElementById('next').click(); document.getElementById('next').click()")
+        self.assertEqual(self.text("#range"), "201 to 250 of 250")
+        self.browser.evaluate("(box => { box.value = 'CANARY'; box.dispatchEvent(new Event('input')); })(document.getElementById('host-filter'))")
+        self.assertEqual(len(self.host_names("#host-list")), 20)
+        self.browser.evaluate("[...document.querySelectorAll('#host-states button')].find(one => one.textContent === 'failed 2').click()")
+        self.assertEqual(self.host_names("#host-list"), ["node018", "node019"])
+        self.browser.evaluate("location.hash = '#channel/none'")
+        self.browser.wait_for("!document.getElementById('channel-none').hidden")
 
     def test_a_channel_shows_what_waits_for_a_rollout(self):
         fleet = ChannelFleet(self.tracker, self.enterContext(tempfile.TemporaryDirectory()), TOKEN)

@@ -108,15 +108,15 @@ ChannelAnswer ChannelTable::put_root(std::string_view file) {
     const Lock lock(mutex_);
     const auto there = entries_.find(root.root.name);
     if (there == entries_.end() && entries_.size() >= most_)
-        return {Outcome::kRefused, fmt::format("there are {} channels already", most_)};
+        return {Outcome::kRefused, fmt::format("the tracker already has its maximum of {} channels", most_)};
     Entry entry;
     if (there != entries_.end()) {
         entry = there->second;
         if (entry.root.bytes == root.bytes) return {Outcome::kKnown, {}};
         if (put_before_the_oldest(there->second, root, file)) return {};
         if (root.root.version <= entry.root.root.version)
-            return {Outcome::kBehind,
-                    fmt::format("root {} of '{}' is here already", entry.root.root.version, root.root.name)};
+            return {Outcome::kBehind, fmt::format("root {} of '{}' is already registered",
+                                                  entry.root.root.version, root.root.name)};
         try {
             channel::check_successor(entry.root, root);
         } catch (const Error& failure) {
@@ -181,8 +181,9 @@ ChannelAnswer ChannelTable::point(std::string_view name, std::string_view head, 
             std::find_if(view.releases.begin(), view.releases.end(),
                          [&](const KeptRelease& kept) { return kept.name == signed_head.head.newest(); });
         if (release == view.releases.end())
-            return {Outcome::kRefused, fmt::format("release {} is not here: send it with its manifest",
-                                                   signed_head.head.release)};
+            return {Outcome::kRefused,
+                    fmt::format("the tracker does not have release {}: send it with its manifest",
+                                signed_head.head.release)};
         channel::Package package = channel::read_package(*release->package, found->second.root.root,
                                                          kMaxReleaseManifestBytes, "the release");
         return take_publication(found->second,
@@ -201,7 +202,7 @@ ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Public
             break;
         // The head is there, then, with another manifest: the first one stays.
         case channel::Verdict::kKnown:
-            return {Outcome::kBehind, "this head is here with another manifest"};
+            return {Outcome::kBehind, "this head was already published with a different manifest"};
         case channel::Verdict::kOlder:
         case channel::Verdict::kConflict:
             return {Outcome::kBehind, decision.why};
@@ -270,7 +271,7 @@ ChannelAnswer ChannelTable::offer(std::string_view name, std::string_view packag
                 return {};
             }
             if (kept.name.number == one.number)
-                return {Outcome::kBehind, fmt::format("another release {} is here", one.number)};
+                return {Outcome::kBehind, fmt::format("a different release {} already exists", one.number)};
         }
         // The one that was named last stays at the end.
         const bool any_named = view.sequence > 0 && !view.releases.empty();

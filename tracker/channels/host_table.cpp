@@ -1,14 +1,14 @@
 #include "tracker/channels/host_table.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 
 namespace shoal::tracker {
 namespace {
 
 constexpr std::int64_t kSilence = 7 * 24 * 3600;  // seconds
-// That a host is still there is written once in this time: other trackers count on it for 15 minutes.
-constexpr std::int64_t kPresence = 300;
+constexpr std::int64_t kMissedReports = 3;
 // The state of a hidden record. As a state it reaches the database and other trackers like any report.
 constexpr std::string_view kReplaced = "replaced";
 
@@ -18,6 +18,10 @@ auto news_of(const HostRecord& record) {
 }
 
 }  // namespace
+
+bool is_silent(const HostRecord& host, std::int64_t now) {
+    return now - host.seen_at >= kMissedReports * (host.interval == 0 ? kMaxReportInterval : host.interval);
+}
 
 void HostTable::unlist(const HostRecord& record) {
     const auto ids = ids_.find({record.channel, record.name, record.place});
@@ -30,8 +34,7 @@ void HostTable::put(HostRecord record) {
     HostRecord& known = hosts_[{record.channel, record.host}];
     unlist(known);
     known = std::move(record);
-    if (!known.place.empty() && known.state != kReplaced)
-        ids_[{known.channel, known.name, known.place}].insert(known.host);
+    if (known.state != kReplaced) ids_[{known.channel, known.name, known.place}].insert(known.host);
 }
 
 HostTable::Hosts::iterator HostTable::erase(Hosts::iterator host) {
@@ -40,16 +43,28 @@ HostTable::Hosts::iterator HostTable::erase(Hosts::iterator host) {
     return hosts_.erase(host);
 }
 
-void HostTable::hide_predecessor(const HostRecord& report) {
-    const auto ids = ids_.find({report.channel, report.name, report.place});
-    // Several hosts with one identity show that it does not identify a machine.
-    if (ids == ids_.end() || ids->second.size() != 1) return;
-    const Key key{report.channel, *ids->second.begin()};
+void HostTable::hide(const Key& key, std::int64_t now) {
     HostRecord old = hosts_.at(key);
     old.state = kReplaced;
-    old.seen_at = std::max(old.seen_at, report.seen_at);
+    old.seen_at = std::max(old.seen_at, now);
     put(std::move(old));
     changed_.insert(key);
+}
+
+void HostTable::hide_predecessor(const HostRecord& report) {
+    // Several hosts with one identity show that it does not identify a machine.
+    const auto same = ids_.find({report.channel, report.name, report.place});
+    if (!report.place.empty() && same != ids_.end() && same->second.size() == 1)
+        return hide({report.channel, *same->second.begin()}, report.seen_at);
+    // The address or the directory may have changed, or the predecessor reported to another tracker.
+    const auto has_the_name = [&](const auto& entry) {
+        return std::get<0>(entry.first) == report.channel && std::get<1>(entry.first) == report.name;
+    };
+    const auto first = ids_.lower_bound({report.channel, report.name, ""});
+    if (first == ids_.end() || !has_the_name(*first) || first->second.size() != 1) return;
+    if (const auto next = std::next(first); next != ids_.end() && has_the_name(*next)) return;
+    const Key key{report.channel, *first->second.begin()};
+    if (is_silent(hosts_.at(key), report.seen_at)) hide(key, report.seen_at);
 }
 
 bool HostTable::report(HostRecord report) {
@@ -67,37 +82,34 @@ bool HostTable::report(HostRecord report) {
     const HostRecord& known = found->second;
     const bool same = known.state == report.state && known.newest == report.newest;
     report.since = same ? known.since : report.seen_at;
-    const bool present = known.seen_at / kPresence != report.seen_at / kPresence;
+    // The database and other trackers need the time of the last report to tell whether a host is silent. For
+    // an older follower it is enough to write it once in each interval.
+    const bool present =
+        report.interval != 0 || known.seen_at / kMaxReportInterval != report.seen_at / kMaxReportInterval;
     if (present || news_of(known) != news_of(report)) changed_.insert(key);
     put(std::move(report));
     return true;
 }
 
+void HostTable::visit(std::string_view channel, const std::function<void(const HostRecord&)>& take) const {
+    const Lock lock(mutex_);
+    const std::string name(channel);
+    for (auto host = hosts_.lower_bound({name, ""}); host != hosts_.end() && host->first.first == name;
+         ++host)
+        if (host->second.state != kReplaced) take(host->second);
+}
+
 std::vector<HostRecord> HostTable::of(std::string_view channel) const {
     std::vector<HostRecord> all;
-    {
-        const Lock lock(mutex_);
-        const std::string name(channel);
-        for (auto host = hosts_.lower_bound({name, ""}); host != hosts_.end() && host->first.first == name;
-             ++host)
-            if (host->second.state != kReplaced) all.push_back(host->second);
-    }
+    visit(channel, [&](const HostRecord& host) { all.push_back(host); });
     std::stable_sort(all.begin(), all.end(),
                      [](const HostRecord& a, const HostRecord& b) { return a.name < b.name; });
     return all;
 }
 
-std::vector<HostTable::Count> HostTable::counts() const {
-    std::map<std::tuple<std::string, std::string, std::int64_t>, std::size_t> counted;
-    {
-        const Lock lock(mutex_);
-        for (const auto& [key, host] : hosts_)
-            if (host.state != kReplaced) ++counted[{host.channel, host.state, host.newest}];
-    }
-    std::vector<Count> counts;
-    for (const auto& [key, hosts] : counted)
-        counts.push_back({std::get<0>(key), std::get<1>(key), std::get<2>(key), hosts});
-    return counts;
+void HostTable::forget(const std::string& channel, const std::string& host, std::int64_t now) {
+    const Lock lock(mutex_);
+    if (const Key key{channel, host}; hosts_.contains(key)) hide(key, now);
 }
 
 void HostTable::forget_channel(std::string_view channel) {
@@ -123,6 +135,12 @@ void HostTable::merge(HostRecord record) {
     const Key key{record.channel, record.host};
     const auto known = hosts_.find(key);
     if (known != hosts_.end() && record.place.empty()) record.place = known->second.place;
+    // An older tracker repeats a report without the fields that it does not know.
+    if (known != hosts_.end() && record.interval == 0 && record.seen_at == known->second.seen_at) {
+        record.interval = known->second.interval;
+        record.permille = known->second.permille;
+        record.rate = known->second.rate;
+    }
     if (known == hosts_.end() ? hosts_.size() >= most_ : known->second == record) return;
     changed_.insert(key);  // also where this one's is later: the others are told it again
     // Within a second the last that was told counts.

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -16,11 +17,15 @@
 
 namespace shoal::tracker {
 
+/// Whether three of the host's report intervals have passed since its last report.
+bool is_silent(const HostRecord& host, std::int64_t now);
+
 /// What the hosts that follow channels say of themselves. Whoever reaches the tracker can say anything: it
 /// tells an operator what is going on, and nobody acts on it alone. Thread-safe.
 ///
-/// A reinstalled host has a new id. Its first report hides the one record with the same name and place. Only
-/// first reports hide anything, so a hidden host that reports again is listed beside the other from then on.
+/// A reinstalled host has a new id. Its first report hides the one record with the same name and place, or
+/// else the only record with that name if it is silent. Only first reports hide anything, so a hidden host
+/// that reports again is listed beside the other from then on.
 class HostTable final : public ChangeSource {
   public:
     /// @param most  hosts of all channels together
@@ -30,14 +35,10 @@ class HostTable final : public ChangeSource {
     bool report(HostRecord report);
     /// Of one channel, by name and id.
     [[nodiscard]] std::vector<HostRecord> of(std::string_view channel) const;
-    /// How many hosts of each channel are in each state with each release: for metrics.
-    struct Count {
-        std::string channel;
-        std::string state;
-        std::int64_t release = 0;
-        std::size_t hosts = 0;
-    };
-    [[nodiscard]] std::vector<Count> counts() const;
+    /// Calls `take` for each host of the channel, with the table locked.
+    void visit(std::string_view channel, const std::function<void(const HostRecord&)>& take) const;
+    /// Hides a host until it reports again.
+    void forget(const std::string& channel, const std::string& host, std::int64_t now);
     void forget_channel(std::string_view channel);
     /// Those that were silent for a week.
     void expire(std::int64_t now);
@@ -60,12 +61,13 @@ class HostTable final : public ChangeSource {
     void put(HostRecord record) SHOAL_REQUIRES(mutex_);
     Hosts::iterator erase(Hosts::iterator host) SHOAL_REQUIRES(mutex_);
     void unlist(const HostRecord& record) SHOAL_REQUIRES(mutex_);
+    void hide(const Key& key, std::int64_t now) SHOAL_REQUIRES(mutex_);
     void hide_predecessor(const HostRecord& report) SHOAL_REQUIRES(mutex_);
 
     const std::size_t most_;
     mutable Mutex mutex_;
     Hosts hosts_ SHOAL_GUARDED_BY(mutex_);
-    /// The ids of the hosts that have a place and are not hidden.
+    /// The ids of the hosts that are not hidden.
     std::map<Identity, std::set<std::string>> ids_ SHOAL_GUARDED_BY(mutex_);
     std::set<Key> changed_ SHOAL_GUARDED_BY(mutex_);
 };

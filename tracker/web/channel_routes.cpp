@@ -11,6 +11,7 @@
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 #include "tracker/web/host_report.hpp"
 #include "tracker/web/json_answer.hpp"
@@ -22,9 +23,8 @@ constexpr std::string_view kChannels = "/api/v1/channels";
 constexpr std::string_view kRelease = "release=";
 constexpr std::string_view kRootVersion = "part=root&version=";
 constexpr std::string_view kNotWritten =
-    "it is served, but the database cannot be written: a restart would forget it; look at /healthz and the "
-    "log, "
-    "then send it again";
+    "the change is in effect, but the database cannot be written, so a restart would undo it; check /healthz "
+    "and the log, then repeat the request";
 
 nlohmann::ordered_json summary(const ChannelView& view) {
     nlohmann::ordered_json out{
@@ -47,11 +47,11 @@ nlohmann::ordered_json summary(const ChannelView& view) {
 }
 
 /// What followers keep, the one that was named last at the end.
-nlohmann::ordered_json releases_json(const ChannelView& view, const std::vector<HostRecord>& hosts) {
+nlohmann::ordered_json releases_json(const ChannelView& view, const std::vector<ListedHost>& hosts) {
     nlohmann::ordered_json out = nlohmann::json::array();
     for (const KeptRelease& release : view.releases) {
-        const auto users = std::count_if(hosts.begin(), hosts.end(), [&](const HostRecord& host) {
-            return host.current == release.name.number;
+        const auto users = std::count_if(hosts.begin(), hosts.end(), [&](const ListedHost& host) {
+            return host.report.current == release.name.number;
         });
         out.push_back({{"number", release.name.number},
                        {"digest", hex(channel::view(release.name.digest))},
@@ -138,7 +138,7 @@ void confirm(const ChannelAnswer& answer, bool persisted, http::Response& respon
     answer_json(response, "{}");
 }
 
-nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<HostRecord>& hosts) {
+nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts) {
     nlohmann::ordered_json out = summary(view);
     out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
     out["releases"] = releases_json(view, hosts);
@@ -166,21 +166,28 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
     if (request.method == "PUT" && request.query == "host") return take_report(request, name, response);
     if (request.method == "PUT" && request.query == "release") return take_release(request, name, response);
     if (request.method == "PUT") return publish(request, name, response);
+    // Not DELETE: an older tracker would ignore the query and remove the channel.
+    if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
     answer_method_not_allowed(response, "GET, HEAD, PUT, DELETE");
 }
 
 void ChannelRoutes::list(const http::Request& request, http::Response& response) const {
     if (!calls_.allows(request, Role::kRead, response)) return;
-    nlohmann::ordered_json out{{"channels", nlohmann::json::array()}};
+    const std::int64_t now = calls_.now();
+    nlohmann::ordered_json out{{"now", now}, {"channels", nlohmann::json::array()}};
     for (const ChannelView& view : channels_.table.all()) {
-        const std::vector<HostRecord> hosts = channels_.hosts.of(view.name);
+        std::vector<ListedHost> hosts = list_hosts(channels_.hosts, view, now);
         nlohmann::ordered_json one = channel_status(view, hosts);
+        hosts = needing_attention(std::move(hosts));
         one["failed"] = nlohmann::json::array();
+        one["attention"] = {{"total", hosts.size()}, {"hosts", nlohmann::json::array()}};
         constexpr std::size_t kNamed = 10;
-        for (const HostRecord& host : hosts)
-            if (host.state == "failed" && one["failed"].size() < kNamed)
-                one["failed"].push_back(host_json(host));
+        hosts.resize(std::min(hosts.size(), kNamed));
+        for (const ListedHost& host : hosts) {
+            one["attention"]["hosts"].push_back(host_json(host));
+            if (host.state == "failed") one["failed"].push_back(host_json(host));
+        }
         out["channels"].push_back(std::move(one));
     }
     answer_json(response, dump_json(out));
@@ -221,10 +228,13 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
     if (query.starts_with("events")) return listen(*view, query == "events", response);
     if (query == "status")
-        return answer_json(response, dump_json(channel_status(*view, channels_.hosts.of(name))));
+        return answer_json(
+            response, dump_json(channel_status(*view, list_hosts(channels_.hosts, *view, calls_.now()))));
     if (query == "hosts") {
-        nlohmann::ordered_json out{{"now", calls_.now()}, {"hosts", nlohmann::json::array()}};
-        for (const HostRecord& host : channels_.hosts.of(name)) out["hosts"].push_back(host_json(host));
+        const std::int64_t now = calls_.now();
+        nlohmann::ordered_json out{{"now", now}, {"hosts", nlohmann::json::array()}};
+        for (const ListedHost& host : list_hosts(channels_.hosts, *view, now))
+            out["hosts"].push_back(host_json(host));
         return answer_json(response, dump_json(out));
     }
     if (query == "log") {
@@ -241,16 +251,16 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
 
 void ChannelRoutes::read_root(const ChannelView& view, std::string_view version, http::Response& response) {
     const auto number = parse_number<std::int64_t>(version);
-    if (!number) return answer_error(response, 400, "the root's version is no number");
+    if (!number) return answer_error(response, 400, "the root's version is not a number");
     if (const auto root = view.root_of(*number)) return signed_bytes(response, *root);
-    answer_error(response, 404, "this root is not here, or not any more");
+    answer_error(response, 404, "the tracker does not have this root");
 }
 
 void ChannelRoutes::read_release(const ChannelView& view, std::string_view digest, http::Response& response) {
     for (const KeptRelease& release : view.releases)
         if (hex(channel::view(release.name.digest)) == digest)
             return signed_bytes(response, *release.package);
-    answer_error(response, 404, "this release is not here, or not any more");
+    answer_error(response, 404, "the tracker does not have this release");
 }
 
 void ChannelRoutes::publish(const http::Request& request, std::string_view name, http::Response& response) {
@@ -298,12 +308,38 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
         HostRecord host = read_host_report(name, request.body);
         host.seen_at = calls_.now();
         if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
-        if (!channels_.hosts.report(std::move(host)))
-            return answer_error(response, 503, "there are too many hosts already");
+        if (host.state == kLeftState)
+            channels_.hosts.forget(host.channel, host.host, host.seen_at);
+        else if (!channels_.hosts.report(std::move(host)))
+            return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
     } catch (const Error& failure) {
         return answer_error(response, 400, failure.what());
     }
     answer_json(response, "{}");
+}
+
+void ChannelRoutes::forget_host(const http::Request& request, std::string_view name,
+                                http::Response& response) {
+    if (!calls_.allows(request, Role::kOperate, response)) return;
+    const auto view = channels_.table.find(name);
+    if (!view) return answer_error(response, 404, "there is no such channel");
+    constexpr std::size_t kShownCharacters = 100;
+    const std::string shown = printable(request.body, kShownCharacters);
+    std::vector<ListedHost> hosts = list_hosts(channels_.hosts, *view, calls_.now());
+    const bool is_id = std::any_of(hosts.begin(), hosts.end(),
+                                   [&](const ListedHost& host) { return host.report.host == request.body; });
+    std::erase_if(hosts, [&](const ListedHost& host) {
+        return (is_id ? host.report.host : host.report.name) != request.body;
+    });
+    if (hosts.empty())
+        return answer_error(response, 404, fmt::format("no host has the name or id '{}'", shown));
+    if (hosts.size() > 1)
+        return answer_error(response, 409, fmt::format("{} hosts have the name '{}'", hosts.size(), shown));
+    const HostRecord& host = hosts.front().report;
+    channels_.hosts.forget(host.channel, host.host, calls_.now());
+    note(request, name, fmt::format("host {} removed", printable(host.name, kShownCharacters)));
+    if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
+    answer_json(response, dump_json(host_json(hosts.front())));
 }
 
 void ChannelRoutes::remove(const http::Request& request, std::string_view name, http::Response& response) {
@@ -312,10 +348,9 @@ void ChannelRoutes::remove(const http::Request& request, std::string_view name, 
     channels_.hosts.forget_channel(name);
     channels_.log.forget_channel(name);
     if (!calls_.persist())
-        return answer_error(
-            response, 503,
-            "the channel is gone, but the database cannot be written: a restart would bring it "
-            "back; look at /healthz and the log");
+        return answer_error(response, 503,
+                            "the channel is removed, but the database cannot be written, so a restart would "
+                            "restore it; check /healthz and the log");
     answer_json(response, "{}");
 }
 

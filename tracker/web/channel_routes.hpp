@@ -54,6 +54,7 @@ class ChannelRoutes {
     void take_release(const http::Request& request, std::string_view name, http::Response& response);
     void note(const http::Request& request, std::string_view channel, std::string what);
     void take_report(const http::Request& request, std::string_view name, http::Response& response);
+    void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);
     /// @param stays  false: the current head is all that is asked for
     void listen(const ChannelView& view, bool stays, http::Response& response);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <cstdint>
 #include <limits>
 #include <map>
@@ -19,11 +20,12 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::array<std::string_view, 6> kStates{"waiting",  "fetching", "fetched",
-                                                  "switched", "healthy",  "failed"};
+constexpr std::array<std::string_view, 7> kStates{"waiting", "fetching", "fetched", "switched",
+                                                  "healthy", "failed",   kLeftState};
 constexpr std::size_t kMostName = 255;
 constexpr std::size_t kMostWhy = 500;
 constexpr std::size_t kMostHost = 64;
+constexpr double kPermillePerPercent = 10;
 
 Error refused(std::string_view what, std::string_view why) {
     return {ExitCode::kRefused, what, why};
@@ -31,7 +33,7 @@ Error refused(std::string_view what, std::string_view why) {
 
 std::string text_of(const json& from, const char* name, std::size_t most) {
     const auto found = from.find(name);
-    if (found == from.end() || !found->is_string()) throw refused(name, "is no text");
+    if (found == from.end() || !found->is_string()) throw refused(name, "is not a string");
     auto text = found->get<std::string>();
     if (text.size() > most) throw refused(name, fmt::format("has more than {} bytes", most));
     return text;
@@ -41,7 +43,7 @@ std::int64_t number_of(const json& from, const char* name) {
     const auto found = from.find(name);
     constexpr std::uint64_t kMost = std::numeric_limits<std::int64_t>::max();
     if (found == from.end() || !found->is_number_unsigned() || found->get<std::uint64_t>() > kMost)
-        throw refused(name, "is no number");
+        throw refused(name, "is not a non-negative integer");
     return static_cast<std::int64_t>(found->get<std::uint64_t>());
 }
 
@@ -51,7 +53,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
     constexpr std::size_t kMaxValues = 10'000;  // Each takes up to about 100 bytes of memory.
     if (measure_json(body).values > kMaxValues) throw refused("the body", "has too many values");
     const json from = json::parse(body, nullptr, false);
-    if (!from.is_object()) throw refused("the body", "is no JSON object");
+    if (!from.is_object()) throw refused("the body", "is not a JSON object");
     HostRecord host;
     host.channel = channel;
     host.host = text_of(from, "host", kMostHost);
@@ -60,38 +62,63 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
     if (from.contains("place")) host.place = text_of(from, "place", kMostHost);  // older followers send none
     host.state = text_of(from, "state", kMostHost);
     if (std::find(kStates.begin(), kStates.end(), host.state) == kStates.end())
-        throw refused("state", "is none of those that are known");
+        throw refused("state", "is not a known state");
     host.why = text_of(from, "why", kMostWhy);
     host.current = number_of(from, "current");
     host.newest = number_of(from, "newest");
     host.sequence = number_of(from, "sequence");
+    if (from.contains("interval")) {
+        host.interval = number_of(from, "interval");
+        if (host.interval == 0 || host.interval > kMaxReportInterval)
+            throw refused("interval", fmt::format("is not between 1 and {}", kMaxReportInterval));
+    }
+    if (const auto percent = from.find("percent"); percent != from.end()) {
+        if (!percent->is_number() || percent->get<double>() < 0 || percent->get<double>() > 100)
+            throw refused("percent", "is not a number between 0 and 100");
+        host.permille = std::llround(percent->get<double>() * kPermillePerPercent);
+    }
+    if (from.contains("bytes_per_second")) host.rate = number_of(from, "bytes_per_second");
     const auto labels = from.find("labels");
     if (labels == from.end() || !labels->is_array() || labels->size() > channel::kMostLabels)
-        throw refused("labels", "is no short list");
+        throw refused("labels", fmt::format("is not a list of at most {} labels", channel::kMostLabels));
     for (const json& label : *labels) {
         if (!label.is_string() || !channel::label_problem(label.get<std::string>()).empty())
-            throw refused("labels", "holds what is no label");
+            throw refused("labels", "contains an invalid label");
         host.labels += (host.labels.empty() ? "" : ",") + label.get<std::string>();
     }
     return host;
 }
 
-nlohmann::ordered_json host_json(const HostRecord& host) {
+nlohmann::ordered_json host_json(const ListedHost& host) {
+    const HostRecord& report = host.report;
     nlohmann::ordered_json labels = json::array();
-    for (std::string_view rest = host.labels; !rest.empty();) labels.push_back(take_until(rest, ','));
-    return {{"host", host.host},      {"name", host.name},         {"labels", std::move(labels)},
-            {"state", host.state},    {"why", host.why},           {"current", host.current},
-            {"newest", host.newest},  {"sequence", host.sequence}, {"since", host.since},
-            {"seen_at", host.seen_at}};
+    for (std::string_view rest = report.labels; !rest.empty();) labels.push_back(take_until(rest, ','));
+    nlohmann::ordered_json out{{"host", report.host},
+                               {"name", report.name},
+                               {"labels", std::move(labels)},
+                               {"state", host.state},
+                               {"why", host.why},
+                               {"attention", host.attention},
+                               {"current", report.current},
+                               {"newest", report.newest},
+                               {"sequence", report.sequence},
+                               {"percent", nullptr},
+                               {"bytes_per_second", nullptr},
+                               {"since", host.since},
+                               {"seen_at", report.seen_at}};
+    if (host.permille) out["percent"] = static_cast<double>(*host.permille) / kPermillePerPercent;
+    if (host.rate) out["bytes_per_second"] = *host.rate;
+    if (report.interval != 0) out["interval"] = report.interval;
+    return out;
 }
 
-nlohmann::ordered_json states_json(const std::vector<HostRecord>& hosts) {
-    std::map<std::string, std::size_t> counts;
-    for (const HostRecord& host : hosts) ++counts[host.state];
+nlohmann::ordered_json states_json(const std::vector<ListedHost>& hosts) {
+    std::map<std::string_view, std::size_t> counts;
+    for (const ListedHost& host : hosts) ++counts[host.state];
     nlohmann::ordered_json out = json::object();
-    for (const std::string_view state : kStates)
-        if (const auto found = counts.find(std::string(state)); found != counts.end())
-            out[found->first] = found->second;
+    for (const std::string_view state : kHostStates)
+        if (const auto found = counts.find(state); found != counts.end())
+            out[std::string(state)] = found->second;
     return out;
 }
 

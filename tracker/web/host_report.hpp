@@ -5,18 +5,20 @@
 #include <string_view>
 #include <vector>
 
-#include "tracker/model/record.hpp"
+#include "tracker/channels/host_list.hpp"
 
 namespace shoal::tracker {
 
-/// What a host that follows a channel sends: a JSON object with `host`, `name`, `labels`, `state`, `why`,
-/// `current`, `newest` and `sequence`. Throws Error (kRefused) for what no host of ours says.
+/// The state in the last report of a host that stops following the channel.
+inline constexpr std::string_view kLeftState = "left";
+
+/// Reads a HostReport of docs/openapi.yaml; unknown keys are ignored. Throws Error (kRefused).
 HostRecord read_host_report(std::string_view channel, std::string_view body);
 
-/// The same, with `since` and `seen_at`.
-nlohmann::ordered_json host_json(const HostRecord& host);
+/// A Host of docs/openapi.yaml.
+nlohmann::ordered_json host_json(const ListedHost& host);
 
-/// {"healthy": 9, ...} of those that are there.
-nlohmann::ordered_json states_json(const std::vector<HostRecord>& hosts);
+/// {"healthy": 9, ...}, without the states that no host is in.
+nlohmann::ordered_json states_json(const std::vector<ListedHost>& hosts);
 
 }  // namespace shoal::tracker

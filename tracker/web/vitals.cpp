@@ -17,7 +17,7 @@ using metrics::Page;
 
 void write_reasons(const Vitals& vitals, Page& page) {
     page.metric("shoal_tracker_failures_by_reason_total", "counter",
-                "Announces and scrapes that were refused, by what their clients were told.");
+                "Announces and scrapes that were refused, by reason.");
     for (const auto& [protocol, reasons] :
          {std::pair("http", &vitals.http_reasons), std::pair("udp", &vitals.udp_reasons)}) {
         for (const auto& [reason, count] : *reasons)
@@ -56,8 +56,9 @@ class SiteSamples {
             for (const auto& [state, count] : states_of(*site))
                 page.sample({{"info_hash", hash}, {"site", site->name}, {"state", state}}, count);
         }
-        page.metric("shoal_tracker_torrent_site_stalled_peers", "gauge",
-                    "Leechers of a registered torrent at a site that have got nothing for two intervals.");
+        page.metric(
+            "shoal_tracker_torrent_site_stalled_peers", "gauge",
+            "Leechers of a registered torrent at a site that have received nothing for two intervals.");
         for (const auto& [hash, site] : shown_)
             page.sample({{"info_hash", hash}, {"site", site->name}}, site->stalled);
         page.metric("shoal_tracker_torrent_site_progress_ratio", "gauge",
@@ -97,7 +98,7 @@ class SiteSamples {
 
 void write_progress(const std::vector<SwarmView>& torrents, Page& page) {
     page.metric("shoal_tracker_torrent_stalled_peers", "gauge",
-                "Leechers of a registered torrent that have got nothing for two intervals.");
+                "Leechers of a registered torrent that have received nothing for two intervals.");
     for (const SwarmView& torrent : torrents) {
         if (torrent.progress)
             page.sample({{"info_hash", torrent.info_hash.hex()}}, torrent.progress->stalled);
@@ -162,28 +163,27 @@ void write_store(const Vitals& vitals, Page& page) {
     page.counter("shoal_tracker_store_records_total", "Changes written.", vitals.store_records);
     page.counter("shoal_tracker_store_failures_total", "Batches that failed and were tried again.",
                  vitals.store_failures);
-    page.gauge("shoal_tracker_store_written_timestamp_seconds", "When the database last had everything.",
+    page.gauge("shoal_tracker_store_written_timestamp_seconds", "When the database was last up to date.",
                vitals.store_written_at);
 }
 
 void write_sharing(const Vitals& vitals, Page& page) {
-    page.gauge("shoal_tracker_shared_healthy", "0 while Redis cannot be used: this tracker goes on alone.",
+    page.gauge("shoal_tracker_shared_healthy", "0 while Redis cannot be used: this tracker runs on its own.",
                vitals.shared_healthy ? 1 : 0);
-    page.counter("shoal_tracker_shared_written_total", "Changes told to the other trackers.",
+    page.counter("shoal_tracker_shared_written_total", "Changes sent to the other trackers.",
                  vitals.shared_written);
-    page.counter("shoal_tracker_shared_read_total", "Changes heard from the other trackers.",
+    page.counter("shoal_tracker_shared_read_total", "Changes received from the other trackers.",
                  vitals.shared_read);
-    page.counter("shoal_tracker_shared_refused_total", "Values in Redis that were no tracker's records.",
+    page.counter("shoal_tracker_shared_refused_total", "Values in Redis that were not valid records.",
                  vitals.shared_refused);
     page.counter("shoal_tracker_shared_loads_total",
-                 "Loads of everything: at the start, and after a part of the changes was missed.",
-                 vitals.shared_loads);
+                 "Full loads from Redis: at the start, and after changes were missed.", vitals.shared_loads);
     page.gauge(
         "shoal_tracker_shared_lost_trackers",
         "Trackers that fell silent in the last 30 days without leaving. While it is not 0, completions "
         "may be missing from the counts.",
         vitals.shared_lost_trackers);
-    page.gauge("shoal_tracker_shared_written_timestamp_seconds", "When Redis last had everything.",
+    page.gauge("shoal_tracker_shared_written_timestamp_seconds", "When Redis was last up to date.",
                vitals.shared_written_at);
 }
 
@@ -192,7 +192,7 @@ void write_requests(const Vitals& vitals, Page& page) {
     page.sample({{"protocol", "http"}}, vitals.http_announces);
     page.sample({{"protocol", "udp"}}, vitals.udp_announces);
     page.metric("shoal_tracker_announce_duration_seconds", "histogram",
-                "From an announce that was read to its answer, as far as it was answered with peers.");
+                "Time from reading an announce to its response, for those answered with peers.");
     page.histogram({{"protocol", "http"}}, vitals.http_announce_times);
     page.histogram({{"protocol", "udp"}}, vitals.udp_announce_times);
     page.metric("shoal_tracker_scrapes_total", "counter", "Scrapes that were answered.");
@@ -236,7 +236,7 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
         "Registered torrents without samples of their own, because there are too many.",
         vitals.totals.registered - std::min<std::uint64_t>(vitals.totals.registered, registered.size()));
     page.metric("shoal_tracker_peers", "gauge",
-                "Peers in memory; lost ones stopped announcing without a word.");
+                "Peers in memory; lost ones stopped announcing without a stopped event.");
     page.sample({{"state", "seed"}}, vitals.totals.seeds);
     page.sample({{"state", "leecher"}}, vitals.totals.leechers);
     page.sample({{"state", "lost"}}, vitals.totals.lost);
@@ -248,8 +248,8 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
     write_registered(registered, page);
     if (!vitals.channel_hosts.empty()) {
         page.metric("shoal_tracker_channel_hosts", "gauge",
-                    "Hosts that follow a channel, by what they say of the release that its head names.");
-        for (const HostTable::Count& count : vitals.channel_hosts)
+                    "Hosts that follow a channel, by their state and the release that it refers to.");
+        for (const HostCount& count : vitals.channel_hosts)
             page.sample({{"channel", count.channel},
                          {"release", std::to_string(count.release)},
                          {"state", count.state}},

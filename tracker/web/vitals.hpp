@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/metrics/histogram.hpp"
-#include "tracker/channels/host_table.hpp"
+#include "tracker/channels/host_list.hpp"
 #include "tracker/model/failure.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/swarm/swarm_table.hpp"
@@ -50,7 +50,7 @@ struct Vitals {
     UnixSeconds shared_written_at = 0;
     std::optional<std::int64_t> certificate_expires;  ///< Unix seconds; nothing without TLS
     std::uint64_t resident_bytes = 0;
-    std::vector<HostTable::Count> channel_hosts;  ///< that follow channels
+    std::vector<HostCount> channel_hosts;  ///< that follow channels
 };
 
 /// What is wrong with the sharing, for /healthz; empty: nothing.

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,15 +15,17 @@ enum class Placement {
     kExchange  ///< a folder with its files, exchanged for that of the next one in one step
 };
 
-/// What `channel-follow` asks for.
+/// What `channel-follow` asks for. For a channel that is already followed, whatever is empty or absent stays
+/// as it is.
 struct FollowRequest {
-    std::string channel;              ///< the content of a `.channel` file, not yet judged
-    std::string folder;               ///< absolute
-    std::vector<std::string> labels;  ///< by which a rollout may choose this machine
-    /// Of the file in the state folder that names the programs to run (see FollowHooks); empty: none. That
-    /// the caller could write there shows that it may have the daemon run something.
+    std::string channel;                             ///< the content of a `.channel` file, not yet judged
+    std::string name;                                ///< of a followed channel, if `channel` is empty
+    std::string folder;                              ///< absolute
+    std::optional<std::vector<std::string>> labels;  ///< by which a rollout may choose this machine
+    /// Of the file in the state folder that names the programs to run (see FollowHooks). That the caller
+    /// could write there shows that it may have the daemon run something.
     std::string hooks_mark;
-    Placement placement = Placement::kLink;
+    std::optional<Placement> placement;
 };
 
 /// What a host says of a channel that it follows.
@@ -56,6 +59,10 @@ struct FollowView {
     std::vector<std::int64_t> kept;  ///< releases that are here, by number
     std::string tracker_trouble;     ///< why no tracker is heard, or none leads to the newest root
     std::int64_t refused = 0;        ///< heads that were not believed, since the daemon's start
+    std::uint64_t rate = 0;          ///< bytes a second, while it is fetched
+    std::string check;               ///< the command; empty: none
+    std::string on_switch;           ///< the same
+    std::int64_t hook_timeout = 0;   ///< seconds
 };
 
 /// The channels that this machine follows, as the control protocol sees them. Called from one thread. What
@@ -64,8 +71,7 @@ class Channels {
   public:
     virtual ~Channels() = default;
 
-    /// Also of one that is followed already, with the same folder: for a new root, other labels or hooks, and
-    /// to try again what has failed.
+    /// Follows a channel, or changes the options of a followed one and tries again what has failed.
     virtual void follow(const FollowRequest& request) = 0;
     /// Its releases stay where they are, and are served no more.
     virtual void unfollow(std::string_view channel) = 0;

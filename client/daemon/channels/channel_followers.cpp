@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <exception>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "channel/ed25519.hpp"
@@ -14,10 +13,10 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/finish_tree.hpp"
 #include "client/content/reuse.hpp"
+#include "client/daemon/channels/follow_options.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/text/hex.hpp"
-#include "common/text/printable.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
@@ -27,7 +26,6 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMostPackage = client::kMaxManifestOfRelease + (std::size_t{64} << 10);
 constexpr long kFound = 200;
-constexpr std::int64_t kReportEvery = 15;  // ticks; what is not new is sent less often
 
 std::string what_of(const std::exception_ptr& failure) {
     try {
@@ -35,13 +33,6 @@ std::string what_of(const std::exception_ptr& failure) {
     } catch (const std::exception& known) {
         return known.what();
     }
-}
-
-/// The same text for the same folder, however it was written: of two channels in one, each would take over
-/// the other's `current`.
-std::string plain_folder(const std::string& folder) {
-    const fs::path path = fs::path(folder).lexically_normal();
-    return (path.has_filename() ? path : path.parent_path()).string();
 }
 
 }  // namespace
@@ -99,9 +90,11 @@ std::vector<int> ChannelFollowers::file_descriptors() const {
 }
 
 void ChannelFollowers::work(Time now) {
-    if (followed_.empty()) return;
-    for (const fetch::HttpLoop::News& news : http_.take())
+    if (followed_.empty() && departures_.empty()) return;
+    for (const fetch::HttpLoop::News& news : http_.take()) {
+        departures_.take(news, now);
         for (auto& [name, one] : followed_) take(one, news, now);
+    }
     for (const HookResult& result : hooks_.collect(now)) {
         for (auto& [name, one] : followed_) {
             if (one.hook != result.torrent) continue;
@@ -116,7 +109,7 @@ void ChannelFollowers::work(Time now) {
         if (found != followed_.end())
             found->second.follower->written_out(ended.failure);
         else if (ended.failure)
-            log::warning("a release that is gone stays on the disk", {{"why", what_of(ended.failure)}});
+            log::warning("cannot delete an old release", {{"why", what_of(ended.failure)}});
     }
     for (auto& [name, one] : followed_) {
         one.follower->look();
@@ -129,11 +122,11 @@ void ChannelFollowers::tick(Time now) {
         for (const auto& feed : one.feeds) feed->tick(now);
         items_.look(one.follower->root(), is_deaf(one), now);
         one.follower->tick();
-        if (std::exchange(one.fetches, false) || ticks_ % kReportEvery == 0) one.changed = true;
+        if (std::exchange(one.fetches, false) || one.reports->is_due(now)) one.changed = true;
         report(one, now, true);
     }
     items_.tick(now);
-    ++ticks_;
+    departures_.tick(now);
 }
 
 void ChannelFollowers::report(Followed& one, Time now, bool all) {
@@ -141,19 +134,15 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
     const FollowView view = one.follower->view();
     one.fetches = !all && view.state == FollowState::kFetching;
     if (one.fetches) return;
-    constexpr std::size_t kMostWhy = 100;  // characters
-    constexpr std::size_t kPlaceDigits = 16;
-    const nlohmann::json out{
-        {"host", host_},
-        {"name", host_name_},
-        {"place", hex(channel::view(channel::sha256(view.folder))).substr(0, kPlaceDigits)},
-        {"labels", view.labels},
-        {"state", name_of(view.state)},
-        {"why", printable(view.why, kMostWhy)},
-        {"current", view.current},
-        {"newest", view.newest},
-        {"sequence", view.sequence}};
-    one.reports->tell(out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), now);
+    client::HostReport report = report_of(view);
+    if (view.state == FollowState::kFetching)
+        report.download = client::HostReport::Download{view.progress, view.rate, one.follower->bottleneck()};
+    one.reports->tell(report, now);
+}
+
+client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
+    return {host_,    host_name_,   view.folder, view.labels,   std::string(name_of(view.state)),
+            view.why, view.current, view.newest, view.sequence, std::nullopt};
 }
 
 void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Time now) {
@@ -245,60 +234,72 @@ void ChannelFollowers::ask_tracker(Followed& one) {
         http_.ask(client::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
 }
 
+FollowHooks ChannelFollowers::hooks_for(const FollowRequest& request, const channel::SignedRoot& root,
+                                        const Follower* known) const {
+    if (!request.hooks_mark.empty()) {
+        FollowHooks hooks = store_.hooks(root.root.name);
+        if (hooks.mark == request.hooks_mark) return hooks;
+        throw Error(ExitCode::kUsage, root.root.name, "its hooks can be changed only on the daemon's host",
+                    "run 'shoal follow' there");
+    }
+    if (known == nullptr) {
+        store_.remove_hooks(root.root.name);
+        return {};
+    }
+    check_root_change(*known, root);
+    return known->hooks();
+}
+
 void ChannelFollowers::follow(const FollowRequest& request) {
-    const channel::SignedRoot root = channel::read_signed_root(request.channel, "the channel's file");
+    const auto named = followed_.find(request.name);
+    if (request.channel.empty() && named == followed_.end())
+        throw Error(ExitCode::kUsage, request.name, "is not followed here",
+                    "pass its channel file and a directory");
+    const std::string file =
+        request.channel.empty() ? named->second.follower->record().root : request.channel;
+    const channel::SignedRoot root = channel::read_signed_root(file, "the channel's file");
     const std::string& name = root.root.name;
-    if (!fs::path(request.folder).is_absolute())
-        throw Error(ExitCode::kUsage, request.folder, "is no absolute path", "name a folder of this machine");
-    const std::string folder = plain_folder(request.folder);
-    for (const std::string& label : request.labels)
-        if (const std::string problem = channel::label_problem(label); !problem.empty())
-            throw Error(ExitCode::kUsage, "label '" + label + "'", problem, "choose another");
-    FollowHooks hooks = store_.hooks(name);
-    if (hooks.mark != request.hooks_mark) {
-        if (!request.hooks_mark.empty())
-            throw Error(ExitCode::kUsage, name, "its programs were not written to this daemon's state folder",
-                        "follow it on the daemon's machine");
-        store_.remove_hooks(name);
-        hooks = {};
-    }
-    for (const auto& [other, one] : followed_)
-        if (other != name && one.follower->record().folder == folder)
-            throw Error(ExitCode::kUsage, folder, fmt::format("is the folder of '{}'", other),
-                        "choose another folder");
     const auto found = followed_.find(name);
-    if (found != followed_.end()) {
-        Followed& one = found->second;
-        if (one.follower->record().folder != folder)
-            throw Error(ExitCode::kUsage, name,
-                        fmt::format("is followed already, in {}", one.follower->record().folder),
-                        "'shoal unfollow' it first");
-        one.follower->change(request.channel, request.labels, std::move(hooks), request.placement);
-        return listen(one);
+    const Follower* const known = found == followed_.end() ? nullptr : found->second.follower.get();
+    FollowRecord record = record_after(request, name, known == nullptr ? nullptr : &known->record());
+    for (const auto& [other, one] : followed_)
+        if (other != name && one.follower->record().folder == record.folder)
+            throw Error(ExitCode::kUsage, record.folder, fmt::format("is the folder of '{}'", other),
+                        "choose another directory");
+    FollowHooks hooks = hooks_for(request, root, known);
+    if (known != nullptr && known->record().folder == record.folder) {
+        found->second.follower->change(file, record.labels, std::move(hooks), record.placement);
+        return listen(found->second);
     }
-    const ReleaseFolders folders(folder, request.placement);
-    folders.open();
-    FollowRecord record;
-    record.root = request.channel;
-    record.folder = folder;
-    record.placement = request.placement;
-    record.labels = request.labels;
+    ReleaseFolders(record.folder, record.placement).open();
     store_.save(name, record);
-    log::info("channel followed", {{"channel", name}, {"folder", folder}});
-    insert(std::move(record), std::move(hooks)).follower->go_on();
+    log::info("channel followed", {{"channel", name}, {"folder", record.folder}});
+    if (known != nullptr) stop(found->second);
+    departures_.cancel(name);
+    Followed& one = insert(record, hooks);
+    if (record.root == file) return one.follower->go_on();
+    one.follower->change(file, record.labels, std::move(hooks), record.placement);
+    listen(one);
+}
+
+void ChannelFollowers::stop(Followed& one) {
+    one.leaving = true;
+    one.follower->leave();
+    items_.pass_on(one.follower->name(), {});
+    http_.cancel(one.release_request);
 }
 
 void ChannelFollowers::unfollow(std::string_view channel) {
     const auto found = followed_.find(channel);
     if (found == followed_.end())
-        throw Error(ExitCode::kUsage, channel, "is not followed here", "'shoal follow' lists what is");
+        throw Error(ExitCode::kUsage, channel, "is not followed here",
+                    "'shoal follow' lists the followed channels");
     Followed& one = found->second;
     // First what a restart would read.
     store_.remove(channel);
-    one.leaving = true;
-    one.follower->leave();
-    items_.pass_on(one.follower->name(), {});
-    http_.cancel(one.release_request);
+    stop(one);
+    departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
+                    std::chrono::steady_clock::now());
     followed_.erase(found);
     log::info("channel not followed any more", {{"channel", std::string(channel)}});
 }
@@ -332,7 +333,8 @@ std::string ChannelFollowers::take_bundle(const std::string& bytes, const std::s
     if (found == followed_.end())
         throw Error(ExitCode::kUsage, name, "is not followed here", "'shoal follow' it first");
     if (!content.empty() && !fs::path(content).is_absolute())
-        throw Error(ExitCode::kUsage, content, "is no absolute path", "name a place of this machine");
+        throw Error(ExitCode::kUsage, content, "not an absolute path",
+                    "give the full path on the daemon's host");
     Followed& one = found->second;
     const std::vector<std::string> trackers = one.follower->root().trackers;
     for (const std::string& root : bundle.earlier_roots) one.follower->take_root(root);

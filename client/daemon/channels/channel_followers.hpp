@@ -84,6 +84,13 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     };
 
     Followed& insert(FollowRecord record, FollowHooks hooks);
+    /// The hooks that the channel has after the request. Throws Error (kUsage).
+    /// @param known  null: it is not followed yet
+    [[nodiscard]] FollowHooks hooks_for(const FollowRequest& request, const channel::SignedRoot& root,
+                                        const Follower* known) const;
+    /// Stops a follower without touching its record. Its releases stay.
+    void stop(Followed& one);
+    [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
     Followed& of(const Follower& follower) { return followed_.at(follower.name()); }
     void take(Followed& one, const fetch::HttpLoop::News& news, Time now);
@@ -122,7 +129,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     client::FileJobs jobs_;
     std::int64_t last_job_ = 0;
     std::int64_t last_hook_ = 0;
-    std::int64_t ticks_ = 0;
+    client::Departures departures_;
     std::map<std::string, Followed, std::less<>> followed_;
 };
 

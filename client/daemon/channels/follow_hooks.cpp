@@ -28,8 +28,7 @@ FollowHooks read_hooks(const std::string& text) {
     try {
         const json from = parse_json(text);
         if (from.value("version", json(kHooksVersion)) != kHooksVersion)
-            throw Error(ExitCode::kFailed, "a channel's programs",
-                        "written by a newer version of this program",
+            throw Error(ExitCode::kFailed, "a channel's hooks", "written by a newer version of this program",
                         "run that version, or delete the channel's .hooks file and follow it again");
         FollowHooks hooks;
         hooks.check = from.at("check").get<std::string>();
@@ -37,9 +36,9 @@ FollowHooks read_hooks(const std::string& text) {
         hooks.seconds = from.at("seconds").get<std::int64_t>();
         hooks.mark = from.at("mark").get<std::string>();
         if (hooks.seconds >= 1) return hooks;
-        throw Error(ExitCode::kFailed, "a channel's programs", "have no time to run");
+        throw Error(ExitCode::kFailed, "a channel's hooks", "the timeout is less than a second");
     } catch (const json::exception& failure) {
-        throw Error(ExitCode::kFailed, "a channel's programs", failure.what());
+        throw Error(ExitCode::kFailed, "a channel's hooks", failure.what());
     }
 }
 

@@ -21,7 +21,7 @@ using nlohmann::json;
 constexpr int kVersion = 1;
 
 Error damaged(std::string_view what) {
-    return {ExitCode::kFailed, what, "is not as this program writes it"};
+    return {ExitCode::kFailed, what, "has an invalid value"};
 }
 
 std::string bytes_of(const json& from, const char* name) {

@@ -83,8 +83,8 @@ FollowHooks FollowStore::hooks(std::string_view channel) const {
         throw file_error(path.string(), errno);
     }
     if (!S_ISREG(info.st_mode) || (info.st_uid != 0 && info.st_uid != ::geteuid()))
-        throw Error(ExitCode::kUsage, path.string(), "is not a file of the daemon's user or of root",
-                    "follow the channel again");
+        throw Error(ExitCode::kUsage, path.string(),
+                    "is not a regular file owned by the daemon's user or root", "follow the channel again");
     return read_hooks(read_file(path, kMostBytes));
 }
 

@@ -1,5 +1,6 @@
 #include "client/daemon/channels/follower.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <exception>
 #include <utility>
@@ -18,8 +19,13 @@ constexpr std::int64_t kTidyEvery = 10;  // seconds
 constexpr std::size_t kFewest = 1;       // releases where the disk is full, beside those that must stay
 constexpr std::size_t kAll = SIZE_MAX;   // complete releases stay
 
+/// `left` falls only with each complete piece, so the bytes that were received count if they are more.
 double progress_of(const TorrentView& torrent) {
-    return torrent.size == 0 ? 0 : 1 - static_cast<double>(torrent.left) / static_cast<double>(torrent.size);
+    if (torrent.size == 0) return 0;
+    constexpr double kAlmostAll = 0.999;
+    const auto size = static_cast<double>(torrent.size);
+    const double received = static_cast<double>(torrent.downloaded) - static_cast<double>(torrent.corrupt);
+    return std::max(1 - static_cast<double>(torrent.left) / size, std::min(received / size, kAlmostAll));
 }
 
 }  // namespace
@@ -78,7 +84,7 @@ void Follower::make_room() {
     try {
         tidy(kFewest);
     } catch (const std::exception& failure) {
-        log::error("older releases stay", {{"channel", name()}, {"why", failure.what()}});
+        log::error("cannot delete older releases", {{"channel", name()}, {"why", failure.what()}});
     }
 }
 
@@ -150,15 +156,14 @@ void Follower::inspect() {
     const bool obstructed = used == nullptr && kept_.current_holds_data();
     if (std::exchange(obstructed_, obstructed) != obstructed) calls_.changed(*this);
     if (!obstructed && is_behind()) {
-        log::warning("'current' does not lead to the release that is due: it is repaired",
-                     {{"channel", name()}});
+        log::warning("'current' points to the wrong release: repairing it", {{"channel", name()}});
         kept_.note_vanishing();
         return step();
     }
     // The release that is due is still to come, so the one that was in use stays until then.
     const LocalRelease* const last = record_.told ? record_.releases.find(*record_.told) : nullptr;
     if (!obstructed && used == nullptr && last != nullptr && last->complete && !kept_.was_changed(*last)) {
-        log::warning("'current' is gone: it is restored", {{"channel", name()}});
+        log::warning("'current' is missing: restoring it", {{"channel", name()}});
         kept_.switch_to(*last);
         calls_.changed(*this);
     }
@@ -166,7 +171,7 @@ void Follower::inspect() {
     if (used != nullptr && kept_.was_changed(*used)) {
         if (may_repair(*used)) return fetch_again(*used);
     } else if (used != nullptr && kept_.current_was_changed(*used) && may_repair(*used)) {
-        log::warning("'current' differs from its release: it is restored", {{"channel", name()}});
+        log::warning("'current' differs from its release: restoring it", {{"channel", name()}});
         return switch_to(*record_.releases.find(used->name));
     }
     tidy(static_cast<std::size_t>(root().keep));
@@ -307,7 +312,7 @@ void Follower::hook_ended(const HookResult& result) {
             release.healthy = false;
             give_up("--on-switch: " + why);
         } else {
-            log::error("told of the release before, and failed", {{"channel", name()}, {"why", why}});
+            log::error("on-switch hook failed during rollback", {{"channel", name()}, {"why", why}});
             save();
         }
         step();
@@ -318,7 +323,7 @@ void Follower::give_up(const std::string& why) {
     record_.given_up = sequence();
     record_.failure = why;
     save();
-    log::error("release given up",
+    log::error("release rejected",
                {{"channel", name()}, {"release", std::to_string(head()->head.release)}, {"why", why}});
 }
 
@@ -342,7 +347,7 @@ void Follower::tick() {
 
 void Follower::fetch_again(const LocalRelease& release) {
     if (!release.adopted)
-        log::warning("somebody has changed a release: it is fetched again",
+        log::warning("a release was modified: downloading it again",
                      {{"channel", name()}, {"release", std::to_string(release.name.number)}});
     if (record_.told == release.name) record_.told_ended = false;  // who uses it has read the wrong one
     kept_.reopen(release);
@@ -366,6 +371,9 @@ FollowView Follower::view() const {
     view.folder = record_.folder;
     view.placement = record_.placement;
     view.labels = record_.labels;
+    view.check = hooks_.check;
+    view.on_switch = hooks_.on_switch;
+    view.hook_timeout = hooks_.seconds;
     view.why = trouble_.empty() ? fetch_.trouble() : trouble_;
     if (view.why.empty() && kept_.has_vanished())
         view.why = "its directory had vanished: mount its disk, or 'shoal follow' it again to accept that";
@@ -373,7 +381,7 @@ FollowView Follower::view() const {
     const LocalRelease* const used = kept_.current();
     view.current = used == nullptr ? 0 : used->name.number;
     if (view.why.empty() && obstructed_ && used == nullptr)
-        view.why = "'current' holds files of no release: move it away";
+        view.why = "'current' contains files that belong to no release: move it away";
     for (const LocalRelease& release : record_.releases.all())
         if (release.complete) view.kept.push_back(release.name.number);
     if (!head()) return view;
@@ -396,9 +404,22 @@ FollowView Follower::view() const {
         const bool told = record_.told == next->name && record_.told_ended;
         view.state = told ? FollowState::kHealthy : FollowState::kSwitched;
     }
-    const auto torrent = next == nullptr || next->complete ? std::nullopt : kept_.torrent_of(*next);
-    if (torrent) view.progress = progress_of(calls_.engine().view(*torrent));
+    if (const auto number = download()) {
+        const TorrentView torrent = calls_.engine().view(*number);
+        view.progress = progress_of(torrent);
+        view.rate = torrent.rate_down;
+    }
     return view;
+}
+
+std::optional<TorrentNumber> Follower::download() const {
+    const LocalRelease* const next = head() ? record_.releases.find(head()->head.newest()) : nullptr;
+    return next == nullptr || next->complete ? std::nullopt : kept_.torrent_of(*next);
+}
+
+std::string Follower::bottleneck() const {
+    const auto number = download();
+    return number ? calls_.engine().slow(*number).why : std::string();
 }
 
 }  // namespace shoal::daemon

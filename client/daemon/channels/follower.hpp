@@ -49,7 +49,10 @@ class Follower {
     [[nodiscard]] const std::string& name() const { return root().name; }
     [[nodiscard]] const channel::Root& root() const { return trust_.root(); }
     [[nodiscard]] const FollowRecord& record() const { return record_; }
+    [[nodiscard]] const FollowHooks& hooks() const { return hooks_; }
     [[nodiscard]] FollowView view() const;
+    /// What limits the download of the newest release; empty: nothing, or there is no download.
+    [[nodiscard]] std::string bottleneck() const;
     [[nodiscard]] const std::optional<channel::SignedHead>& head() const { return trust_.head(); }
     /// The release whose torrent was added last, since the daemon's start.
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return fetch_.released(); }
@@ -119,6 +122,8 @@ class Follower {
     /// What `current` is to be; none: whatever it is.
     [[nodiscard]] std::optional<channel::ReleaseName> goal() const;
 
+    /// The torrent of the newest release, while that is incomplete.
+    [[nodiscard]] std::optional<TorrentNumber> download() const;
     void obtain(const channel::ReleaseName& name);
     void check(const LocalRelease& release);
     void switch_to(LocalRelease& release);

@@ -22,18 +22,43 @@ std::string needed_text(const json& arguments, const char* name) {
     return std::move(*text);
 }
 
+json followed_json(const FollowView& view) {
+    return {{"name", view.channel},
+            {"folder", view.folder},
+            {"place", view.placement == Placement::kLink ? kLink : kExchange},
+            {"labels", view.labels},
+            {"check", view.check},
+            {"onSwitch", view.on_switch},
+            {"hookTimeout", view.hook_timeout},
+            {"state", name_of(view.state)},
+            {"why", view.why},
+            {"current", view.current},
+            {"newest", view.newest},
+            {"sequence", view.sequence},
+            {"stale", view.stale},
+            {"progress", view.progress},
+            {"rateDownload", view.rate},
+            {"kept", view.kept},
+            {"trackerTrouble", view.tracker_trouble},
+            {"refused", view.refused}};
+}
+
 json channel_follow(Channels& channels, const json& arguments) {
     FollowRequest request;
-    const auto file = decode_base64(needed_text(arguments, "channel"));
-    if (!file) throw Error(ExitCode::kUsage, "channel", "is not base64");
-    request.channel = *file;
-    request.folder = needed_text(arguments, "folder");
-    request.labels = texts_argument(arguments, "labels").value_or(std::vector<std::string>());
+    request.name = text_argument(arguments, "name").value_or("");
+    if (request.name.empty() || text_argument(arguments, "channel")) {
+        const auto file = decode_base64(needed_text(arguments, "channel"));
+        if (!file) throw Error(ExitCode::kUsage, "channel", "is not base64");
+        request.channel = *file;
+    }
+    request.folder = text_argument(arguments, "folder").value_or("");
+    request.labels = texts_argument(arguments, "labels");
     request.hooks_mark = text_argument(arguments, "hooks-mark").value_or("");
-    const std::string place = text_argument(arguments, "place").value_or(kLink);
-    if (place != kLink && place != kExchange)
-        throw Error(ExitCode::kUsage, "place", fmt::format("is neither '{}' nor '{}'", kLink, kExchange));
-    if (place == kExchange) request.placement = Placement::kExchange;
+    if (const auto place = text_argument(arguments, "place")) {
+        if (*place != kLink && *place != kExchange)
+            throw Error(ExitCode::kUsage, "place", fmt::format("is neither '{}' nor '{}'", kLink, kExchange));
+        request.placement = *place == kLink ? Placement::kLink : Placement::kExchange;
+    }
     channels.follow(request);
     return nullptr;
 }
@@ -62,22 +87,7 @@ json channel_import(Channels& channels, const json& arguments) {
 
 json channel_get(Channels& channels, const json&) {
     json list = json::array();
-    for (const FollowView& view : channels.followed()) {
-        list.push_back({{"name", view.channel},
-                        {"folder", view.folder},
-                        {"place", view.placement == Placement::kLink ? kLink : kExchange},
-                        {"labels", view.labels},
-                        {"state", name_of(view.state)},
-                        {"why", view.why},
-                        {"current", view.current},
-                        {"newest", view.newest},
-                        {"sequence", view.sequence},
-                        {"stale", view.stale},
-                        {"progress", view.progress},
-                        {"kept", view.kept},
-                        {"trackerTrouble", view.tracker_trouble},
-                        {"refused", view.refused}});
-    }
+    for (const FollowView& view : channels.followed()) list.push_back(followed_json(view));
     return {{"channels", std::move(list)}};
 }
 

@@ -44,16 +44,36 @@ TEST(Waves, CountsWhatItsHostsSayOfItsRelease) {
     const char* const states[] = {"healthy", "healthy", "failed", "fetching", "healthy", "healthy"};
     for (std::size_t i = 0; i < hosts.size(); ++i)
         hosts[i] = {std::to_string(i), "node" + std::to_string(i), {"a"}, states[i], "", 7, 20, 1000};
-    hosts[1].sequence = 19;   // has not heard of this wave
-    hosts[4].seen_at = 10;    // was silent since long
+    hosts[1].sequence = 19;  // has not heard of this wave
+    hosts[4].seen_at = 10;   // has long been silent, but has the label
+    hosts[4].state = "silent";
     hosts[5].labels = {"b"};  // is in none of the waves yet
     const WaveProgress progress = progress_of(hosts, {0, {"a"}, {}}, "c", 7, 20, 100);
-    EXPECT_EQ(progress.hosts, 4u);
-    EXPECT_EQ(progress.healthy, 1u);
+    EXPECT_EQ(progress.hosts, 5u);
+    EXPECT_EQ(progress.healthy.size(), 1u);
     ASSERT_EQ(progress.failed.size(), 1u);
     EXPECT_EQ(progress.failed.front().name, "node2");
-    ASSERT_EQ(progress.missing.size(), 2u);
+    ASSERT_EQ(progress.missing.size(), 3u);
     EXPECT_EQ(progress.missing.front().name, "node1");
+}
+
+TEST(Waves, AHostThatHasLongBeenSilentCountsOnlyIfItHasTheLabelOrUsesTheRelease) {
+    const channel::Wave all{channel::kBuckets, {"canary"}, {}};
+    const HostStatus alive{"1", "alive", {"canary"}, "healthy", "", 7, 20, 1000};
+    HostStatus dead{"2", "dead", {}, "silent", "", 7, 20, 10, 6};
+    const auto missing = [&] { return progress_of({alive, dead}, all, "c", 7, 20, 100).missing.size(); };
+    EXPECT_EQ(missing(), 0U);
+    dead.current = 7;
+    EXPECT_EQ(missing(), 1U);
+    dead.current = 6;
+    dead.labels = {"canary"};
+    EXPECT_EQ(missing(), 1U);
+}
+
+TEST(Waves, ALabelThatNoHostHasIsMissing) {
+    const WaveProgress progress = progress_of({}, {0, {"canary"}, {}}, "c", 7, 20, 100);
+    ASSERT_EQ(progress.missing.size(), 1U);
+    EXPECT_EQ(progress.missing.front().name, "label canary");
 }
 
 TEST(Waves, BeforeTheFirstOneAllHostsAreToFetch) {
@@ -64,7 +84,7 @@ TEST(Waves, BeforeTheFirstOneAllHostsAreToFetch) {
     hosts[3].newest = 6;
     const WaveProgress progress = progress_of(hosts, {}, "c", 7, 20, 100);
     EXPECT_EQ(progress.hosts, 4u);
-    EXPECT_EQ(progress.healthy, 2u);
+    EXPECT_EQ(progress.healthy.size(), 2u);
     EXPECT_EQ(progress.missing.size(), 2u);
 }
 

@@ -55,7 +55,16 @@ class RolloutTest : public testing::Test, public ChannelControl {
         for (const std::string name : {"canary", "other"}) {
             const std::string state =
                 head_.release == 2 && states_.contains(name) ? states_.at(name) : "healthy";
-            all.push_back({name, name, {name}, state, "", head_.release, head_.sequence, std::time(nullptr)});
+            all.push_back({name,
+                           name,
+                           {name},
+                           state,
+                           "",
+                           head_.release,
+                           head_.sequence,
+                           std::time(nullptr) - report_age_,
+                           head_.release,
+                           report_interval_});
         }
         return all;
     }
@@ -72,6 +81,8 @@ class RolloutTest : public testing::Test, public ChannelControl {
     mutable std::vector<std::string> sent_;
     std::map<std::string, std::string> states_;  ///< on release 2, of the hosts that are not healthy
     std::int64_t foreign_heads_ = 0;
+    std::int64_t report_age_ = 0;
+    std::int64_t report_interval_ = 15;
     RolloutOptions options_;
     std::vector<std::string> events_;
     StopSignal stop_;
@@ -102,6 +113,17 @@ TEST_F(RolloutTest, LeavesTheWaveAsItIsAtTheDeadlineOrASignal) {
     options_.deadline = {};
     EXPECT_EQ(roll(), kRolloutDeadline);
     EXPECT_THAT(sent_, ElementsAre("2 to canary", "2 to canary"));
+}
+
+TEST_F(RolloutTest, ASoakEndsOnlyWithAReportFromAfterItsEnd) {
+    options_.soak = std::chrono::milliseconds(1);
+    options_.deadline = std::chrono::milliseconds(500);
+    report_age_ = 40;  // dead, but not silent yet
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary"));
+    options_.deadline = std::chrono::hours(1);
+    report_interval_ = 0;
+    EXPECT_EQ(roll(), ExitCode::kDone) << "an older follower reports too rarely to wait for it";
 }
 
 TEST_F(RolloutTest, ContinuesWithTheWaveThatWasReached) {

@@ -136,7 +136,7 @@ class AsAFile(FollowingCase):
         self.assertEqual(self.bundle("first"), 1)
         self.tracker.stop()
         self.machine.follow()
-        self.assertIn("camera/latest taken", self.take("first", "--content", self.content))
+        self.assertIn("camera/latest imported", self.take("first", "--content", self.content))
         self.machine.wait("healthy", 1)
         self.assertEqual(self.machine.current(), {"today": self.content.read_bytes()})
 
@@ -146,7 +146,7 @@ class AsAFile(FollowingCase):
         server = FileServer({"/camera": (self.folder / "first").read_bytes()})
         self.addCleanup(server.close)
         self.machine.follow()
-        self.assertIn("camera/latest taken", self.take(f"{server.url}/camera", "--content", self.content))
+        self.assertIn("camera/latest imported", self.take(f"{server.url}/camera", "--content", self.content))
         self.machine.wait("healthy", 1)
 
     def test_a_file_is_believed_no_more_than_a_tracker(self):

@@ -13,7 +13,7 @@ from shoal_testing.tools import program
 PROGRAMS = ("shoal", "shoal-tracker", "torrentgen")
 COLUMNS, LINES = 80, 24
 COMMAND_LIST_LINES = 40  # of 'shoal --help', which has a line for each command
-ACTIONS = {"channel": ["create", "sign", "show", "register", "latest", "status", "hosts", "log", "export", "import"],
+ACTIONS = {"channel": ["create", "sign", "show", "register", "latest", "status", "hosts", "forget", "log", "export", "import"],
            "fleet": ["list", "status", "add", "remove", "verify", "limit"]}
 
 

@@ -217,6 +217,7 @@ class Answers(DaemonTest):
         self.check(port, "POST", all_of, 401, first)
         self.check(self.tracker_of().port, "POST", all_of, 403, first, ADMIN)
         self.check(self.tracker_of().port, "DELETE", one, 403, headers=ADMIN, **name)
+        self.check(self.tracker_of().port, "POST", one + "?forget", 403, b"node1", ADMIN, **name)
         self.check(port, "POST", all_of, 400, b"junk", ADMIN)
         self.check(port, "PUT", one, 404, new, **name)
         self.check(port, "POST", all_of, 201, first, ADMIN)
@@ -245,6 +246,10 @@ class Answers(DaemonTest):
         kept = self.check(port, "GET", f"{one}?release={digest}", 200, **name)[1].encode("latin-1")
         self.check(port, "PUT", one + "?release", 200, kept, **name)
         self.check(port, "PUT", one + "?release", 403, b"junk", **name)
+        self.check(port, "PUT", one + "?host", 200, json.dumps({**report, "host": "4567"}), **name)
+        self.check(port, "POST", one + "?forget", 401, b"0123", **name)
+        for status, host in ((409, b"node1"), (200, b"0123"), (404, b"0123")):
+            self.check(port, "POST", one + "?forget", status, host, ADMIN, **name)
         self.check(port, "PATCH", one, 405, **name)
         self.check(port, "DELETE", one, 401, **name)
         self.check(port, "DELETE", one, 200, headers=ADMIN, **name)
@@ -267,6 +272,9 @@ class Answers(DaemonTest):
         self.check(port, "DELETE", "/api/v1/torrents/{info_hash}", 503, headers=ADMIN, info_hash=HASH)
         self.check(port, "POST", "/api/v1/channels", 503, self.root, ADMIN)
         self.check(port, "PUT", "/api/v1/channels/{channel}", 503, self.publication, channel="camera/latest")
+        report = {"host": "1", "name": "node1", "labels": [], "state": "waiting", "why": "", "current": 0, "newest": 0, "sequence": 0}
+        self.check(port, "PUT", "/api/v1/channels/{channel}?host", 200, json.dumps(report), channel="camera/latest")
+        self.check(port, "POST", "/api/v1/channels/{channel}?forget", 503, b"node1", ADMIN, channel="camera/latest")
         self.check(port, "DELETE", "/api/v1/channels/{channel}", 503, headers=ADMIN, channel="camera/latest")
         self.assertIn("degraded", self.check(port, "GET", "/healthz", 200)[1])
         self.check(port, "GET", "/api/v1/status", 200)

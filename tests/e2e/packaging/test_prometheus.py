@@ -127,6 +127,18 @@ class Fleet(unittest.TestCase):
         done = run([program("shoal"), "add", torrent, "--rpc", host, *options])
         self.assertEqual(done.returncode, 0, done.stderr)
 
+    def report_a_failed_host(self):
+        def shoal(*words):
+            done = run([program("shoal"), *words], cwd=self.folder)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        url = f"http://127.0.0.1:{self.tracker}"
+        shoal("key", "new", "root")
+        shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", f"{url}/announce")
+        report = {"host": "1", "name": "node1", "labels": [], "state": "failed", "why": "", "current": 0, "newest": 1, "sequence": 1}
+        for method, path, body in (("POST", "", (self.folder / "app.channel").read_bytes()), ("PUT", "/app?host", json.dumps(report).encode())):
+            request = urllib.request.Request(f"{url}/api/v1/channels{path}", body, {"Authorization": f"Bearer {TOKEN}"}, method=method)
+            urllib.request.urlopen(request, timeout=PATIENCE).close()
+
     def start_prometheus(self, hosts):
         config = self.folder / "prometheus.yml"
         targets = json.dumps([f"127.0.0.1:{metrics}" for metrics in hosts])
@@ -177,6 +189,7 @@ scrape_configs:
             urllib.request.urlopen(f"http://127.0.0.1:{self.tracker}/nothing", timeout=PATIENCE)
         refused.exception.close()
         urllib.request.urlopen(f"http://127.0.0.1:{self.tracker}/announce", timeout=PATIENCE).close()
+        self.report_a_failed_host()
         self.start_prometheus([metrics for _, metrics in (origin, *followers)])
 
         missing = {}

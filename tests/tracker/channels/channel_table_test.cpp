@@ -3,11 +3,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 
 #include "tests/channel/channel_fixture.hpp"
 #include "tests/tracker/channels/publications.hpp"
 #include "tracker/channels/channel_log.hpp"
+#include "tracker/channels/host_list.hpp"
 #include "tracker/channels/host_table.hpp"
 
 namespace shoal::tracker {
@@ -320,7 +322,7 @@ TEST(HostTable, KnowsWhatEachHostSaidLast) {
     EXPECT_TRUE(table.report(host));
     host.host = "3";
     EXPECT_FALSE(table.report(host)) << "whoever sends reports cannot fill the memory";
-    EXPECT_EQ(table.counts().front().hosts, 2u);
+    EXPECT_EQ(table.of("camera").size(), 2u);
     table.expire(200 + 7 * 24 * 3600);
     EXPECT_TRUE(table.of("camera").empty());
     table.take_changes(changes);
@@ -349,7 +351,7 @@ TEST(HostTable, ANewIdReplacesOnlyTheHostWithTheSameNameAndPlace) {
     table.report(report_of("g", "node1", "10.0.0.1 srv"));
     table.report(report_of("h", "node1", "10.0.0.1 srv"));
     EXPECT_EQ(listed_ids(table), "bcdehf");
-    EXPECT_EQ(table.counts().front().hosts, 6U);
+    EXPECT_EQ(table.of("camera").size(), 6U);
 }
 
 TEST(HostTable, HostsThatLookAlikeAndKeepReportingAreAllListed) {
@@ -377,6 +379,56 @@ TEST(HostTable, AReplacedHostStaysHiddenAfterARestartAndAtOtherTrackers) {
     EXPECT_EQ(listed_ids(other), "b");
     restarted.report(report_of("a", "node1", "10.0.0.1 srv"));
     EXPECT_EQ(listed_ids(restarted), "ab");
+}
+
+TEST(HostTable, ANewIdReplacesTheOnlyHostOfItsNameIfThatIsSilent) {
+    HostTable table;
+    table.report(report_of("a", "node1", ""));
+    table.report(report_of("b", "twin", "10.0.0.1 srv"));
+    table.report(report_of("c", "twin", "10.0.0.2 srv"));
+    for (HostRecord later :
+         {report_of("d", "node1", "10.0.0.9 srv"), report_of("e", "twin", "10.0.0.9 srv")}) {
+        later.seen_at += 3 * kMaxReportInterval;
+        table.report(later);
+    }
+    EXPECT_EQ(listed_ids(table), "dbce");
+}
+
+TEST(HostTable, KeepsTheFieldsThatAnOlderTrackerDoesNotRepeat) {
+    HostTable table;
+    HostRecord host = report_of("a", "node1", "");
+    host.interval = 15;
+    table.merge(host);
+    table.merge(report_of("a", "node1", ""));
+    EXPECT_EQ(table.of("camera").front().interval, 15);
+}
+
+TEST(HostList, AHostIsHealthyOnlyOnTheCurrentReleaseAndWhileItReports) {
+    ChannelView view;
+    view.publication = std::make_shared<const std::string>();
+    view.release.number = view.sequence = 1;
+    HostRecord host = report_of("a", "node1", "");
+    host.interval = 15;
+    EXPECT_EQ(assess_host(host, view, 144).state, "healthy");
+    EXPECT_EQ(assess_host(host, view, 145).state, "silent");
+    view.release.number = view.sequence = 2;
+    EXPECT_EQ(assess_host(host, view, 100).state, "behind");
+    host.newest = host.sequence = 3;
+    EXPECT_EQ(assess_host(host, view, 100).state, "healthy") << "this tracker is the one that is behind";
+}
+
+TEST(HostList, AHostThatWaitsForItsWaveNeedsNoAttention) {
+    ChannelView view;
+    view.publication = std::make_shared<const std::string>();
+    view.release.number = view.sequence = 2;
+    view.wave = channel::Wave{0, {"canary"}, channel::ReleaseName{}};
+    HostRecord host{"camera", "a", "node1", "", "fetched", "", 1, 2, 2, 0, 100};
+    EXPECT_FALSE(assess_host(host, view, 100).attention);
+    host.current = 0;
+    EXPECT_TRUE(assess_host(host, view, 100).attention);
+    host.current = 1;
+    host.labels = "big,canary";
+    EXPECT_TRUE(assess_host(host, view, 100).attention);
 }
 
 TEST(ChannelLog, ForgetsTheOldestEntries) {

@@ -1,0 +1,124 @@
+#include "client/output/host_list_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "client/channels/rollout_waves.hpp"
+#include "client/output/channel_cells.hpp"
+#include "client/output/print.hpp"
+#include "common/text/units.hpp"
+
+namespace shoal::client {
+namespace {
+
+using nlohmann::json;
+
+/// An older tracker only repeats the hosts' reports, so its list needs an assessment here.
+/// @param release  the channel's current one; 0: unknown
+void assess_for_older_tracker(json& hosts, std::int64_t release, std::int64_t now) {
+    for (json& host : hosts) {
+        if (host.contains("attention")) continue;
+        if (host.value("seen_at", std::int64_t{0}) + kSilentHost < now)
+            host["state"] = "silent";
+        else if (release != 0 && host.at("state") == "healthy" && host.at("newest") != release)
+            host["state"] = "behind";
+        host["attention"] = host.at("state") != "healthy" || !text_cell(host, "why").empty();
+    }
+}
+
+Table host_table(const json& hosts, std::int64_t now, bool only_attention) {
+    Table table({host_column(),
+                 {"CURRENT", Table::kRight},
+                 {"STATE"},
+                 {"DONE", Table::kRight, 0, 0, true},
+                 {"RATE", Table::kRight, 0, 0, true},
+                 {"HEARD", Table::kRight},
+                 {"LABELS", Table::kLeft, 6, 2, true},
+                 {"ID", Table::kLeft, 0, 1, true},
+                 {"WHY", Table::kLeft, 20}});
+    std::map<std::string, std::size_t> namesakes;
+    for (const json& host : hosts) ++namesakes[text_cell(host, "name")];
+    for (const json& host : hosts) {
+        if (only_attention && !host.at("attention").get<bool>()) continue;
+        const std::string name = text_cell(host, "name");
+        const json percent = host.value("percent", json());
+        const json rate = host.value("bytes_per_second", json());
+        const std::chrono::seconds age(std::max<std::int64_t>(0, now - host.value("seen_at", now)));
+        table.add({name, release_cell(host, "current"), text_cell(host, "state"),
+                   percent.is_null() ? "" : fmt::format("{:g}%", percent.get<double>()),
+                   rate.is_null() ? "" : format_rate(rate.get<double>()),
+                   (age < std::chrono::minutes(1) ? fmt::format("{}s", age.count()) : format_duration(age)) +
+                       " ago",
+                   labels_cell(host), namesakes[name] > 1 ? text_cell(host, "host") : "",
+                   text_cell(host, "why")});
+    }
+    return table;
+}
+
+Table release_table(const json& status) {
+    Table releases({{"RELEASE", Table::kRight},
+                    {"HOSTS", Table::kRight},
+                    {"SIZE", Table::kRight, 0, 1},
+                    {"PUBLISHED"},
+                    {"NOTE", Table::kLeft, 8}});
+    for (const json& release : status.value("releases", json::array())) {
+        const std::int64_t published_at = release.value("published_at", std::int64_t{0});
+        releases.add(
+            {release_cell(release, "number"), std::to_string(release.value("hosts", std::int64_t{0})),
+             format_size(release.value("size", std::uint64_t{0})),
+             published_at == 0 ? "waits for a rollout" : utc(published_at), text_cell(release, "note")});
+    }
+    return releases;
+}
+
+/// "3 of 5 hosts healthy, 1 fetching, 1 silent"
+std::string state_counts(const json& hosts) {
+    std::map<std::string, std::size_t> counts;
+    for (const json& host : hosts) ++counts[text_cell(host, "state")];
+    std::string text = fmt::format("{} of {} healthy", counts["healthy"], count_of(hosts.size(), "host"));
+    for (const auto& [state, count] : counts)
+        if (state != "healthy") text += fmt::format(", {} {}", count, state);
+    return text;
+}
+
+void print_wave(const json& wave) {
+    std::string who = fmt::format("{:g} % of the hosts", 100 * wave.value("share", 0.0));
+    for (const json& label : wave.value("labels", json::array()))
+        who += " and label " + printable(label.get<std::string>());
+    const json others = wave.value("others", json());
+    fmt::print("rolled out to {}; the others stay with {}\n", who,
+               others.is_object() ? "release " + release_cell(others, "number") : "none");
+}
+
+}  // namespace
+
+void print_channel_status(const std::string& name, const json& status, json hosts, std::int64_t now) {
+    const json release = status.value("release", json());
+    const std::int64_t number = release.is_null() ? 0 : release.value("number", std::int64_t{0});
+    assess_for_older_tracker(hosts, number, now);
+    if (release.is_null()) {
+        fmt::print("{} has no current release; {} it\n", name,
+                   count_of(hosts.size(), "host") + (hosts.size() == 1 ? " follows" : " follow"));
+        if (!status.value("releases", json::array()).empty())
+            fmt::print("'shoal rollout' makes one of these the current one:\n{}",
+                       release_table(status).text(terminal_width()));
+    } else {
+        fmt::print("{} release {}, sequence {}: {}\n", name, number,
+                   status.value("sequence", std::int64_t{0}), state_counts(hosts));
+        if (const json wave = status.value("wave", json()); wave.is_object()) print_wave(wave);
+        print_table(release_table(status));
+    }
+    if (std::any_of(hosts.begin(), hosts.end(),
+                    [](const json& host) { return host.at("attention") == true; }))
+        fmt::print("\n{}", host_table(hosts, now, true).text(terminal_width()));
+}
+
+void print_channel_hosts(const std::string& name, json hosts, std::int64_t now) {
+    if (hosts.empty()) return fmt::print("no host follows {}\n", name);
+    assess_for_older_tracker(hosts, 0, now);
+    print_table(host_table(hosts, now, false));
+}
+
+}  // namespace shoal::client

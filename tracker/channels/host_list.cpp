@@ -1,0 +1,94 @@
+#include "tracker/channels/host_list.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "common/text/text.hpp"
+
+namespace shoal::tracker {
+namespace {
+
+bool has_release(const HostRecord& host) {
+    return host.state == "fetched" || host.state == "switched" || host.state == "healthy";
+}
+
+std::string_view state_of(const HostRecord& host, const ChannelView& channel, std::int64_t now) {
+    if (is_silent(host, now)) return "silent";
+    // A host that knows a later head than this tracker is not behind.
+    if (channel.publication && host.sequence < channel.sequence && host.newest != channel.release.number &&
+        has_release(host))
+        return "behind";
+    const auto* const known = std::find(kHostStates.begin(), kHostStates.end(), host.state);
+    return known == kHostStates.end() ? "waiting" : *known;
+}
+
+bool waits_for_its_wave(const HostRecord& host, const ChannelView& view) {
+    if (!view.wave || host.current != (view.wave->others ? view.wave->others->number : 0)) return false;
+    std::vector<std::string> labels;
+    for (std::string_view rest = host.labels; !rest.empty();) labels.emplace_back(take_until(rest, ','));
+    return !channel::is_in(*view.wave, view.name, host.host, labels);
+}
+
+}  // namespace
+
+ListedHost assess_host(HostRecord report, const ChannelView& channel, std::int64_t now) {
+    ListedHost host;
+    host.state = state_of(report, channel, now);
+    host.why = report.why;
+    host.since = report.since;
+    if (host.state == "silent") {
+        host.why = "stopped reporting; last state: " + report.state;
+        if (!report.why.empty()) host.why += fmt::format(" ({})", report.why);
+        host.since = report.seen_at;
+    } else if (host.state == "behind" && host.why.empty()) {
+        host.why = fmt::format("has not reported on release {} yet", channel.release.number);
+    }
+    if (report.state == "fetching" && report.interval != 0) {
+        host.permille = report.permille;
+        if (host.state == "fetching") host.rate = report.rate;
+    } else if (has_release(report) && host.state == report.state) {
+        host.permille = kWholeRelease;
+    }
+    const bool settled = host.state == "healthy" || (host.state == "waiting" && !channel.publication) ||
+                         (host.state == "fetched" && waits_for_its_wave(report, channel));
+    host.attention = !settled || !host.why.empty();
+    host.report = std::move(report);
+    return host;
+}
+
+std::vector<ListedHost> list_hosts(const HostTable& hosts, const ChannelView& channel, std::int64_t now) {
+    std::vector<ListedHost> all;
+    for (HostRecord& report : hosts.of(channel.name))
+        all.push_back(assess_host(std::move(report), channel, now));
+    return all;
+}
+
+std::vector<ListedHost> needing_attention(std::vector<ListedHost> hosts) {
+    std::erase_if(hosts, [](const ListedHost& host) { return !host.attention; });
+    const auto urgency = [](const ListedHost& host) {
+        return std::tuple(std::find(kHostStates.begin(), kHostStates.end(), host.state),
+                          host.state == "fetching" ? host.permille.value_or(0) : 0);
+    };
+    std::stable_sort(hosts.begin(), hosts.end(),
+                     [&](const ListedHost& a, const ListedHost& b) { return urgency(a) < urgency(b); });
+    return hosts;
+}
+
+std::vector<HostCount> count_hosts(const Channels& channels, std::int64_t now) {
+    std::vector<HostCount> counts;
+    for (const ChannelView& channel : channels.table.all()) {
+        std::map<std::pair<std::string_view, std::int64_t>, std::size_t> counted;
+        channels.hosts.visit(channel.name, [&](const HostRecord& host) {
+            ++counted[{state_of(host, channel, now), host.newest}];
+        });
+        for (const auto& [key, hosts] : counted)
+            counts.push_back({channel.name, std::string(key.first), key.second, hosts});
+    }
+    return counts;
+}
+
+}  // namespace shoal::tracker
