@@ -22,12 +22,13 @@ def start_fleet(case):
     def states():
         return [host["state"] for host in json.loads(case.call("GET", "?hosts")[1])["hosts"]]
 
-    machines = [NamedMachine(case, f"gpu{number}") for number in range(1, 7)]
-    check = case.program("check", 'test "$SHOAL_HOOK_RELEASE" != 3 || { echo the model does not fit into GPU memory; exit 1; }')
+    path = {"PATH": f"{case.folder}:{os.environ['PATH']}"}
+    machines = [NamedMachine(case, f"gpu{number}", environment=path) for number in range(1, 7)]
+    case.program("try-model", 'test "$SHOAL_HOOK_RELEASE" != 3 || { echo out of memory; exit 1; }')
     for machine in machines:
         machine.follow()
     failed, dead, slow = machines[1], machines[3], machines[4]
-    failed.follow("--label", "canary", "--check", f"env {check}")
+    failed.follow("--label", "canary", "--check", "try-model")
     for number, note in ((1, "first model"), (2, "more training data")):
         case.release(number, "--note", note, size=2 << 20)
         for machine in machines:
