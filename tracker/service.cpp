@@ -89,10 +89,10 @@ struct Parts {
 
     /// True when every change so far is on the disk, or where there is no store.
     [[nodiscard]] bool persist() const { return journal == nullptr || journal->flush(); }
-    [[nodiscard]] Vitals vitals(const SwarmTable& swarms, UnixSeconds started) const;
+    [[nodiscard]] Vitals vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds now) const;
 };
 
-Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started) const {
+Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds now) const {
     Vitals vitals;
     vitals.started = started;
     vitals.totals = swarms.totals();
@@ -127,7 +127,7 @@ Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started) const {
     if (sharing != nullptr) sharing->add_to(vitals);
     if (const auto certificate = server->certificate()) vitals.certificate_expires = certificate->end;
     vitals.resident_bytes = metrics::resident_bytes();
-    vitals.channel_hosts = channels->hosts.counts();
+    vitals.channel_hosts = count_hosts(*channels, now);
     return vitals;
 }
 
@@ -312,7 +312,7 @@ void run_service(const Config& config) {
     // The status pages tell about parts that are made after them.
     Parts parts;
     parts.channels = &channels;
-    const auto vitals = [&parts, &swarms, started = clock.now()] { return parts.vitals(swarms, started); };
+    const auto vitals = [&, started = clock.now()] { return parts.vitals(swarms, started, now()); };
     Api api(swarms, access, channels, config.admin_token, now, vitals, [&parts] { return parts.persist(); });
     AnnounceDesk desk(swarms, access, now);
     fleet::WatchedFleet fleet(config.fleet.value_or(""));

@@ -78,6 +78,7 @@ void setup_follow(CLI::App& app) {
     add_value(command, "--label", options.labels, "WORD",
               "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
               "ones, and '' removes them");
+    add_fleet_option(command);
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
     command.footer(

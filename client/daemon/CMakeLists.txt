@@ -27,6 +27,7 @@ target_precompile_headers(shoal_daemon PRIVATE <nlohmann/json.hpp>)
 add_library(shoal_swarm_engine STATIC
   channels/channel_followers.cpp
   channels/follow_hooks.cpp
+  channels/follow_options.cpp
   channels/follow_record.cpp
   channels/follow_store.cpp
   channels/follower.cpp

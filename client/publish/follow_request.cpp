@@ -11,6 +11,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/daemon/channels/follow_store.hpp"
 #include "client/publish/channel_file.hpp"
+#include "client/publish/fleet_channels.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
@@ -109,17 +110,15 @@ remote::Replies<json> follow_channel(const FollowOptions& options) {
                     "apply only to the daemon on this host", "run follow on each host");
     if (options.hook_timeout && options.hook_timeout->count() <= 0)
         throw Error(ExitCode::kUsage, "--hook-timeout", "is zero", "allow at least 1s");
+    wait_for_daemon_restart(options.rpc);
     return remote::ask_each(options.rpc, [&](remote::Rpc& client) {
         const json before = followed_view(client, request.name);
-        if (before.is_null() && !request.arguments.contains("channel"))
-            load_channel(options.channel);  // throws that the file is missing
-        if (before.is_null() && options.to.empty())
-            throw Error(ExitCode::kUsage, "--to", "it is missing",
-                        "name the directory for the channel's releases");
+        ChannelRequest own = request;
+        if (before.is_null()) complete_first_follow(client, options.channel, own.arguments);
         if (sets_hooks)
-            follow_with_hooks(client, options, request, !before.is_null());
+            follow_with_hooks(client, options, own, !before.is_null());
         else
-            client.call("channel-follow", request.arguments);
+            client.call("channel-follow", own.arguments);
         json after = followed_view(client, request.name);
         if (!before.is_null() && before.at("folder") != after.at("folder"))
             after["previousFolder"] = before["folder"];

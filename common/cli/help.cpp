@@ -194,6 +194,11 @@ CommandDoc action_doc(CommandDoc command, const ActionHelp& action) {
     std::istringstream lines(action.examples);
     for (std::string line; std::getline(lines, line);) command.footer += "\n  " + line;
     command.positionals.erase(command.positionals.begin());
+    // A further argument belongs to the actions that name it among their options.
+    if (command.positionals.size() > 1) {
+        command.positionals.back().required = true;
+        if (!names_option(action.options, command.positionals.back())) command.positionals.pop_back();
+    }
     OptionDoc& argument = command.positionals.at(0);
     argument.required = !action.argument.starts_with('[');
     argument.names = {argument.required ? action.argument

@@ -92,6 +92,7 @@ shoal_unit_test(follow_tests
   LIBRARIES shoal_swarm_engine
   SOURCES
     channels/head_feed_test.cpp
+    channels/host_reports_test.cpp
     channels/rollout_waves_test.cpp
     channels/root_feed_test.cpp
     daemon/channels/follow_store_test.cpp

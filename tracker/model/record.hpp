@@ -98,6 +98,10 @@ struct EventRecord {
     bool operator==(const EventRecord&) const = default;
 };
 
+constexpr std::int64_t kWholeRelease = 1000;  ///< as HostRecord::permille
+/// The maximum of HostRecord::interval, and the interval of followers that report none.
+constexpr std::int64_t kMaxReportInterval = 300;
+
 /// What a host says of a channel that it follows.
 struct HostRecord {
     std::string channel;
@@ -114,6 +118,11 @@ struct HostRecord {
     /// The address that it reports from and a digest of its channel directory; empty: unknown. Trackers do
     /// not share it with each other.
     std::string place{};
+    /// The maximum time between two of its reports, in seconds; 0: an older follower, which reports none of
+    /// these three.
+    std::int64_t interval = 0;
+    std::int64_t permille = 0;  ///< of the release that it downloads
+    std::int64_t rate = 0;      ///< of that download, in bytes a second
 
     bool operator==(const HostRecord&) const = default;
 };

@@ -15,6 +15,7 @@ constexpr std::string_view kSwarm = "shoal:swarm:";
 constexpr std::string_view kPeers = "shoal:peers:";
 constexpr std::string_view kChannelKey = "shoal:channel:";
 constexpr std::string_view kHostsKey = "shoal:hosts:";
+constexpr std::string_view kHostDetailsKey = "shoal:host-details:";
 constexpr std::string_view kLogKey = "shoal:log:";
 
 inline std::string key_of(std::string_view prefix, const InfoHash& info_hash) {

@@ -15,6 +15,7 @@
 #include "common/base/log.hpp"
 #include "common/text/text.hpp"
 #include "tracker/shared/channel_bytes.hpp"
+#include "tracker/shared/host_details.hpp"
 #include "tracker/shared/redis_channels.hpp"
 #include "tracker/shared/redis_keys.hpp"
 #include "tracker/shared/redis_master.hpp"
@@ -298,7 +299,7 @@ void RedisStore::write_channel_parts(const Changes& changes) {
         send({"MULTI"});
         shared::write_channels(part,
                                [this](const RedisConnection::Arguments& arguments) { send(arguments); });
-        tell("c", shared::channel_batch_bytes(part));
+        tell("c", shared::channel_batch_bytes(part), shared::host_details_bytes(part.hosts));
         commit();
         part.clear();
     };
@@ -326,9 +327,9 @@ void RedisStore::commit() {
     drain();
 }
 
-void RedisStore::tell(std::string_view field, const std::string& batch) {
+void RedisStore::tell(std::string_view field, const std::string& batch, std::string_view host_details) {
     send({"XADD", shared::kChanges, "MAXLEN", "~", kStreamLength, "*", "t", hex(options_.tracker), "n",
-          std::to_string(++batches_), field, batch});
+          std::to_string(++batches_), field, batch, "d", host_details});
 }
 
 void RedisStore::write_part(const shared::Batch& part) {

@@ -15,7 +15,7 @@ namespace shoal::tracker {
 namespace {
 
 // Step i leads from version i to i + 1. A step that was released is never edited: add another one.
-constexpr std::array<const char*, 7> kMigrations{
+constexpr std::array<const char*, 8> kMigrations{
     R"(
 CREATE TABLE tracker (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -96,6 +96,11 @@ ALTER TABLE channel ADD COLUMN earlier BLOB NOT NULL DEFAULT x'';  -- the .chann
 )",
     R"(
 ALTER TABLE channel_host ADD COLUMN place TEXT NOT NULL DEFAULT '';
+)",
+    R"(
+ALTER TABLE channel_host ADD COLUMN report_interval INTEGER NOT NULL DEFAULT 0;  -- seconds; 0: not reported
+ALTER TABLE channel_host ADD COLUMN permille INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE channel_host ADD COLUMN rate INTEGER NOT NULL DEFAULT 0;
 )"};
 
 }  // namespace

@@ -197,13 +197,13 @@ void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>&
 
 void SqliteStore::load_hosts(const std::function<void(const HostRecord&)>& host) {
     for_each_row(
-        "SELECT channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place "
-        "FROM channel_host",
+        "SELECT channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place, "
+        "report_interval, permille, rate FROM channel_host",
         [&](SQLite::Statement& row) {
             const auto text = [&](int column) { return text_at(row, column); };
             const auto number = [&](int column) { return row.getColumn(column).getInt64(); };
             host({text(0), text(1), text(2), text(3), text(4), text(5), number(6), number(7), number(8),
-                  number(9), number(10), text(11)});
+                  number(9), number(10), text(11), number(12), number(13), number(14)});
         });
 }
 
@@ -303,10 +303,11 @@ void SqliteStore::write_channels(const Changes& changes) {
                  });
     execute_each("DELETE FROM channel_host WHERE channel = ? AND host = ?", changes.removed_hosts,
                  [](auto run, const HostRecord& one) { run(one.channel, one.host); });
-    execute_each("INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+    execute_each("INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                  changes.hosts, [](auto run, const HostRecord& one) {
                      run(one.channel, one.host, one.name, one.labels, one.state, one.why, one.current,
-                         one.newest, one.sequence, one.since, one.seen_at, one.place);
+                         one.newest, one.sequence, one.since, one.seen_at, one.place, one.interval,
+                         one.permille, one.rate);
                  });
     execute_each("INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)", changes.events,
                  [](auto run, const EventRecord& one) { run(one.channel, one.at, one.from, one.what); });
