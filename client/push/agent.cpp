@@ -1,0 +1,185 @@
+#include "client/push/agent.hpp"
+
+#include <cstdlib>
+#include <exception>
+#include <memory>
+#include <utility>
+
+#include "client/content/existing_content.hpp"
+#include "client/content/verified_note.hpp"
+#include "client/download/download.hpp"
+#include "client/push/addresses.hpp"
+#include "client/push/agent_link.hpp"
+#include "client/push/dry_run.hpp"
+#include "client/swarm/swarm.hpp"
+#include "common/posix/open_files.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::client::push {
+namespace {
+
+/// One address of "CLIENT PORT SERVER PORT", or none without ssh.
+std::vector<IpAddress> ssh_address(std::size_t field) {
+    const char* const connection = std::getenv("SSH_CONNECTION");
+    const auto fields = split_at(connection == nullptr ? "" : connection, ' ');
+    const auto address = field < fields.size() ? IpAddress::parse(fields[field]) : std::nullopt;
+    if (!address) return {};
+    return {*address};
+}
+
+std::filesystem::path destination_of(const Setup& setup) {
+    std::string directory = setup.directory;
+    const char* const home = std::getenv("HOME");
+    if (home != nullptr && (directory == "~" || directory.starts_with("~/"))) directory.replace(0, 1, home);
+    // Normalised as the download does it, so that both mean the same directory.
+    return (std::filesystem::absolute(directory) / setup.name).lexically_normal();
+}
+
+/// The errors of a download name the option with which `get` chooses the directory.
+std::string with_push_option(std::string message) {
+    constexpr std::string_view kOfGet = " -o";
+    if (message.ends_with(kOfGet)) message.replace(message.size() - kOfGet.size(), kOfGet.size(), " --to");
+    return message;
+}
+
+class Agent final : public DownloadListener {
+  public:
+    Agent(AgentLink& link, const StopSignal& stop, Setup setup)
+        : link_(link), stop_(stop), setup_(std::move(setup)), destination_(destination_of(setup_)) {}
+
+    void run() {
+        if (is_the_source(setup_.source, destination_))
+            return link_.send(Done{Outcome::kSource, destination_.string(), 0, {}});
+        // The session starts while the origin is still hashing.
+        if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
+        std::optional<Content> content = link_.await<Content>();
+        if (!content) return;
+        if (setup_.dry_run)
+            return link_.send(predict_outcome(content->manifest, destination_, [this](const auto& checked) {
+                return on_checking(checked.bytes_done, checked.bytes_total);
+            }));
+        replaces_ = is_there(destination_);
+        if (replaces_ && !is_noted_verified(manifest::parse_manifest(content->manifest, setup_.name), destination_)) {
+            link_.send(NeedsIndex{});
+            content = link_.await<Content>();
+        }
+        if (content) download(std::move(content->manifest));
+    }
+
+    void on_metadata(const ContentFacts&) override {}
+    bool on_checking(std::uint64_t bytes_done, std::uint64_t) override {
+        if (const auto now = Clock::now(); now >= next_check_report_) {
+            next_check_report_ = now + std::chrono::milliseconds(500);
+            link_.send(Progress{Progress::Step::kChecking, bytes_done, 0, 0, 0, {}});
+        }
+        return !stop_.requested();
+    }
+    void on_resumed(std::uint32_t, std::uint32_t) override {}
+    void on_progress(const DownloadProgress& progress) override {
+        if (progress.done) return;
+        const TorrentStatus& status = progress.status;
+        // Rationing is the normal course of a push, and does not explain why one host is slower.
+        const bool limited = progress.slow && progress.slow->cause != SlowCause::kRationed;
+        link_.send(Progress{Progress::Step::kDownloading, status.bytes_have, status.downloaded, status.peers,
+                            status.seeds, limited && progress.stalled.empty() ? progress.slow->why : progress.stalled});
+    }
+    void on_warning(const std::string& message) override { link_.send(Warning{message}); }
+    void on_waiting(const std::string&) override {
+        link_.send(Progress{Progress::Step::kWaiting, 0, 0, 0, 0, {}});
+    }
+    void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
+    void on_done(const DownloadResult& result) override {
+        const Outcome outcome = result.already_complete ? Outcome::kUnchanged
+                                : replaces_             ? Outcome::kReplaced
+                                                        : Outcome::kCreated;
+        link_.send(Done{outcome, result.path.string(), result.downloaded, {}});
+    }
+
+  private:
+    [[nodiscard]] DownloadOptions download_options() const {
+        constexpr std::chrono::hours kUntilStopped{24 * 365};
+        DownloadOptions options;
+        options.target = destination_.parent_path();
+        options.force = options.believe_verified = true;
+        options.keep_old = setup_.keep_old;
+        options.sync = setup_.sync;
+        if (replaces_) options.reuse = destination_;
+        options.goals.seed_for = kUntilStopped;
+        return options;
+    }
+
+    void download(std::string manifest) {
+        Download download(*swarm_, {setup_.name, std::move(manifest), {}}, download_options(), *this);
+        download.start(Clock::now());
+        while (!download.over()) {
+            for (const Event& event : swarm_->wait(std::chrono::milliseconds(200), link_.file_descriptor())) {
+                download.handle(event, Clock::now());
+                if (!download.over()) handle(event);
+            }
+            while (const auto request = link_.receive())
+                if (const auto* more = std::get_if<Peers>(&*request); more && !download.over()) dial(more->peers);
+            if (stop_.requested()) download.interrupt(Clock::now());
+            download.tick(Clock::now());
+        }
+        if (download.error()) throw Error(*download.error());
+    }
+
+    void handle(const Event& event) {
+        if (const auto* listening = std::get_if<Listening>(&event)) listening_.push_back(listening->endpoint);
+        if (const auto* failed = std::get_if<ListenFailed>(&event); failed && listen_failure_.empty())
+            listen_failure_ = failed->address + ": " + failed->why;
+        const auto* checked = std::get_if<ContentChecked>(&event);
+        if (checked == nullptr) return;
+        // A download that starts over is a new torrent without peers, so it says Ready again.
+        torrent_ = checked->torrent;
+        constexpr std::size_t kClient = 0;
+        constexpr std::size_t kServer = 2;
+        Ready ready{rank_addresses(listening_, interface_addresses(),
+                                   {ssh_address(kServer), setup_.origin_addresses, setup_.network.peers_from}),
+                    ssh_address(kClient)};
+        if (!listen_failure_.empty() && (listening_.empty() || (setup_.network.port != 0 && ready.addresses.empty())))
+            throw Error(ExitCode::kFailed, "cannot listen", listen_failure_, "choose another --port");
+        if (ready.addresses.empty())
+            throw Error(ExitCode::kFailed, "--peers-from", "the host has no address in these networks");
+        link_.send(ready);
+    }
+
+    void dial(const std::vector<Endpoint>& peers) {
+        try {
+            swarm_->dial(torrent_, peers);
+        } catch (const std::exception& failure) {
+            on_warning(failure.what());  // the download has just started over, and gets new peers
+        }
+    }
+
+    AgentLink& link_;
+    const StopSignal& stop_;
+    const Setup setup_;
+    const std::filesystem::path destination_;
+    bool replaces_ = false;
+    std::unique_ptr<Swarm> swarm_;
+    TorrentId torrent_ = 0;
+    std::vector<Endpoint> listening_;
+    std::string listen_failure_;
+    Clock::time_point next_check_report_{};
+};
+
+}  // namespace
+
+void run_agent() {
+    StopSignal stop;
+    allow_many_open_files(kManyOpenFiles);
+    AgentLink link(stop);
+    link.send(Hello{});
+    try {
+        if (auto setup = link.await<Setup>()) Agent(link, stop, std::move(*setup)).run();
+    } catch (const Error& error) {
+        link.send(error.code() == ExitCode::kInterrupted
+                      ? Failed{ExitCode::kFailed, "shoal was stopped on the host"}
+                      : Failed{error.code(), with_push_option(error.what())});
+    } catch (const std::exception& failure) {
+        link.send(Failed{ExitCode::kFailed, failure.what()});
+    }
+}
+
+}  // namespace shoal::client::push

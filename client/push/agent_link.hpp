@@ -1,0 +1,62 @@
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <deque>
+#include <optional>
+#include <thread>
+
+#include "client/push/protocol.hpp"
+#include "common/base/mutex.hpp"
+#include "common/posix/stop_signal.hpp"
+#include "common/posix/wake_event.hpp"
+
+namespace shoal::client::push {
+
+/// The agent's connection to the origin, on standard input and output. A thread of its own reads requests and
+/// sends heartbeats, so that slow disk operations do not look like a dead host.
+///
+/// When the input ends or the origin is silent for the timeout, the link requests a stop. If the agent then
+/// stays blocked for another timeout, the link ends the process.
+class AgentLink {
+  public:
+    explicit AgentLink(StopSignal& stop);
+    AgentLink(const AgentLink&) = delete;
+    AgentLink& operator=(const AgentLink&) = delete;
+    ~AgentLink();
+
+    void send(const Reply& reply);
+    /// Does not wait.
+    std::optional<Request> receive();
+    /// Waits for the next request of this type, and drops others. Returns nothing after a stop.
+    template <typename Wanted>
+    std::optional<Wanted> await() {
+        while (!stop_.requested()) {
+            std::optional<Request> request = receive();
+            if (!request)
+                arrived_.wait_for(std::chrono::seconds(1), stop_.file_descriptor());
+            else if (auto* wanted = std::get_if<Wanted>(&*request))
+                return std::move(*wanted);
+        }
+        return std::nullopt;
+    }
+    /// Readable when a request has arrived or the link has ended.
+    [[nodiscard]] int file_descriptor() const { return arrived_.file_descriptor(); }
+
+  private:
+    void run();
+    /// Returns when the connection or the agent ends.
+    void read_requests();
+    void enqueue(Request request);
+
+    StopSignal& stop_;
+    WakeEvent arrived_;
+    WakeEvent closing_;
+    std::chrono::milliseconds timeout_ = std::chrono::minutes(1);  ///< used only by the thread
+    Mutex output_mutex_;
+    Mutex mutex_;
+    std::deque<Request> requests_ SHOAL_GUARDED_BY(mutex_);
+    std::thread thread_;
+};
+
+}  // namespace shoal::client::push

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/push/protocol.hpp"
+
+namespace shoal::client::push {
+
+/// In the order in which a host passes through them.
+enum class HostState {
+    kQueued,
+    kConnecting,
+    kInstalling,
+    kConnected,  ///< it waits for a manifest
+    kChecking,
+    kWaiting,  ///< for another process that downloads into the same directory
+    kDownloading,
+    kDone,
+    kFailed
+};
+
+/// "queued", "connecting" and so on.
+std::string_view name_of(HostState state);
+
+/// An agent sends a heartbeat every second.
+inline constexpr std::chrono::seconds kSilentAfter{3};
+
+struct Timeouts {
+    std::chrono::milliseconds connect;   ///< from the launch to the first message
+    std::chrono::milliseconds progress;  ///< without a message, or without progress
+};
+
+/// What the origin knows about one host.
+struct HostStatus {
+    std::string name;
+    HostState state = HostState::kQueued;
+    Progress progress{};
+    Done done{};
+    Failed failure{};
+    Clock::time_point heard{};       ///< its last message
+    Clock::time_point progressed{};  ///< the last change of its state or of its bytes
+
+    [[nodiscard]] bool launching() const {
+        return state == HostState::kConnecting || state == HostState::kInstalling;
+    }
+    [[nodiscard]] bool finished() const { return state >= HostState::kDone; }
+
+    void enter(HostState next, Clock::time_point now);
+    void update(Progress next, Clock::time_point now);
+    /// Returns the failure if a timeout has passed.
+    /// @param any_progressed  when any host of the push last made progress
+    [[nodiscard]] std::optional<Failed> timed_out(const Timeouts& timeouts, Clock::time_point any_progressed,
+                                                  Clock::time_point now) const;
+    /// What it is doing, or what limits its rate.
+    [[nodiscard]] std::string activity(Clock::time_point now) const;
+};
+
+}  // namespace shoal::client::push

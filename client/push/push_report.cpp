@@ -1,0 +1,209 @@
+#include "client/push/push_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "client/output/print.hpp"
+#include "client/push/host_list.hpp"
+#include "common/posix/progress_line.hpp"
+#include "common/posix/standard_error.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
+
+namespace shoal::client::push {
+namespace {
+
+using EventFields = nlohmann::ordered_json;
+
+constexpr std::size_t kSlowestShown = 5;
+constexpr std::chrono::seconds kPlainLineEvery{10};
+
+struct OutcomeWords {
+    std::string_view json;
+    std::string_view done;
+    std::string_view predicted;
+};
+
+const OutcomeWords& words_for(Outcome outcome) {
+    static constexpr std::array<OutcomeWords, 5> kWords{{
+        {"created", "created", "would be created"},
+        {"replaced", "replaced", "would be replaced"},
+        {"unchanged", "already up to date", "already up to date"},
+        {"source", "is the source itself", "is the source itself"},
+        {"not_installed", "", "not checked, because shoal would be installed first"},
+    }};
+    return kWords.at(static_cast<std::size_t>(outcome));
+}
+
+/// The push goes on if nobody reads its output any more; fmt::print would throw.
+void print_line(const std::string& text) {
+    std::fputs((text + "\n").c_str(), stdout);
+    std::fflush(stdout);
+}
+
+void print_event(std::string_view name, const ContentFacts& content, const EventFields& fields) {
+    EventFields object = {{"event", name}, {"name", content.name}};
+    if (!content.info_hash.empty()) object["info_hash"] = content.info_hash;
+    object.update(fields);
+    print_line(object.dump(-1, ' ', false, EventFields::error_handler_t::replace));
+}
+
+double fraction_of(std::uint64_t done, std::uint64_t total) {
+    return total == 0 ? 0 : std::min(1.0, static_cast<double>(done) / static_cast<double>(total));
+}
+
+std::uint64_t bytes_present(const HostStatus& host) {
+    return host.state == HostState::kDownloading ? host.progress.bytes_done : 0;
+}
+
+struct Totals {
+    std::size_t connected = 0;
+    std::size_t done = 0;
+    std::size_t failed = 0;
+    std::uint64_t bytes = 0;  ///< these two leave out failed hosts
+    std::uint64_t bytes_done = 0;
+    std::uint64_t downloaded = 0;
+    std::vector<const HostStatus*> slowest;
+};
+
+Totals add_up(const std::vector<HostStatus>& hosts, std::uint64_t content_bytes) {
+    Totals totals;
+    for (const HostStatus& host : hosts) {
+        totals.downloaded += std::max(host.done.downloaded, host.progress.downloaded);
+        if (host.state == HostState::kFailed) {
+            ++totals.failed;
+            continue;
+        }
+        if (host.state >= HostState::kConnected) ++totals.connected;
+        if (host.finished()) ++totals.done;
+        totals.bytes += content_bytes;
+        totals.bytes_done += host.finished() ? content_bytes : std::min(content_bytes, bytes_present(host));
+        if (!host.finished() && host.state != HostState::kQueued) totals.slowest.push_back(&host);
+    }
+    std::ranges::stable_sort(totals.slowest, {},
+                             [](const HostStatus* host) { return std::pair(host->state, bytes_present(*host)); });
+    totals.slowest.resize(std::min(totals.slowest.size(), kSlowestShown));
+    return totals;
+}
+
+}  // namespace
+
+PushReport::PushReport(Style style, const ContentFacts& content, Clock::time_point now)
+    : style_(style),
+      content_(content),
+      started_(now),
+      lines_(!style.json && !style.quiet),
+      next_print_(style.json || lines_.enabled() ? now : now + kPlainLineEvery) {}
+
+double PushReport::seconds_at(Clock::time_point now) const {
+    return static_cast<double>((now - started_) / std::chrono::milliseconds(1)) / 1000;
+}
+
+void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<double> hashed,
+                          Clock::time_point now) {
+    const Totals totals = add_up(hosts, content_.bytes);
+    if (totals.downloaded == 0) rate_ = RateMeter();  // the time before the first byte would lower the rate
+    rate_.add(now, totals.downloaded);
+    if (now < next_print_ || (style_.quiet && !style_.json)) return;
+    if (!lines_.enabled()) next_print_ = now + (style_.json ? std::chrono::seconds(1) : kPlainLineEvery);
+    const auto left = rate_.time_left(totals.bytes - totals.bytes_done);
+    const double fraction = fraction_of(totals.bytes_done, totals.bytes);
+    if (style_.json) {
+        EventFields slowest = EventFields::array();
+        for (const HostStatus* host : totals.slowest)
+            slowest.push_back({{"host", host->name}, {"state", name_of(host->state)},
+                               {"bytes_done", bytes_present(*host)}, {"reason", host->activity(now)}});
+        return print_event("progress", content_,
+                           {{"percent", 100 * fraction}, {"hosts", hosts.size()}, {"done", totals.done},
+                            {"failed", totals.failed}, {"downloaded", totals.downloaded}, {"rate", rate_.rate()},
+                            {"eta", left ? EventFields(static_cast<double>(left->count()) / 1000) : EventFields()},
+                            {"elapsed", seconds_at(now)}, {"slowest", slowest}});
+    }
+    const bool hashing = hashed && totals.downloaded == 0;
+    const double shown = hashing ? *hashed : fraction;
+    std::string headline = fmt::format("{:3.0f}%  ", 100 * shown);
+    if (hashing)
+        headline += "hashing  ";
+    else if (left)
+        headline += fmt::format("{}  {} left  ", format_rate(rate_.rate()), format_duration(*left));
+    headline += fmt::format("{} of {} {}", hashing ? totals.connected : totals.done, count_of(hosts.size(), "host"),
+                            hashing ? "connected" : "done");
+    if (totals.failed > 0) headline += fmt::format(", {} failed", totals.failed);
+    if (!lines_.enabled()) {
+        if (!totals.slowest.empty())
+            headline += fmt::format("; slowest: {}, {}", totals.slowest[0]->name, totals.slowest[0]->activity(now));
+        return write_to_stderr(printable(content_.name + ": " + headline) + "\n");
+    }
+    std::vector<std::string> lines{progress_bar(shown, 16) + " " + headline};
+    std::size_t width = 0;
+    for (const HostStatus* host : totals.slowest) width = std::max(width, host->name.size());
+    for (const HostStatus* host : totals.slowest)
+        lines.push_back(fmt::format("  {:{}}  {:3.0f}%  {}", host->name, width,
+                                    100 * fraction_of(bytes_present(*host), content_.bytes), host->activity(now)));
+    lines_.draw(lines);
+}
+
+void PushReport::host_ready(const HostStatus& host, const Endpoint& address, Clock::time_point now) {
+    if (style_.json)
+        print_event("host_ready", content_,
+                    {{"host", host.name}, {"address", address.to_string()}, {"elapsed", seconds_at(now)}});
+}
+
+void PushReport::host_finished(const HostStatus& host, Clock::time_point now) {
+    const bool failed = host.state == HostState::kFailed;
+    if (!style_.json) {
+        if (!failed) return;
+        lines_.clear();
+        return print_error(printable(host.name + ": " + host.failure.message));
+    }
+    EventFields fields = {{"host", host.name}, {"elapsed", seconds_at(now)}};
+    if (failed)
+        fields.update(EventFields{{"code", host.failure.code}, {"message", host.failure.message}});
+    else
+        fields.update(EventFields{{"outcome", words_for(host.done.outcome).json}, {"path", host.done.path},
+                       {"downloaded", host.done.downloaded}});
+    if (!host.done.difference.empty()) fields["difference"] = host.done.difference;
+    print_event(failed ? "host_failed" : "host_done", content_, fields);
+}
+
+void PushReport::warning(const std::string& message) {
+    if (style_.json) return print_event("warning", content_, {{"message", message}});
+    lines_.clear();
+    print_warning(printable(message));
+}
+
+void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point now) {
+    lines_.clear();
+    const Totals totals = add_up(hosts, content_.bytes);
+    if (style_.json)
+        return print_event("done", content_,
+                           {{"bytes", content_.bytes}, {"hosts", hosts.size()}, {"done", totals.done},
+                            {"failed", totals.failed}, {"downloaded", totals.downloaded},
+                            {"elapsed", seconds_at(now)}, {"dry_run", style_.dry_run}});
+    if (style_.quiet || totals.done == 0) return;
+    std::map<std::string, std::vector<std::string>> by_result;
+    for (const HostStatus& host : hosts) {
+        if (host.state != HostState::kDone) continue;
+        const OutcomeWords& words = words_for(host.done.outcome);
+        std::string result(style_.dry_run ? words.predicted : words.done);
+        if (!host.done.path.empty()) result = host.done.path + " " + result;
+        if (!host.done.difference.empty()) result += " (" + host.done.difference + ")";
+        by_result[result].push_back(host.name);
+    }
+    for (const auto& [result, names] : by_result) print_line(printable(compress_hosts(names) + ": " + result));
+    const std::string size = fmt::format("{}: {}", printable(content_.name), format_size(content_.bytes));
+    if (style_.dry_run) return print_line(size + "; this was a dry run, and nothing was changed");
+    const std::string all = count_of(hosts.size(), "host");
+    print_line(fmt::format("{} verified on {} in {}, {} transferred", size,
+                           totals.failed == 0 ? all : fmt::format("{} of {}", totals.done, all),
+                           format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(now - started_)),
+                           format_size(totals.downloaded)));
+}
+
+}  // namespace shoal::client::push
