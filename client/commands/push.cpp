@@ -11,6 +11,7 @@
 #include "client/push/host_list.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "manifest/options/tree_options.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::client {
 namespace {
@@ -27,10 +28,12 @@ void choose_hosts(const PushCommand& command, push::PushOptions& options) {
     const std::vector<std::string> nodes = push::slurm_nodes();
     options.hosts = command.hosts.empty() ? nodes : push::expand_hosts(command.hosts);
     if (options.hosts.empty())
-        throw Error(ExitCode::kUsage, "--hosts", command.hosts.empty() ? "is required outside a Slurm job" : "names no host",
+        throw Error(ExitCode::kUsage, "--hosts",
+                    command.hosts.empty() ? "is required outside a Slurm job" : "names no host",
                     "write hosts like 'gpu[01-64],other', or name a file like @hosts.txt");
     const std::set<std::string> in_job(nodes.begin(), nodes.end());
-    const bool slurm = std::ranges::all_of(options.hosts, [&](const auto& host) { return in_job.contains(host); });
+    const bool slurm =
+        std::ranges::all_of(options.hosts, [&](const auto& host) { return in_job.contains(host); });
     options.launcher.program = !command.launcher.empty() ? command.launcher : slurm ? "srun" : "ssh";
     if (options.launcher.program != "ssh" && !options.launcher.ssh_options.empty())
         throw Error(ExitCode::kUsage, "--ssh-option", "does not apply to " + options.launcher.program,
@@ -41,21 +44,27 @@ push::NetworkSettings push_network(const SessionProfile& profile, std::uint16_t 
     const int used = port == 0 ? kDefaultPort : port;
     if (profile.first_extra_port != 0 && used >= profile.first_extra_port &&
         used < profile.first_extra_port + network_threads(profile))
-        throw Error(ExitCode::kUsage, "--extra-ports", fmt::format("the range includes the hosts' port {}", used),
-                    "choose another first port");
-    return {profile.network, profile.encryption, profile.limit_up, profile.limit_down, profile.network_threads,
-            port, profile.first_extra_port, profile.peers_from};
+        throw Error(ExitCode::kUsage, "--extra-ports",
+                    fmt::format("the range includes the hosts' port {}", used), "choose another first port");
+    return {profile.network,          profile.encryption,      profile.limit_up,
+            profile.limit_down,       profile.network_threads, port,
+            profile.first_extra_port, profile.peers_from};
 }
 
 void run_push_command(const PushCommand& command) {
     run_job(command.common, [&](Job& job) {
         push::PushOptions options = command.push;
-        if (options.timeout < push::kSilentAfter || options.launcher.connect_timeout < std::chrono::seconds(1))
+        if (options.timeout < push::kSilentAfter ||
+            options.launcher.connect_timeout < std::chrono::seconds(1))
             throw Error(ExitCode::kUsage, "the timeout is too short",
                         "--timeout must be at least 3s, and --connect-timeout at least 1s");
         choose_hosts(command, options);
         options.network = push_network(command.common.profile, options.network.port);
         options.listen = command.common.profile.listen;
+        if (const std::string& name = options.create.name; !name.empty())
+            if (const auto problem = manifest::name_problem(name))
+                throw Error(ExitCode::kUsage, fmt::format("--name '{}'", name), *problem,
+                            "choose another name");
         // The name is that of the path as it was typed, even if that is a symbolic link.
         const std::filesystem::path source = canonical_content(options.create.content);
         options.create.name = manifest::choose_name(options.create);
@@ -68,17 +77,21 @@ void run_push_command(const PushCommand& command) {
 
 /// A push finds its own peers and has its own key, so only some of the common options apply.
 void add_push_network_options(CLI::App& command, PushCommand& options) {
-    const std::set<std::string> kept{"--profile",     "--listen",     "--limit-up",   "--limit-down", "--network-threads",
-                                     "--extra-ports", "--peers-from", "--encryption", "--json",       "--quiet"};
+    const std::set<std::string> kept{
+        "--profile",     "--listen",     "--limit-up",   "--limit-down", "--network-threads",
+        "--extra-ports", "--peers-from", "--encryption", "--json",       "--quiet"};
     const std::size_t before = command.get_options().size();
     add_common_options(command, options.common);
     const std::vector<CLI::Option*> all = command.get_options();
     for (std::size_t i = before; i < all.size(); ++i)
         if (!kept.contains(all[i]->get_name())) command.remove_option(all[i]);
-    command.get_option("--listen")->description(
-        "Address and port on which this machine accepts hosts that it cannot connect to; repeatable");
-    command.get_option("--peers-from")->description(
-        "Transfer only between addresses in this network; repeatable. This chooses one of several networks");
+    command.get_option("--listen")
+        ->description(
+            "Address and port on which this machine accepts hosts that it cannot connect to; repeatable");
+    command.get_option("--peers-from")
+        ->description(
+            "Transfer only between addresses in this network; repeatable. This chooses one of several "
+            "networks");
     add_value(command, "--port", options.push.network.port, "PORT",
               "TCP port on which the hosts accept peers; by default 6881 or a free one")
         ->check(CLI::Range(1, 65535))
@@ -95,9 +108,10 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
         ->capture_default_str();
     add_value(command, "--ssh-option", launcher.ssh_options, "KEY=VALUE",
               "Pass this option to ssh, such as Port=2222 or User=deploy; repeatable");
-    add_value(command, "--launcher", options.launcher, "PROGRAM",
-              "Start shoal with PROGRAM HOST COMMAND; the default is srun for nodes of the current Slurm job, "
-              "and ssh otherwise")
+    add_value(
+        command, "--launcher", options.launcher, "PROGRAM",
+        "Start shoal with PROGRAM HOST COMMAND; the default is srun for nodes of the current Slurm job, "
+        "and ssh otherwise")
         ->check(not_empty());
     add_value(command, "--parallel", options.push.parallel, "N", "Maximum number of launches in progress")
         ->check(CLI::Range(std::size_t{1}, push::kMaxHosts))
@@ -109,8 +123,8 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
 }  // namespace
 
 void setup_push(CLI::App& app) {
-    auto [command, options] =
-        add_command(app, "push", "Copy a file or directory to many hosts over ssh or Slurm", run_push_command);
+    auto [command, options] = add_command(
+        app, "push", "Copy a file or directory to many hosts over ssh or Slurm", run_push_command);
     command.add_option("SOURCE", options.push.create.content, "The file or directory to copy")->required();
     add_value(command, "--to", options.push.directory, "DIR",
               "Directory on the hosts, in which DIR/NAME is replaced as a whole, including its extra files")
@@ -119,7 +133,8 @@ void setup_push(CLI::App& app) {
     add_value(command, "--hosts", options.hosts, "LIST",
               "Hosts, such as 'gpu[01-64],user@other' or @FILE; repeatable. The default is the nodes of the "
               "current Slurm job");
-    add_value(command, "--name", options.push.create.name, "NAME", "Name on the hosts; default: that of SOURCE")
+    add_value(command, "--name", options.push.create.name, "NAME",
+              "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
     command.add_flag("--keep-old", options.push.keep_old, "Keep the replaced content as NAME.old");

@@ -5,6 +5,7 @@ add_library(shoal_push STATIC
   dry_run.cpp
   host_list.cpp
   host_status.cpp
+  installer.cpp
   introductions.cpp
   launcher.cpp
   launcher_process.cpp
@@ -16,5 +17,5 @@ add_library(shoal_push STATIC
   push.cpp
   push_report.cpp
   source_identity.cpp)
-target_link_libraries(shoal_push PUBLIC shoal_seeding PRIVATE shoal_portable OpenSSL::Crypto shoal_warnings)
+target_link_libraries(shoal_push PUBLIC shoal_seeding PRIVATE shoal_hashing shoal_portable OpenSSL::Crypto shoal_warnings)
 target_compile_options(shoal_push PRIVATE ${SHOAL_FRONT_END})

@@ -27,9 +27,9 @@ IpAddress address_in(const sockaddr& address, int family) {
 
 /// Every host may have the same address on such an interface.
 bool is_container_bridge(std::string_view interface) {
-    constexpr std::array<std::string_view, 12> kPrefixes{"br-",      "cali", "cilium",    "cni",
-                                                         "docker",   "flannel", "kube-", "lxcbr",
-                                                         "lxdbr", "nodelocaldns", "podman", "virbr"};
+    constexpr std::array<std::string_view, 12> kPrefixes{"br-",    "cali",         "cilium", "cni",
+                                                         "docker", "flannel",      "kube-",  "lxcbr",
+                                                         "lxdbr",  "nodelocaldns", "podman", "virbr"};
     return std::ranges::any_of(kPrefixes,
                                [&](std::string_view prefix) { return interface.starts_with(prefix); });
 }
@@ -57,7 +57,8 @@ std::vector<InterfaceAddress> interface_addresses() {
     ifaddrs* list = nullptr;
     if (::getifaddrs(&list) != 0) return found;
     for (const ifaddrs* one = list; one != nullptr; one = one->ifa_next) {
-        if (one->ifa_addr == nullptr || one->ifa_netmask == nullptr || (one->ifa_flags & IFF_UP) == 0) continue;
+        if (one->ifa_addr == nullptr || one->ifa_netmask == nullptr || (one->ifa_flags & IFF_UP) == 0)
+            continue;
         const int family = one->ifa_addr->sa_family;
         if (family != AF_INET && family != AF_INET6) continue;
         const IpAddress mask = address_in(*one->ifa_netmask, family);

@@ -35,11 +35,13 @@ std::filesystem::path destination_of(const Setup& setup) {
     return (std::filesystem::absolute(directory) / setup.name).lexically_normal();
 }
 
-/// The errors of a download name the option with which `get` chooses the directory.
-std::string with_push_option(std::string message) {
+Failed failure_for_origin(const Error& error) {
+    if (error.code() == ExitCode::kInterrupted) return {ExitCode::kFailed, "shoal was stopped on the host"};
+    // The errors of a download name the option with which `get` chooses the directory.
+    std::string message = error.what();
     constexpr std::string_view kOfGet = " -o";
     if (message.ends_with(kOfGet)) message.replace(message.size() - kOfGet.size(), kOfGet.size(), " --to");
-    return message;
+    return {error.code(), std::move(message)};
 }
 
 class Agent final : public DownloadListener {
@@ -59,7 +61,8 @@ class Agent final : public DownloadListener {
                 return on_checking(checked.bytes_done, checked.bytes_total);
             }));
         replaces_ = is_there(destination_);
-        if (replaces_ && !is_noted_verified(manifest::parse_manifest(content->manifest, setup_.name), destination_)) {
+        if (replaces_ &&
+            !is_noted_verified(manifest::parse_manifest(content->manifest, setup_.name), destination_)) {
             link_.send(NeedsIndex{});
             content = link_.await<Content>();
         }
@@ -81,7 +84,8 @@ class Agent final : public DownloadListener {
         // Rationing is the normal course of a push, and does not explain why one host is slower.
         const bool limited = progress.slow && progress.slow->cause != SlowCause::kRationed;
         link_.send(Progress{Progress::Step::kDownloading, status.bytes_have, status.downloaded, status.peers,
-                            status.seeds, limited && progress.stalled.empty() ? progress.slow->why : progress.stalled});
+                            status.seeds,
+                            limited && progress.stalled.empty() ? progress.slow->why : progress.stalled});
     }
     void on_warning(const std::string& message) override { link_.send(Warning{message}); }
     void on_waiting(const std::string&) override {
@@ -117,7 +121,8 @@ class Agent final : public DownloadListener {
                 if (!download.over()) handle(event);
             }
             while (const auto request = link_.receive())
-                if (const auto* more = std::get_if<Peers>(&*request); more && !download.over()) dial(more->peers);
+                if (const auto* more = std::get_if<Peers>(&*request); more && !download.over())
+                    dial(more->peers);
             if (stop_.requested()) download.interrupt(Clock::now());
             download.tick(Clock::now());
         }
@@ -134,10 +139,12 @@ class Agent final : public DownloadListener {
         torrent_ = checked->torrent;
         constexpr std::size_t kClient = 0;
         constexpr std::size_t kServer = 2;
-        Ready ready{rank_addresses(listening_, interface_addresses(),
-                                   {ssh_address(kServer), setup_.origin_addresses, setup_.network.peers_from}),
-                    ssh_address(kClient)};
-        if (!listen_failure_.empty() && (listening_.empty() || (setup_.network.port != 0 && ready.addresses.empty())))
+        Ready ready{
+            rank_addresses(listening_, interface_addresses(),
+                           {ssh_address(kServer), setup_.origin_addresses, setup_.network.peers_from}),
+            ssh_address(kClient)};
+        if (!listen_failure_.empty() &&
+            (listening_.empty() || (setup_.network.port != 0 && ready.addresses.empty())))
             throw Error(ExitCode::kFailed, "cannot listen", listen_failure_, "choose another --port");
         if (ready.addresses.empty())
             throw Error(ExitCode::kFailed, "--peers-from", "the host has no address in these networks");
@@ -174,9 +181,7 @@ void run_agent() {
     try {
         if (auto setup = link.await<Setup>()) Agent(link, stop, std::move(*setup)).run();
     } catch (const Error& error) {
-        link.send(error.code() == ExitCode::kInterrupted
-                      ? Failed{ExitCode::kFailed, "shoal was stopped on the host"}
-                      : Failed{error.code(), with_push_option(error.what())});
+        link.send(failure_for_origin(error));
     } catch (const std::exception& failure) {
         link.send(Failed{ExitCode::kFailed, failure.what()});
     }

@@ -79,7 +79,8 @@ void AgentLink::read_requests() {
 
 void AgentLink::enqueue(Request request) {
     if (std::holds_alternative<Heartbeat>(request)) return;
-    if (const auto* setup = std::get_if<Setup>(&request)) timeout_ = std::chrono::milliseconds(setup->timeout_ms);
+    if (const auto* setup = std::get_if<Setup>(&request))
+        timeout_ = std::chrono::milliseconds(setup->timeout_ms);
     const Lock lock(mutex_);
     requests_.push_back(std::move(request));
     arrived_.signal();

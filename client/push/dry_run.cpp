@@ -23,8 +23,8 @@ void require_room(const manifest::Manifest& manifest, const std::filesystem::pat
     if (!free) return;
     const std::uint64_t needed =
         missing_space(manifest, StagingFolder(directory, manifest.info_hash()).content(manifest.name));
-    if (const auto shortage =
-            free->shortage(manifest.name, needed, 0, "free some space, or choose another directory with --to"))
+    if (const auto shortage = free->shortage(manifest.name, needed, 0,
+                                             "free some space, or choose another directory with --to"))
         throw Error(*shortage);
 }
 
@@ -36,12 +36,14 @@ Done predict_outcome(const std::string& manifest_bytes, const std::filesystem::p
     Done done{Outcome::kCreated, destination.string(), 0, {}};
     if (is_there(destination)) {
         const auto extra = manifest::extra_paths(manifest, destination);
-        done.difference = is_noted_verified(manifest, destination)
-                              ? tree_difference(manifest, destination, manifest::Match::kTree)
-                              : difference(manifest_bytes, manifest, destination, manifest::Match::kTree, progress);
+        done.difference =
+            is_noted_verified(manifest, destination)
+                ? tree_difference(manifest, destination, manifest::Match::kTree)
+                : difference(manifest_bytes, manifest, destination, manifest::Match::kTree, progress);
         if (!extra.empty())
-            done.difference += fmt::format("{}{} would be deleted, first {}", done.difference.empty() ? "" : "; ",
-                                           count_of(extra.size(), "extra path"), extra.front());
+            done.difference +=
+                fmt::format("{}{} would be deleted, first {}", done.difference.empty() ? "" : "; ",
+                            count_of(extra.size(), "extra path"), extra.front());
         done.outcome = done.difference.empty() ? Outcome::kUnchanged : Outcome::kReplaced;
         if (done.outcome == Outcome::kUnchanged) return done;
         require_no_mount(destination, true);

@@ -49,7 +49,7 @@ std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::tim
                   fmt::format("made no progress for {}: {}{}", format_duration(limit), activity(now),
                               cut_off ? ": check that the firewalls allow TCP between the machines, on port "
                                         "6881 or that of --port"
-                                      : "")};
+                                      : ": raise --timeout if the host is only slow")};
 }
 
 std::string HostStatus::activity(Clock::time_point now) const {

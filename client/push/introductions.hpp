@@ -32,8 +32,8 @@ class Introductions {
     /// @param addresses  of the host, best first; at least one
     /// @param origin     the origin's addresses, best first for this host
     /// @param complete   it only serves
-    std::vector<Endpoint> join(std::size_t host, std::vector<Endpoint> addresses, std::vector<Endpoint> origin,
-                               bool complete, Clock::time_point now);
+    std::vector<Endpoint> join(std::size_t host, std::vector<Endpoint> addresses,
+                               std::vector<Endpoint> origin, bool complete, Clock::time_point now);
     /// The host has the content, and still serves it.
     void finished(std::size_t host);
     void left(std::size_t host);
@@ -41,7 +41,8 @@ class Introductions {
     /// Returns more hosts for the origin, if it has too few neighbours that need the content.
     std::vector<Endpoint> next_for_origin();
     /// Returns more peers if a downloading host has too few or receives nothing, at growing intervals.
-    Help help(std::size_t host, const Progress& progress, Clock::time_point progressed, Clock::time_point now);
+    Help help(std::size_t host, const Progress& progress, Clock::time_point progressed,
+              Clock::time_point now);
 
   private:
     struct Member {

@@ -16,7 +16,8 @@ std::string shell_word(std::string_view text) {
     constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyz0123456789/._-";
     if (lower_case(text).find_first_not_of(kPlain) == std::string::npos) return std::string(text);
     std::string word = "'";
-    for (const char c : text) word += c == '\'' || c == '\\' || c == '!' ? fmt::format("'\\{}'", c) : std::string{c};
+    for (const char c : text)
+        word += c == '\'' || c == '\\' || c == '!' ? fmt::format("'\\{}'", c) : std::string{c};
     return word + "'";
 }
 
@@ -27,10 +28,10 @@ std::string install_script() {
     const auto say = [](const Reply& reply) { return "echo " + shell_word(trimmed(encode_reply(reply))); };
     return fmt::format(
         R"("$1" push-agent {0} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {0}; )"
-        R"({1}; read -r id size || exit 1; )"
+        R"({1}; read -r id || exit 1; )"
         R"(cache="${{XDG_CACHE_HOME:-$HOME/.cache}}/shoal"; )"
         R"([ -x "$cache/$id/bin/shoal" ] || {{ )"
-        R"({2}; )"
+        R"({2}; read -r size || exit 1; )"
         R"(mkdir -p "$cache" && new=$(mktemp -d "$cache/.new.XXXXXX") || exit 1; )"
         R"(head -c "$size" | tar -xzmf - -C "$new" --no-same-owner && "$new/bin/shoal" --version >/dev/null )"
         R"(|| {{ rm -rf "$new"; exit 1; }}; )"
@@ -52,16 +53,26 @@ std::vector<std::string> Launcher::command_for(const std::string& host) const {
     const std::string remote = remote_command(*this);
     // A step for each node: in a common step, one node that hangs would block the input of all others.
     if (program == "srun")
-        return {program,      "--nodes=1",       "--ntasks=1",
-                "--ntasks-per-node=1", "--nodelist=" + host, "--overlap",
-                "--whole",    "--cpu-bind=none", "--mpi=none",
-                "--quiet",    "--job-name=shoal-push", "/bin/sh",
-                "-c",         remote};
+        return {program,
+                "--nodes=1",
+                "--ntasks=1",
+                "--ntasks-per-node=1",
+                "--nodelist=" + host,
+                "--overlap",
+                "--whole",
+                "--cpu-bind=none",
+                "--mpi=none",
+                "--quiet",
+                "--job-name=shoal-push",
+                "/bin/sh",
+                "-c",
+                remote};
     if (program != "ssh") return {program, host, remote};
     std::vector<std::string> options = ssh_options;  // ssh uses the first value of each option
     const auto seconds = std::max<std::int64_t>(1, connect_timeout / std::chrono::seconds(1));
-    options.insert(options.end(), {"BatchMode=yes", fmt::format("ConnectTimeout={}", seconds),
-                                   "ServerAliveInterval=30", "ClearAllForwardings=yes", "RemoteCommand=none"});
+    options.insert(options.end(),
+                   {"BatchMode=yes", fmt::format("ConnectTimeout={}", seconds), "ServerAliveInterval=30",
+                    "ClearAllForwardings=yes", "RemoteCommand=none"});
     std::vector<std::string> command{program, "-T", "-x"};
     for (const std::string& option : options) command.insert(command.end(), {"-o", option});
     command.insert(command.end(), {"--", host, remote});
@@ -82,6 +93,8 @@ Failed Launcher::explain_exit(int exit_code, bool started, const std::string& er
                             why)};
     if (program == "ssh" && (mentions("Permission denied (") || mentions("Host key verification failed")))
         return {ExitCode::kNoPeer, why + ": ssh must be able to log in without asking a question"};
+    if (program == "ssh" && mentions("exchange_identification"))
+        return {ExitCode::kNoPeer, why + ": if a jump host limits new connections, lower --parallel"};
     return {exit_code == kSshFailed ? ExitCode::kNoPeer : ExitCode::kFailed, why};
 }
 

@@ -55,7 +55,8 @@ int spawn_in_new_session(std::vector<std::string>& command, const std::array<int
     std::vector<char*> arguments;
     for (std::string& word : command) arguments.push_back(word.data());
     arguments.push_back(nullptr);
-    const int error = ::posix_spawnp(&pid, arguments.front(), &actions, &attributes, arguments.data(), environ);
+    const int error =
+        ::posix_spawnp(&pid, arguments.front(), &actions, &attributes, arguments.data(), environ);
     ::posix_spawn_file_actions_destroy(&actions);
     ::posix_spawnattr_destroy(&attributes);
     return error;
@@ -137,7 +138,8 @@ std::vector<std::string> LauncherProcess::exchange() {
     errors_.erase(0, errors_.size() - std::min(errors_.size(), kKeptErrorBytes));
     const std::string output = read_available(output_);
     if (exit_code_)
-        for (FileDescriptor* descriptor : {&input_, &output_, &error_output_, &exit_event_}) descriptor->close();
+        for (FileDescriptor* descriptor : {&input_, &output_, &error_output_, &exit_event_})
+            descriptor->close();
     return lines_.add(output);
 }
 
@@ -178,7 +180,9 @@ std::string LauncherProcess::last_errors() const {
             last.push_back(trimmed(line));
         if (last.size() > kLines) last.pop_front();
     }
-    return fmt::format("{}", fmt::join(last, "; "));
+    std::string text = fmt::format("{}", fmt::join(last, "; "));
+    if (text.ends_with('.')) text.pop_back();  // advice may follow
+    return text;
 }
 
 }  // namespace shoal::client::push

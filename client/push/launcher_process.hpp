@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "client/push/poller.hpp"
@@ -17,6 +18,10 @@ namespace shoal::client::push {
 
 /// Bytes to send. All hosts share one copy of a manifest or an archive.
 using SharedBytes = std::shared_ptr<const std::string>;
+
+inline SharedBytes shared_bytes(std::string bytes) {
+    return std::make_shared<const std::string>(std::move(bytes));
+}
 
 /// The ssh, srun or other launcher of one host. It runs in a session of its own, so that Ctrl-C reaches only
 /// push, which then ends the agents in order. No function blocks.

@@ -22,7 +22,8 @@ void LiveLines::draw(const std::vector<std::string>& lines) {
     const std::size_t known = terminal_columns(STDERR_FILENO);
     std::string text = drawn_ == 0 ? "\r" : fmt::format("\r\x1b[{}A", drawn_);
     // One column stays free, because a full line makes some terminals wrap.
-    for (const std::string& line : lines) text += fit(line, (known == 0 ? kUsualColumns : known) - 1) + "\x1b[K\n";
+    for (const std::string& line : lines)
+        text += fit(line, (known == 0 ? kUsualColumns : known) - 1) + "\x1b[K\n";
     write_to_stderr(text + "\x1b[J");
     drawn_ = lines.size();
 }

@@ -30,10 +30,18 @@ std::uint64_t piece_size_for(std::uint64_t bytes) {
 
 Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
     : options_(options), job_(job), wake_(wake) {
-    Setup setup{options.directory, options.create.name, random_key(), identify_source(options.create.content),
-                options.network, {}, options.timeout.count(), options.dry_run, options.keep_old, options.sync};
+    Setup setup{options.directory,
+                options.create.name,
+                random_key(),
+                identify_source(options.create.content),
+                options.network,
+                {},
+                options.timeout.count(),
+                options.dry_run,
+                options.keep_old,
+                options.sync};
     for (const InterfaceAddress& own : interfaces_) setup.origin_addresses.push_back(own.address);
-    setup_ = std::make_shared<const std::string>(encode_request(setup));
+    setup_ = shared_bytes(encode_request(setup));
     profile_ = closed_profile(options.network, setup.key);
     profile_.origin = true;
     // This machine may be one of the hosts, which needs the port of --port.
@@ -60,7 +68,7 @@ Origin::Hashed Origin::hash(bool with_index) {
                           bytes_hashed_ = progress.bytes_done;
                           return !cancelled_;
                       }).bytes;
-    hashed.message = std::make_shared<const std::string>(encode_request(Content{hashed.manifest}));
+    hashed.message = shared_bytes(encode_request(Content{hashed.manifest}));
     return hashed;
 }
 

@@ -33,7 +33,8 @@ class Origin {
     [[nodiscard]] const SharedBytes& setup() const { return setup_; }
     /// The Content message; null until the source is hashed and served.
     [[nodiscard]] const SharedBytes& content() const { return content_; }
-    /// The same with a chunk index. That needs further passes over the source, so only the first call starts it.
+    /// The same with a chunk index. That needs further passes over the source, so only the first call starts
+    /// it.
     const SharedBytes& indexed_content();
     [[nodiscard]] std::uint64_t bytes_hashed() const { return bytes_hashed_; }
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }

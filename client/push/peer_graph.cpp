@@ -7,7 +7,8 @@ namespace shoal::client::push {
 
 std::vector<std::size_t> PeerGraph::link(std::size_t host, std::size_t count) {
     std::set<std::size_t>& own = neighbours_[host];
-    // Choosing the hosts with the fewest neighbours would link each to the latest ones, and form a long chain.
+    // Choosing the hosts with the fewest neighbours would link each to the latest ones, and form a long
+    // chain.
     std::vector<std::size_t> candidates;
     for (const auto& [other, theirs] : neighbours_)
         if (other != host && theirs.size() < kMaxNeighbours && !own.contains(other))

@@ -34,7 +34,8 @@ std::vector<std::size_t> Poller::ready() {
     std::array<epoll_event, 256> events{};
     const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), 0);
     std::vector<std::size_t> owners;
-    for (int i = 0; i < count; ++i) owners.push_back(std::size_t{events[static_cast<std::size_t>(i)].data.u64});
+    for (int i = 0; i < count; ++i)
+        owners.push_back(std::size_t{events[static_cast<std::size_t>(i)].data.u64});
     return owners;
 }
 

@@ -69,9 +69,10 @@ using Request = std::variant<Heartbeat, Setup, Content, Peers>;
 
 // From a host to the origin.
 
-/// From the installation script: there is no usable shoal. It then reads the line "ID SIZE".
+/// From the installation script: there is no usable shoal. It then reads a line with the program's id.
 struct NeedsProgram {};
-/// From the same script: that version is not in the cache. It then reads SIZE bytes.
+/// From the same script: that version is not in the cache. It then reads a line with a size, and
+/// an archive of that size.
 struct NeedsArchive {};
 /// The agent's first message.
 struct Hello {};

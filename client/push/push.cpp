@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
-#include "client/portable/portable_archive.hpp"
 #include "client/push/host_list.hpp"
+#include "client/push/installer.hpp"
 #include "client/push/introductions.hpp"
 #include "client/push/origin.hpp"
 #include "common/posix/open_files.hpp"
@@ -24,18 +24,15 @@ constexpr std::chrono::milliseconds kTick{200};
 constexpr std::chrono::seconds kStopGrace{10};
 constexpr std::size_t kNoHost = std::numeric_limits<std::size_t>::max();
 
-SharedBytes shared_bytes(std::string bytes) {
-    return std::make_shared<const std::string>(std::move(bytes));
-}
-
 void require_open_files(std::size_t hosts) {
     constexpr std::size_t kOwn = 256;  // for peers and the source
     const std::size_t needed = kOwn + hosts * LauncherProcess::kDescriptors;
     allow_many_open_files(std::max(kManyOpenFiles, needed));
     if (open_files_allowed() < needed)
-        throw Error(ExitCode::kFailed, count_of(hosts, "host"),
-                    fmt::format("{} open files are needed, but the limit is {}", needed, open_files_allowed()),
-                    "raise the hard limit (ulimit -Hn), or push to fewer hosts at a time");
+        throw Error(
+            ExitCode::kFailed, count_of(hosts, "host"),
+            fmt::format("{} open files are needed, but the limit is {}", needed, open_files_allowed()),
+            "raise the hard limit (ulimit -Hn), or push to fewer hosts at a time");
 }
 
 /// The event loop of the origin. A host is its index in `hosts_` and `processes_`.
@@ -66,7 +63,7 @@ class Push {
 
   private:
     /// Something that a host has asked for, and that may still be in preparation.
-    enum class Awaited { kContent, kIndexedContent, kArchiveId };
+    enum class Awaited { kContent, kIndexedContent, kProgramId, kArchive };
 
     /// A host that holds the source itself is done before the source is hashed.
     [[nodiscard]] bool needs_source_facts() const {
@@ -75,15 +72,13 @@ class Push {
 
     void step() {
         launch_more();
-        for (const std::string& warning : origin_.step(kTick, poller_.file_descriptor())) report_.warning(warning);
+        for (const std::string& warning : origin_.step(kTick, poller_.file_descriptor()))
+            report_.warning(warning);
         if (job_.stop.requested())
-            throw Error(ExitCode::kInterrupted, job_.facts.name, "interrupted", "run the same command again to resume");
+            throw Error(ExitCode::kInterrupted, job_.facts.name, "interrupted",
+                        "run the same command again to resume");
         for (const std::size_t host : poller_.ready())
             if (host != kNoHost) exchange(host);
-        if (auto archive = packing_.take()) {
-            archive_id_ = shared_bytes(fmt::format("{} {}\n", archive->id, archive->bytes.size()));
-            archive_ = shared_bytes(std::move(archive->bytes));
-        }
         std::erase_if(waiting_, [this](const auto& entry) { return try_to_send(entry.first, entry.second); });
         origin_.dial(introductions_.next_for_origin());
         if (Clock::now() >= next_tick_) tick(Clock::now());
@@ -105,27 +100,33 @@ class Push {
     }
 
     bool try_to_send(std::size_t host, Awaited what) {
-        if (hosts_[host].finished()) return true;
-        const SharedBytes& bytes = what == Awaited::kContent     ? origin_.content()
-                                   : what == Awaited::kArchiveId ? archive_id_
-                                                                 : origin_.indexed_content();
+        HostStatus& status = hosts_[host];
+        if (status.finished()) return true;
+        const SharedBytes& bytes = what == Awaited::kContent          ? origin_.content()
+                                   : what == Awaited::kIndexedContent ? origin_.indexed_content()
+                                   : what == Awaited::kProgramId      ? installer_.program_id()
+                                                                      : installer_.archive();
+        // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
+        if (status.launching()) status.heard = Clock::now();
         if (!bytes) return false;
         processes_[host]->send(bytes);
-        hosts_[host].enter(what == Awaited::kArchiveId ? HostState::kInstalling : HostState::kChecking, Clock::now());
+        if (!status.launching()) status.enter(HostState::kChecking, Clock::now());
         return true;
     }
 
     void tick(Clock::time_point now) {
         next_tick_ = now + kTick;
         const bool beat = now >= next_heartbeat_;
-        if (beat) next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, std::chrono::seconds(5));
+        if (beat)
+            next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, std::chrono::seconds(5));
         for (std::size_t host = 0; host < launched_; ++host) {
             if (!processes_[host]) continue;
             LauncherProcess& process = *processes_[host];
             HostStatus& status = hosts_[host];
             // The installation script would take a heartbeat for a part of the archive.
             if (beat && status.state >= HostState::kConnected) process.send(heartbeat_);
-            if (status.state == HostState::kInstalling) status.heard = std::max(status.heard, process.last_write());
+            if (status.state == HostState::kInstalling)
+                status.heard = std::max(status.heard, process.last_write());
             if (!process.exit_wakes_poller() || timed_out(status, now)) exchange(host);
             if (const auto failure = timed_out(status, now)) fail_by_timeout(host, *failure, now);
             process.enforce_deadline(now);
@@ -156,7 +157,8 @@ class Push {
         HostStatus& status = hosts_[host];
         introductions_.left(host);
         if (processes_[host]) processes_[host]->end(Clock::now() + grace);
-        if (status.state == HostState::kDone) report_.warning(status.name + " stopped serving: " + failure.message);
+        if (status.state == HostState::kDone)
+            report_.warning(status.name + " stopped serving: " + failure.message);
         if (status.finished()) return;
         status.failure = std::move(failure);
         status.state = HostState::kFailed;
@@ -180,7 +182,9 @@ class Push {
         if (!process.exit_code()) return;
         introductions_.left(host);
         if (!status.finished())
-            fail(host, options_.launcher.explain_exit(*process.exit_code(), !status.launching(), process.last_errors()),
+            fail(host,
+                 options_.launcher.explain_exit(*process.exit_code(), !status.launching(),
+                                                process.last_errors()),
                  {});
     }
 
@@ -188,12 +192,14 @@ class Push {
 
     void handle(std::size_t host, const NeedsProgram&) {
         hosts_[host].enter(HostState::kInstalling, Clock::now());
-        packing_.start(portable_archive, wake_);
-        waiting_.emplace_back(host, Awaited::kArchiveId);
+        waiting_.emplace_back(host, Awaited::kProgramId);
     }
 
     void handle(std::size_t host, const NeedsArchive&) {
-        if (!options_.dry_run && archive_) return processes_[host]->send(archive_);
+        if (!options_.dry_run) {
+            waiting_.emplace_back(host, Awaited::kArchive);
+            return;
+        }
         handle(host, Done{Outcome::kNotInstalled, {}, 0, {}});
         processes_[host]->end(Clock::now() + kStopGrace);
     }
@@ -216,7 +222,8 @@ class Push {
         const auto now = Clock::now();
         if (!status.finished()) status.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
         introductions_.left(host);  // in case it has started over
-        introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready), status.finished(), now));
+        introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready),
+                                            status.finished(), now));
         report_.host_ready(status, ready.addresses.front(), now);
     }
 
@@ -266,7 +273,11 @@ class Push {
             const std::vector<std::size_t> ready = poller_.ready();
             std::erase_if(running, [&](std::size_t host) {
                 LauncherProcess& process = *processes_[host];
-                if (!process.exit_wakes_poller() || std::ranges::count(ready, host) > 0) process.exchange();
+                const bool has_work = !process.exit_wakes_poller() || std::ranges::count(ready, host) > 0;
+                if (has_work && hosts_[host].finished())
+                    exchange(host);  // it may warn that it cannot delete the old version
+                else if (has_work)
+                    process.exchange();
                 process.enforce_deadline(Clock::now());
                 return process.exit_code().has_value();
             });
@@ -302,9 +313,7 @@ class Push {
     std::size_t launched_ = 0;
     std::vector<std::pair<std::size_t, Awaited>> waiting_;
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
-    BackgroundTask<PortableArchive> packing_;
-    SharedBytes archive_id_;
-    SharedBytes archive_;
+    Installer installer_{wake_};
     Clock::time_point any_progressed_{};
     Clock::time_point next_tick_{};
     Clock::time_point next_heartbeat_{};

@@ -86,8 +86,9 @@ Totals add_up(const std::vector<HostStatus>& hosts, std::uint64_t content_bytes)
         totals.bytes_done += host.finished() ? content_bytes : std::min(content_bytes, bytes_present(host));
         if (!host.finished() && host.state != HostState::kQueued) totals.slowest.push_back(&host);
     }
-    std::ranges::stable_sort(totals.slowest, {},
-                             [](const HostStatus* host) { return std::pair(host->state, bytes_present(*host)); });
+    std::ranges::stable_sort(totals.slowest, {}, [](const HostStatus* host) {
+        return std::pair(host->state, bytes_present(*host));
+    });
     totals.slowest.resize(std::min(totals.slowest.size(), kSlowestShown));
     return totals;
 }
@@ -117,13 +118,21 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
     if (style_.json) {
         EventFields slowest = EventFields::array();
         for (const HostStatus* host : totals.slowest)
-            slowest.push_back({{"host", host->name}, {"state", name_of(host->state)},
-                               {"bytes_done", bytes_present(*host)}, {"reason", host->activity(now)}});
-        return print_event("progress", content_,
-                           {{"percent", 100 * fraction}, {"hosts", hosts.size()}, {"done", totals.done},
-                            {"failed", totals.failed}, {"downloaded", totals.downloaded}, {"rate", rate_.rate()},
-                            {"eta", left ? EventFields(static_cast<double>(left->count()) / 1000) : EventFields()},
-                            {"elapsed", seconds_at(now)}, {"slowest", slowest}});
+            slowest.push_back({{"host", host->name},
+                               {"state", name_of(host->state)},
+                               {"bytes_done", bytes_present(*host)},
+                               {"reason", host->activity(now)}});
+        return print_event(
+            "progress", content_,
+            {{"percent", 100 * fraction},
+             {"hosts", hosts.size()},
+             {"done", totals.done},
+             {"failed", totals.failed},
+             {"downloaded", totals.downloaded},
+             {"rate", rate_.rate()},
+             {"eta", left ? EventFields(static_cast<double>(left->count()) / 1000) : EventFields()},
+             {"elapsed", seconds_at(now)},
+             {"slowest", slowest}});
     }
     const bool hashing = hashed && totals.downloaded == 0;
     const double shown = hashing ? *hashed : fraction;
@@ -132,12 +141,13 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
         headline += "hashing  ";
     else if (left)
         headline += fmt::format("{}  {} left  ", format_rate(rate_.rate()), format_duration(*left));
-    headline += fmt::format("{} of {} {}", hashing ? totals.connected : totals.done, count_of(hosts.size(), "host"),
-                            hashing ? "connected" : "done");
+    headline += fmt::format("{} of {} {}", hashing ? totals.connected : totals.done,
+                            count_of(hosts.size(), "host"), hashing ? "connected" : "done");
     if (totals.failed > 0) headline += fmt::format(", {} failed", totals.failed);
     if (!lines_.enabled()) {
         if (!totals.slowest.empty())
-            headline += fmt::format("; slowest: {}, {}", totals.slowest[0]->name, totals.slowest[0]->activity(now));
+            headline +=
+                fmt::format("; slowest: {}, {}", totals.slowest[0]->name, totals.slowest[0]->activity(now));
         return write_to_stderr(printable(content_.name + ": " + headline) + "\n");
     }
     std::vector<std::string> lines{progress_bar(shown, 16) + " " + headline};
@@ -145,7 +155,8 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
     for (const HostStatus* host : totals.slowest) width = std::max(width, host->name.size());
     for (const HostStatus* host : totals.slowest)
         lines.push_back(fmt::format("  {:{}}  {:3.0f}%  {}", host->name, width,
-                                    100 * fraction_of(bytes_present(*host), content_.bytes), host->activity(now)));
+                                    100 * fraction_of(bytes_present(*host), content_.bytes),
+                                    host->activity(now)));
     lines_.draw(lines);
 }
 
@@ -166,8 +177,9 @@ void PushReport::host_finished(const HostStatus& host, Clock::time_point now) {
     if (failed)
         fields.update(EventFields{{"code", host.failure.code}, {"message", host.failure.message}});
     else
-        fields.update(EventFields{{"outcome", words_for(host.done.outcome).json}, {"path", host.done.path},
-                       {"downloaded", host.done.downloaded}});
+        fields.update(EventFields{{"outcome", words_for(host.done.outcome).json},
+                                  {"path", host.done.path},
+                                  {"downloaded", host.done.downloaded}});
     if (!host.done.difference.empty()) fields["difference"] = host.done.difference;
     print_event(failed ? "host_failed" : "host_done", content_, fields);
 }
@@ -183,9 +195,13 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point
     const Totals totals = add_up(hosts, content_.bytes);
     if (style_.json)
         return print_event("done", content_,
-                           {{"bytes", content_.bytes}, {"hosts", hosts.size()}, {"done", totals.done},
-                            {"failed", totals.failed}, {"downloaded", totals.downloaded},
-                            {"elapsed", seconds_at(now)}, {"dry_run", style_.dry_run}});
+                           {{"bytes", content_.bytes},
+                            {"hosts", hosts.size()},
+                            {"done", totals.done},
+                            {"failed", totals.failed},
+                            {"downloaded", totals.downloaded},
+                            {"elapsed", seconds_at(now)},
+                            {"dry_run", style_.dry_run}});
     if (style_.quiet || totals.done == 0) return;
     std::map<std::string, std::vector<std::string>> by_result;
     for (const HostStatus& host : hosts) {
@@ -196,14 +212,16 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point
         if (!host.done.difference.empty()) result += " (" + host.done.difference + ")";
         by_result[result].push_back(host.name);
     }
-    for (const auto& [result, names] : by_result) print_line(printable(compress_hosts(names) + ": " + result));
+    for (const auto& [result, names] : by_result)
+        print_line(printable(compress_hosts(names) + ": " + result));
     const std::string size = fmt::format("{}: {}", printable(content_.name), format_size(content_.bytes));
     if (style_.dry_run) return print_line(size + "; this was a dry run, and nothing was changed");
     const std::string all = count_of(hosts.size(), "host");
-    print_line(fmt::format("{} verified on {} in {}, {} transferred", size,
-                           totals.failed == 0 ? all : fmt::format("{} of {}", totals.done, all),
-                           format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(now - started_)),
-                           format_size(totals.downloaded)));
+    print_line(
+        fmt::format("{} verified on {} in {}, {} transferred", size,
+                    totals.failed == 0 ? all : fmt::format("{} of {}", totals.done, all),
+                    format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(now - started_)),
+                    format_size(totals.downloaded)));
 }
 
 }  // namespace shoal::client::push

@@ -19,9 +19,9 @@ namespace {
 
 std::optional<FileIdentity> identify(const std::filesystem::path& path) {
     constexpr std::uint32_t kZfsMagic = 0x2fc12fc1;
-    constexpr std::array<std::uint32_t, 7> kLocal{EXT4_SUPER_MAGIC,      XFS_SUPER_MAGIC,  BTRFS_SUPER_MAGIC,
-                                                  OVERLAYFS_SUPER_MAGIC, F2FS_SUPER_MAGIC, TMPFS_MAGIC,
-                                                  kZfsMagic};
+    constexpr std::array<std::uint32_t, 7> kLocal{
+        EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, OVERLAYFS_SUPER_MAGIC,
+        F2FS_SUPER_MAGIC, TMPFS_MAGIC,     kZfsMagic};
     struct stat file {};
     struct statfs system {};
     if (::stat(path.c_str(), &file) != 0 || ::statfs(path.c_str(), &system) != 0) return std::nullopt;
