@@ -1,0 +1,49 @@
+#include "client/push/host_status.hpp"
+
+#include <gmock/gmock.h>
+
+namespace shoal::client::push {
+namespace {
+
+Clock::time_point at_second(int second) {
+    return Clock::time_point() + std::chrono::seconds(second);
+}
+
+/// The message of its failure, or an empty string.
+std::string failure_at(const HostStatus& host, int second, int any_progressed = 0) {
+    const auto failure = host.timed_out({std::chrono::seconds(30), std::chrono::seconds(60)},
+                                        at_second(any_progressed), at_second(second));
+    return failure ? failure->message : "";
+}
+
+TEST(HostStatus, HasNoTimeoutWhileItWaitsForTheOrigin) {
+    HostStatus host{"a"};
+    EXPECT_EQ(failure_at(host, 1000), "");
+    host.enter(HostState::kConnecting, at_second(0));
+    EXPECT_EQ(failure_at(host, 29), "");
+    EXPECT_THAT(failure_at(host, 30), testing::StartsWith("did not start within"));
+    host.enter(HostState::kConnected, at_second(0));
+    EXPECT_THAT(failure_at(host, 60), testing::StartsWith("has not responded"));
+    host.heard = at_second(1000);
+    EXPECT_EQ(failure_at(host, 1000), "");
+}
+
+TEST(HostStatus, BytesThatFallAndRiseAgainAreNoProgress) {
+    HostStatus host{"a"};
+    host.update({Progress::Step::kDownloading, 10, 10, 1, 1, {}}, at_second(0));
+    host.update({Progress::Step::kDownloading, 5, 10, 1, 1, {}}, at_second(20));
+    host.update({Progress::Step::kDownloading, 10, 15, 1, 1, "why"}, at_second(40));
+    host.heard = at_second(60);
+    EXPECT_THAT(failure_at(host, 60), testing::MatchesRegex("made no progress for .*: why: .*--timeout.*"));
+}
+
+TEST(HostStatus, WaitsForASharedDirectoryWhileAnotherHostMakesProgress) {
+    HostStatus host{"a"};
+    host.update({Progress::Step::kWaiting, 0, 0, 0, 0, {}}, at_second(0));
+    host.heard = at_second(500);
+    EXPECT_EQ(failure_at(host, 500, 499), "");
+    EXPECT_THAT(failure_at(host, 500, 400), testing::HasSubstr("waiting for another download"));
+}
+
+}  // namespace
+}  // namespace shoal::client::push

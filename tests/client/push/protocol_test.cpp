@@ -1,0 +1,41 @@
+#include "client/push/protocol.hpp"
+
+#include <gmock/gmock.h>
+
+namespace shoal::client::push {
+namespace {
+
+TEST(PushProtocol, CarriesAnyBytesInOneLine) {
+    push::Setup setup;
+    setup.directory = "/a\n\xff b";
+    setup.key = std::string("\0\1", 2);
+    setup.source.root.inode = UINT64_MAX;
+    setup.network.peers_from = {*IpNetwork::parse("10.0.0.0/8")};
+    const std::string line = encode_request(setup);
+    EXPECT_EQ(line.find('\n'), line.size() - 1);
+    const auto decoded = std::get<push::Setup>(decode_request(line).value());
+    EXPECT_EQ(decoded.directory, setup.directory);
+    EXPECT_EQ(decoded.key, setup.key);
+    EXPECT_EQ(decoded.source.root.inode, UINT64_MAX);
+    EXPECT_EQ(decoded.network.peers_from, setup.network.peers_from);
+}
+
+TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
+    EXPECT_FALSE(decode_reply("Welcome, admin@shoal user"));
+    EXPECT_FALSE(decode_reply(R"(@shoal {"type":"new"})"));
+    EXPECT_TRUE(std::holds_alternative<Hello>(decode_reply(R"(0: @shoal {"type":"hello","new":1})").value()));
+    for (const char* line : {R"(@shoal {"type":)", R"(@shoal {"type":"failed"})",
+                             R"(@shoal {"type":"ready","addresses":["x"],"ssh_client":[]})"})
+        EXPECT_THROW(decode_reply(line), Error) << line;
+}
+
+TEST(PushProtocol, SplitsLinesAcrossReads) {
+    LineBuffer lines(4);
+    EXPECT_THAT(lines.add("a\nb"), testing::ElementsAre("a"));
+    EXPECT_THAT(lines.add("c\n\ntoo long"), testing::ElementsAre("bc", ""));
+    lines.add("x");
+    EXPECT_THAT(lines.add("\n"), testing::ElementsAre("x"));
+}
+
+}  // namespace
+}  // namespace shoal::client::push
