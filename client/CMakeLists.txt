@@ -16,6 +16,7 @@ add_subdirectory(seeding)
 add_subdirectory(publish)
 add_subdirectory(init)
 add_subdirectory(portable)
+add_subdirectory(push)
 
 add_executable(shoal
   app.cpp
@@ -36,13 +37,14 @@ add_executable(shoal
   commands/options.cpp
   commands/portable.cpp
   commands/publish.cpp
+  commands/push.cpp
   commands/seed.cpp
   commands/share.cpp
   commands/wait.cpp
   main.cpp
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal
-  PRIVATE shoal_doctor shoal_init shoal_portable shoal_publish shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
+  PRIVATE shoal_doctor shoal_init shoal_portable shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
 target_compile_options(shoal PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <initializer_list>
+#include <string_view>
 
 #include "client/commands/commands.hpp"
 #include "common/cli/run_cli.hpp"
@@ -31,7 +32,7 @@ void add_group(CLI::App& app, const char* heading, std::initializer_list<void (*
 
 void setup_program(CLI::App& app) {
     app.require_subcommand(1);
-    add_group(app, "Transfer files", {setup_get, setup_share, setup_seed});
+    add_group(app, "Transfer files", {setup_push, setup_get, setup_share, setup_seed});
     add_group(app, "Run and control daemons",
               {setup_daemon, setup_add, setup_wait, setup_list, setup_status, setup_top, setup_pause,
                setup_resume, setup_remove, setup_verify, setup_limit, setup_fleet});
@@ -49,6 +50,9 @@ void setup_program(CLI::App& app) {
 
 int run_app(int argc, char** argv) {
     keep_memory_small();
+    // Only `push` runs this command, so it stays out of the help, the manual and the completions.
+    if (argc > 1 && std::string_view(argv[1]) == "push-agent")
+        return run_cli(argc, argv, "shoal", "", setup_push_agent);
     return run_cli(argc, argv, "shoal",
                    "Put a large file on a thousand machines in about the time of one copy", setup_program);
 }

@@ -22,6 +22,8 @@ void setup_list(CLI::App& app);
 void setup_pause(CLI::App& app);
 void setup_portable(CLI::App& app);
 void setup_publish(CLI::App& app);
+void setup_push(CLI::App& app);
+void setup_push_agent(CLI::App& app);
 void setup_remove(CLI::App& app);
 void setup_resume(CLI::App& app);
 void setup_rollback(CLI::App& app);

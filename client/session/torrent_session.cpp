@@ -181,6 +181,7 @@ class TorrentSession final : public Swarm {
 
     void dial(TorrentId torrent, const std::vector<Endpoint>& peers) override {
         for (const Endpoint& peer : peers) at(torrent).connect_peer(to_libtorrent(peer));
+        if (at(torrent).trackers().empty()) dial_now(at(torrent));  // with trackers it would announce again
     }
 
     void flush(TorrentId torrent) override { at(torrent).flush_cache(); }

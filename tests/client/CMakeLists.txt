@@ -161,3 +161,11 @@ shoal_unit_test(disk_tests
     session/disk/parts_test.cpp
     session/disk/segment_cache_test.cpp
     session/disk/shared_content_test.cpp)
+shoal_unit_test(push_tests
+  LIBRARIES shoal_push
+  SOURCES
+    push/addresses_test.cpp
+    push/host_list_test.cpp
+    push/host_status_test.cpp
+    push/introductions_test.cpp
+    push/protocol_test.cpp)

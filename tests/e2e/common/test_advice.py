@@ -38,9 +38,12 @@ NEVER_PRINTED = [
     ("shared_libraries", "--glibc-hwcaps-mask --list", ".*", "they are arguments of the dynamic loader"),
     ("packages_of", "--search", ".*", "it is an argument of dpkg-query"),
     ("library_licenses", "--show --showformat", ".*", "they are arguments of dpkg-query"),
-    ("apply_tree_options", "--each", "shoal publish", "it always selects from one tree"),
     ("create_root", "--root --publisher --tracker --head --root-expires --expires --former-root", "shoal publish", "it passes valid defaults"),
     ("refuse", "--token-file --admin-token-file", "shoal (follow|unfollow|wait)", "they replace this advice with one about the fleet file"),
+    ("apply_tree_options", "--each", "shoal (publish|push)", "they always select from one tree"),
+    ("command_for", "--nodes --ntasks --ntasks-per-node --nodelist --overlap --whole --cpu-bind --mpi --job-name", "shoal push",
+     "they are arguments of srun"),
+    ("install_script", "--no-same-owner --version", "shoal push", "they are part of a shell script"),
     ("bad_piece_size", "--piece-size", "shoal publish", "it does not set a piece size"),
 ]
 

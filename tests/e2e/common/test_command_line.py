@@ -49,7 +49,7 @@ class Help(unittest.TestCase):
     def test_lists_each_command_on_its_own_line_under_a_heading(self):
         shown = shoal("shoal", "--help").stdout
         self.assertEqual(re.findall(r"^  ([a-z-]+)(?:, \w+)?  +[A-Z]", shown, re.M), commands_of("shoal"))
-        self.assertRegex(shown, r"\nTransfer files:\n  get ")
+        self.assertRegex(shown, r"\nTransfer files:\n  push ")
         self.assertRegex(shown, r"\n\nPublish and follow releases:\n  publish ")
 
     def test_each_action_has_a_page_with_an_example(self):
