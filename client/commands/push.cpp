@@ -143,7 +143,7 @@ void setup_push(CLI::App& app) {
                  "Give up on a host after this long without progress");
     add_tree_options(command, options.tree, true);
     add_size(command, "--piece-size", options.push.create.piece_size,
-             "Piece size; by default 128KiB to 4MiB, depending on the size of SOURCE");
+             "Piece size; by default 128KiB to 5MiB, depending on the size of SOURCE");
     add_launch_options(command, options);
     add_push_network_options(command, options);
     show_in_help(command, {"--to", "--hosts", "--dry-run", "--exclude", "--install", "--json"});

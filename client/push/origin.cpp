@@ -25,7 +25,7 @@ std::string random_key() {
 
 std::uint64_t piece_size_for(std::uint64_t bytes) {
     constexpr std::uint64_t kPieces = 512;
-    return std::clamp<std::uint64_t>(std::bit_floor(bytes / kPieces), 128u << 10, 4u << 20);
+    return std::clamp<std::uint64_t>(std::bit_floor(bytes / kPieces), 128u << 10, 5u << 20);
 }
 
 Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
