@@ -106,11 +106,18 @@ class Walker {
     void walk_folder(const std::string& path, const std::string& on_disk, const struct stat& status) {
         if (!above_.insert(identity(status)).second) {
             throw Error(ExitCode::kFileSystem, printable(on_disk),
-                        "a symbolic link leads back to a folder above", "remove it, or leave links out");
+                        "a symbolic link points to one of its parent directories",
+                        "remove it, or leave links out");
         }
         const std::size_t before = found();
         for (const std::string& name : entries_of(on_disk)) {
-            visit(path.empty() ? name : path + "/" + name, on_disk + "/" + name, name);
+            try {
+                visit(path.empty() ? name : path + "/" + name, on_disk + "/" + name, name);
+            } catch (const Error& failure) {
+                const bool refused = failure.error_number() == 0;
+                if (!options_.skip_unsendable || (!refused && failure.error_number() != ENOENT)) throw;
+                if (refused) walk_.warnings.emplace_back(failure.what());
+            }
         }
         above_.erase(identity(status));
         if (path.empty() || found() != before || !filter_.takes_file(path)) return;
@@ -253,8 +260,7 @@ Walk walk_content(const std::filesystem::path& root, const WalkOptions& options)
                     "name a file or a folder");
     }
     if (options.only) {
-        throw Error(ExitCode::kUsage, printable(path), "a list of files needs the folder that they are in",
-                    "name the folder");
+        throw Error(ExitCode::kUsage, printable(path), "--from-list needs a directory", "name the folder");
     }
     Walk walk;
     walk.single_file = true;

@@ -50,6 +50,8 @@ struct WalkOptions {
     /// Records empty directories and the exact text of links, and refuses special files instead of skipping
     /// them.
     bool whole_tree = false;
+    /// Leaves out entries that vanish during the walk, and with a warning those that no manifest may hold.
+    bool skip_unsendable = false;
 };
 
 /// Counts the paths that are left out for one reason.

@@ -12,6 +12,7 @@
 #include "hashing/chunks/cut_content.hpp"
 #include "hashing/piece_hasher.hpp"
 #include "hashing/stream_hasher.hpp"
+#include "manifest/file_groups.hpp"
 #include "manifest/lint.hpp"
 #include "manifest/manifest_writer.hpp"
 #include "manifest/parse_files.hpp"
@@ -87,7 +88,7 @@ Walk walk_for(const CreateOptions& options) {
     return walk_content(options.content, walk_options(options));
 }
 
-CreatePlan make_plan(const CreateOptions& options, const Walk& walk) {
+CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool grouped = false) {
     CreatePlan plan;
     plan.piece_size = choose_piece_size(options);
     plan.format = options.format;
@@ -95,6 +96,7 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk) {
     plan.single_file = walk.single_file;
     plan.warnings = walk.warnings;
     plan.files = lay_out(walk, options, plan.piece_size);
+    if (grouped && !walk.single_file) plan.files = pad_groups(std::move(plan.files), plan.piece_size);
     plan.tree_entries = walk.tree_entries;
     LeftOut modes("executable bit", "left out, see --executable");
     for (const WalkedFile& file : walk.files)
@@ -174,6 +176,9 @@ CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hash
                     "choose larger pieces, or split the content");
     }
     Manifest manifest = parse_manifest(created.bytes, plan.name);
+    // Only a release pads a v1 manifest, and its publisher has no option to change that.
+    if (plan.format == Format::kV1)
+        std::erase_if(manifest.files, [](const FileEntry& file) { return file.pad; });
     const std::vector<std::string> findings = lint(manifest);
     created.warnings.insert(created.warnings.end(), findings.begin(), findings.end());
     created.info_hash_v1 = std::move(manifest.info_hash_v1);
@@ -234,6 +239,17 @@ CreatedManifest create_manifest(const CreateOptions& options, const CreateProgre
     return finish(options, std::move(plan), hashes, chunk_index);
 }
 
+CreatedManifest create_release_manifest(const CreateOptions& options, const FileVersions& version_of,
+                                        HashCache& cache, const CreateProgressFunction& progress) {
+    check_options(options);
+    const Walk walk = walk_for(options);
+    CreatePlan plan = make_plan(options, walk, true);
+    const GroupedHashes hashed =
+        hash_groups(plan, to_content(walk, plan.files), version_of, cache, options.threads, progress);
+    check_unchanged(options, walk);
+    return finish(options, std::move(plan), hashed.hashes, hashed.chunk_index);
+}
+
 CreatedManifest create_manifest_from_stream(const CreateOptions& options, int file_descriptor,
                                             const CreateProgressFunction& progress) {
     check_options(options);
@@ -241,7 +257,8 @@ CreatedManifest create_manifest_from_stream(const CreateOptions& options, int fi
         throw Error(ExitCode::kUsage, "standard input", "has no name", "give one with --name");
     }
     if (options.chunk_index) {
-        throw Error(ExitCode::kUsage, "--chunk-index", "reads the content twice, and it comes only once",
+        throw Error(ExitCode::kUsage, "--chunk-index",
+                    "needs to read the content twice, which a stream does not allow",
                     "put it into a file first");
     }
     CreatePlan plan = plan_file(options);

@@ -17,6 +17,8 @@ struct PieceHashes;
 /// Making a manifest from a file or folder.
 namespace shoal::manifest {
 
+struct HashCache;
+
 enum class Format { kV1, kHybrid, kV2 };
 
 inline constexpr std::uint32_t kDefaultPieceSize = 5u << 20;    // v1
@@ -99,6 +101,15 @@ std::string choose_name(const CreateOptions& options);
 /// Throws Error: kUsage for options that cannot be met, kFileSystem for content that can't be read or that
 /// changed while it was hashed.
 CreatedManifest create_manifest(const CreateOptions& options, const CreateProgressFunction& progress);
+
+/// Returns a text that changes whenever the bytes of a file may have changed, or an empty text if its hashes
+/// must not be cached.
+using FileVersions = std::function<std::string(const std::string& path)>;
+
+/// Like create_manifest, for a channel's release: a v1 manifest with a chunk index and padded groups of
+/// files. Only the groups that are not in `cache` are read. See file_groups.hpp.
+CreatedManifest create_release_manifest(const CreateOptions& options, const FileVersions& version_of,
+                                        HashCache& cache, const CreateProgressFunction& progress);
 
 /// The manifest of a single file of `size` bytes whose pieces are hashed already, as `format` needs them.
 /// `content` is not looked at, `name` must be given.

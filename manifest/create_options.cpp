@@ -35,7 +35,7 @@ void check_text(std::string_view option, std::string_view text) {
 void check_url(std::string_view option, std::string_view url) {
     if (url.starts_with("s3://")) {
         throw Error(ExitCode::kUsage, fmt::format("{} {}", option, printable(url)),
-                    "no client speaks to an object store like this",
+                    "BitTorrent clients do not support s3:// URLs",
                     "give the object's https URL; one that is signed ('aws s3 presign') works too");
     }
     const auto colon = url.find("://");

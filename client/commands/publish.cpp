@@ -1,3 +1,4 @@
+#include <chrono>
 #include <cstdio>
 
 #include "client/commands/commands.hpp"
@@ -7,6 +8,7 @@
 #include "client/publish/publish.hpp"
 #include "client/publish/rollback.hpp"
 #include "client/publish/rollout.hpp"
+#include "client/publish/watch_directory.hpp"
 #include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {
@@ -16,11 +18,14 @@ struct PublishCommand : PublishOptions {
     CommonOptions common;
     PublisherOptions publisher;
     torrentgen::TreeOptions tree;
+    bool watch = false;
+    std::chrono::milliseconds settle = std::chrono::seconds(5);
 };
 
 void run_publish(const PublishCommand& options) {
     run_job(options.common, [&](Job& job) {
-        const Publisher publisher(with_fleet_channel(options.publisher, job.warn()), Signs::kReleases,
+        std::optional<Publisher> publisher;
+        if (!options.watch) publisher.emplace(with_fleet_channel(options.publisher, job.warn()), Signs::kReleases,
                                   job.warn());
         PublishOptions release = options;
         release.create.content = canonical_content(options.create.content);
@@ -28,7 +33,8 @@ void run_publish(const PublishCommand& options) {
         release.secrets = options.publisher.keys;
         release.secrets.push_back(options.publisher.token);
         release.seeding = seeding_options(options.common, options.seeding.seed_for);
-        publish(publisher, release, job);
+        publisher ? publish(*publisher, release, job)
+                  : watch_directory(options.publisher, release, options.settle, job);
     });
 }
 
@@ -68,9 +74,9 @@ void run_rollback(const RollbackOptions& options) {
         }
         fmt::print("{}back: {} release {}, after {}\n", back.already ? "already " : "", back.head.channel,
                    back.head.release,
-                   back.after ? std::to_string(*back.after) : "one that a new root took away");
+                   back.after ? std::to_string(*back.after) : "a release revoked by a new root");
         if (back.already)
-            fmt::print("the last call did it, and was cut off; another one goes back further\n");
+            fmt::print("the interrupted rollback had already completed; repeat it to go back further\n");
     };
     roll_back(Publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning), options.release,
               print_result, print_warning);
@@ -88,6 +94,15 @@ void add_publisher_options(CLI::App& command, PublisherOptions& options) {
     add_value(command, "--admin-token-file,--token-file", options.token, "FILE",
               "Read a publisher or admin token for the trackers from this file; a manifest larger than 1 MiB "
               "needs one, and trackers may always require one");
+    const OptionGroup group(command, "Local daemon");
+    add_value(command, "--rpc", options.rpc.addresses, "HOST",
+              "Loopback address or unix:PATH of the daemon on this host")
+        ->default_str(remote::RpcAddress().name);
+    add_value(command, "--rpc-auth", options.rpc.auth, "USER:PASSWORD",
+              "Its credentials; prefer --rpc-auth-file or the variable SHOAL_RPC_AUTH");
+    add_value(command, "--rpc-auth-file", options.rpc.auth_file, "FILE", "Read USER:PASSWORD from this file");
+    add_value(command, "--rpc-token-file", options.rpc.token_file, "FILE",
+              "Read a bearer token from this file");
 }
 
 }  // namespace
@@ -109,11 +124,17 @@ void setup_publish(CLI::App& app) {
     add_duration(command, "--seed-for", options.seeding.seed_for,
                  "Seed from this process for this long; by default the local daemon seeds, or without one "
                  "this process does until all followers have the release");
-    show_in_help(command, {"--key", "--exclude", "--note", "--staged", "--seed-for", "--listen", "--limit-up",
+    command.add_flag("--watch", options.watch, "Keep running, and publish the directory whenever it changes")
+        ->excludes("--seed-for")
+        ->excludes("--from-list");
+    add_duration(command, "--settle", options.settle,
+                 "Publish a watched file once it is closed and unchanged for this long")
+        ->needs("--watch");
+    show_in_help(command, {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--limit-up",
                            "--json", "--quiet"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
-        "  shoal publish camera/latest /data/today --key camera.key --note 'new lens'");
+        "  shoal publish camera/latest /data/clips --key camera.key --watch");
 }
 
 void setup_rollout(CLI::App& app) {

@@ -10,6 +10,7 @@ add_library(shoal_content STATIC
   finish_move.cpp
   finish_tree.cpp
   free_space.cpp
+  hard_links.cpp
   legacy_staging.cpp
   letter_case.cpp
   link_check.cpp
@@ -18,6 +19,7 @@ add_library(shoal_content STATIC
   remove_content.cpp
   resume_record.cpp
   reuse.cpp
+  shared_files.cpp
   source_check.cpp
   staging_folder.cpp
   verified_note.cpp)

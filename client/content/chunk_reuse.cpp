@@ -49,32 +49,48 @@ struct Copy {
     std::uint64_t bytes = 0;
 };
 
-/// Where the older version has chunks that are missing; neighbours in both are one copy.
-std::vector<Copy> find_copies(const hashing::Content& older, const std::vector<Chunk>& missing,
-                              const chunks::ChunkSizes& sizes,
-                              const manifest::CreateProgressFunction& progress) {
+struct OlderVersion {
+    hashing::Content content;
+    std::vector<Chunk> chunks;  ///< at least those that have the size of a missing one
+};
+
+/// Takes the chunks from its manifest if they are comparable, and otherwise reads all of it.
+OlderVersion older_version(const fs::path& from, const std::string& manifest_bytes,
+                           const std::vector<Chunk>& missing, const chunks::ChunkSizes& sizes,
+                           const manifest::CreateProgressFunction& progress) {
+    if (!manifest_bytes.empty()) {
+        const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, "the older version");
+        if (auto index = index_of(manifest_bytes, manifest); index && index->sizes == sizes)
+            return {ChunkLayout(manifest, manifest, from).content(), std::move(index->chunks)};
+    }
+    OlderVersion older{older_content(from), {}};
     std::unordered_set<std::uint64_t> lengths;
     for (const Chunk& chunk : missing) lengths.insert(chunk.size);
     chunks::CutOptions options;
     options.sizes = sizes;
     options.on_unreadable = hashing::OnUnreadable::kMark;
     options.wants = [&](std::uint64_t size) { return lengths.contains(size); };
-    std::map<chunks::ChunkId, std::uint64_t> places;
-    const std::vector<Chunk> cut = chunks::cut_content(older, options, [&](std::uint64_t done) {
-        return progress({done, older.size()});
+    older.chunks = chunks::cut_content(older.content, options, [&](std::uint64_t done) {
+        return progress({done, older.content.size()});
     });
-    for (const Chunk& chunk : cut)
-        if (lengths.contains(chunk.size)) places.emplace(chunk.id, chunk.offset);
+    std::erase_if(older.chunks, [&](const Chunk& chunk) { return !lengths.contains(chunk.size); });
+    return older;
+}
+
+/// Where the older version has chunks that are missing; neighbours in both are one copy.
+std::vector<Copy> find_copies(const std::vector<Chunk>& older, const std::vector<Chunk>& missing) {
+    std::map<chunks::ChunkId, const Chunk*> places;
+    for (const Chunk& chunk : older) places.emplace(chunk.id, &chunk);
     std::vector<Copy> copies;
     for (const Chunk& chunk : missing) {
         const auto place = places.find(chunk.id);
-        if (place == places.end()) continue;
+        if (place == places.end() || place->second->size != chunk.size) continue;
         Copy* const last = copies.empty() ? nullptr : &copies.back();
-        if (last != nullptr && last->from + last->bytes == place->second &&
+        if (last != nullptr && last->from + last->bytes == place->second->offset &&
             last->to + last->bytes == chunk.offset)
             last->bytes += chunk.size;
         else
-            copies.push_back({place->second, chunk.offset, chunk.size});
+            copies.push_back({place->second->offset, chunk.offset, chunk.size});
     }
     return copies;
 }
@@ -133,9 +149,9 @@ std::optional<std::uint64_t> bytes_to_fetch(const std::string& manifest_bytes,
 
 HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Manifest& wanted,
                          const fs::path& from, const fs::path& to,
-                         const manifest::CreateProgressFunction& progress) {
+                         const manifest::CreateProgressFunction& progress, const KnownContent& known) {
     HeldContent held;
-    held.pieces = good_pieces(manifest_bytes, wanted, to, progress);
+    held.pieces = good_pieces(manifest_bytes, wanted, to, progress, known.pieces);
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, wanted.name);
     const auto index = index_of(manifest_bytes, manifest);
     if (!index) return held;
@@ -148,12 +164,12 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
             missing.push_back(chunk);
     if (missing.empty()) return held;
 
-    const hashing::Content older = older_content(from);
-    const std::vector<Copy> copies = find_copies(older, missing, index->sizes, progress);
+    const OlderVersion older = older_version(from, known.older_manifest, missing, index->sizes, progress);
+    const std::vector<Copy> copies = find_copies(older.chunks, missing);
     for (const Copy& copy : copies) {
         if (!progress({copy.to, manifest.total_size}))
             throw Error(ExitCode::kInterrupted, to.string(), "interrupted");
-        run(copy, older, layout.content());
+        run(copy, older.content, layout.content());
         layout.hold(copy.to, copy.bytes);
     }
     hashing::ReadPolicy policy;
@@ -167,7 +183,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
     }
     held.blocks = layout.blocks(held.pieces);
     if (!has_whole_piece(held.blocks)) return held;
-    held.pieces = good_pieces(manifest_bytes, wanted, to, progress);
+    held.pieces = good_pieces(manifest_bytes, wanted, to, progress, known.pieces);
     held.blocks = layout.blocks(held.pieces);
     // Then the index is wrong, or somebody changed the older version meanwhile.
     if (has_whole_piece(held.blocks)) held.blocks.clear();

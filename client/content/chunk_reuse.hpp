@@ -21,6 +21,12 @@ struct HeldContent {
     HeldBlocks blocks;
 };
 
+/// What reuse_chunks() need not find out by reading.
+struct KnownContent {
+    std::vector<bool> pieces;    ///< that are good; empty: none
+    std::string older_manifest;  ///< which the older version matches; empty: none
+};
+
 /// Does the manifest say how its content is cut into chunks? Without that reuse_chunks() finds only good
 /// pieces.
 bool has_chunk_index(const std::string& manifest_bytes, const manifest::Manifest& manifest);
@@ -37,7 +43,7 @@ std::optional<std::uint64_t> bytes_to_fetch(const std::string& manifest_bytes,
 /// @param wanted  may name fewer files than `manifest_bytes`; the others are not touched
 HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Manifest& wanted,
                          const std::filesystem::path& from, const std::filesystem::path& to,
-                         const manifest::CreateProgressFunction& progress);
+                         const manifest::CreateProgressFunction& progress, const KnownContent& known = {});
 
 /// Both: what the older version has at the same places, and what it has elsewhere. What is at `to`, of a copy
 /// that was cut off, goes first. @return without pieces: nobody has looked what of it is good

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 #include <linux/magic.h>
 #include <stdlib.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -12,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "client/content/hard_links.hpp"
 #include "client/content/source_check.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -74,6 +77,24 @@ void make_snapshot_link(const fs::path& path, const std::string& text) {
     if (::symlink(text.c_str(), path.c_str()) != 0) throw file_error(path.string(), errno);
 }
 
+bool send_whole_file(int from, int to) {
+    constexpr std::size_t kStep = 64u << 20;
+    while (true) {
+        const ssize_t sent = ::sendfile(to, from, nullptr, kStep);
+        if (sent == 0 || (sent < 0 && errno != EINTR)) return sent == 0;
+    }
+}
+
+/// Links cannot cross a mount, not even a bind mount of the same file system.
+bool is_mount_root(const fs::path& path) {
+    struct statx info {};
+    struct stat parent {};
+    if (::statx(AT_FDCWD, path.c_str(), 0, 0, &info) != 0 || ::stat(path.parent_path().c_str(), &parent) != 0)
+        return false;
+    return (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0 ||
+           makedev(info.stx_dev_major, info.stx_dev_minor) != parent.st_dev;
+}
+
 bool cannot_clone(int error_number) {
     return error_number == EOPNOTSUPP || error_number == ENOTTY || error_number == EINVAL ||
            error_number == ENOSYS;
@@ -88,44 +109,82 @@ ContentSnapshot::~ContentSnapshot() {
     if (!left_) remove(folder_);
 }
 
+std::unique_ptr<ContentSnapshot> ContentSnapshot::make_in(const fs::path& directory,
+                                                          const fs::path& content) {
+    std::string folder = (directory / kPrefix).string() + "XXXXXX";
+    if (::mkdtemp(folder.data()) == nullptr) throw file_error(directory.string(), errno);
+    return std::unique_ptr<ContentSnapshot>(
+        new ContentSnapshot(folder, fs::path(folder) / content.filename(), FileLock(open_directory(folder))));
+}
+
+void ContentSnapshot::fill(
+    const fs::path& content, const manifest::Walk& walk,
+    const std::function<void(const manifest::WalkedFile&, const fs::path& to)>& put) const {
+    for (const manifest::WalkedFile& file : walk.files) {
+        const fs::path to = walk.single_file ? content_ : content_ / file.path;
+        if (!walk.single_file) make_folders(fs::path(file.on_disk).parent_path(), to.parent_path());
+        if (file.symlink.empty())
+            put(file, to);
+        else
+            make_snapshot_link(to, manifest::link_text(file.path, file.symlink));
+    }
+    for (const manifest::TreeEntry& entry : walk.tree_entries) {
+        const fs::path directory =
+            entry.link.empty() ? fs::path(entry.path) : fs::path(entry.path).parent_path();
+        make_folders(content / directory, content_ / directory);
+        if (!entry.link.empty()) make_snapshot_link(content_ / entry.path, entry.link);
+    }
+    constexpr mode_t kForAll = 0755;  // what is in it has the original's access
+    if (::chmod(folder_.c_str(), kForAll) != 0) throw file_error(folder_.string(), errno);
+}
+
+std::unique_ptr<ContentSnapshot> ContentSnapshot::take_selected(const fs::path& content,
+                                                                const manifest::Walk& walk,
+                                                                const EarlierCopy& earlier) {
+    const bool beside = !is_mount_root(content) && ::access(content.parent_path().c_str(), W_OK) == 0;
+    std::unique_ptr<ContentSnapshot> snapshot = make_in(beside ? content.parent_path() : content, content);
+    bool reflinks = true;
+    snapshot->fill(content, walk, [&](const manifest::WalkedFile& file, const fs::path& to) {
+        const fs::path same = earlier(file);
+        if (!same.empty() && add_hard_link(same, to) == 0) return;
+        const fs::path from = same.empty() ? fs::path(file.on_disk) : same;
+        if (reflinks) {
+            copy(from, to, [&](int source, int target) {
+                reflinks = clone_file(source, target);
+                return true;
+            });
+            if (reflinks) return;
+            ::unlink(to.c_str());
+        }
+        if (add_hard_link(from, to) != 0) copy(from, to, send_whole_file);
+    });
+    return snapshot;
+}
+
 std::unique_ptr<ContentSnapshot> ContentSnapshot::take(const fs::path& content,
                                                        const manifest::WalkOptions& options,
                                                        const std::function<void(const std::string&)>& warn,
-                                                       const CloneFile& clone) {
+                                                       const CloneFile& clone, const EarlierCopy& earlier) {
     const manifest::Walk walk = manifest::walk_content(content, options);
     if (walk.files.empty()) return nullptr;
     const auto none = [&](const Error& why) {
         const bool expected = why.error_number() == 0 || has_reflinks(content);
         if (expected && !cannot_clone(why.error_number()))
-            warn(fmt::format("no snapshot: {}: leave it as it is while machines fetch it", why.what()));
+            warn(fmt::format("no snapshot: {}: leave it unchanged until the followers have it", why.what()));
         return nullptr;
     };
-    std::string folder = (content.parent_path() / kPrefix).string() + "XXXXXX";
-    if (::mkdtemp(folder.data()) == nullptr) return none(file_error(content.parent_path().string(), errno));
-    std::unique_ptr<ContentSnapshot> snapshot(
-        new ContentSnapshot(folder, fs::path(folder) / content.filename(), FileLock(open_directory(folder))));
+    std::unique_ptr<ContentSnapshot> snapshot;
     try {
-        for (const manifest::WalkedFile& file : walk.files) {
-            const fs::path to = walk.single_file ? snapshot->content_ : snapshot->content_ / file.path;
-            if (!walk.single_file) make_folders(fs::path(file.on_disk).parent_path(), to.parent_path());
-            if (file.symlink.empty())
-                copy(file.on_disk, to, clone);
-            else
-                make_snapshot_link(to, manifest::link_text(file.path, file.symlink));
-        }
-        for (const manifest::TreeEntry& entry : walk.tree_entries) {
-            const fs::path directory =
-                entry.link.empty() ? fs::path(entry.path) : fs::path(entry.path).parent_path();
-            make_folders(content / directory, snapshot->content_ / directory);
-            if (!entry.link.empty()) make_snapshot_link(snapshot->content_ / entry.path, entry.link);
-        }
+        snapshot = make_in(content.parent_path(), content);
+        snapshot->fill(content, walk, [&](const manifest::WalkedFile& file, const fs::path& to) {
+            const fs::path same = earlier ? earlier(file) : fs::path();
+            if (same.empty() || add_hard_link(same, to) != 0) copy(file.on_disk, to, clone);
+        });
         if (const auto open = files_open_for_writing(walk); !open.empty())
-            throw Error(ExitCode::kFileSystem, open.front(), "somebody has it open for writing");
+            throw Error(ExitCode::kFileSystem, open.front(), "it is open for writing");
         const manifest::Walk after = manifest::walk_content(content, options);
         if (after.files != walk.files || after.tree_entries != walk.tree_entries)
-            throw Error(ExitCode::kFileSystem, content.string(), "it changed while one was taken");
-        constexpr mode_t kForAll = 0755;  // what is in it has the original's access
-        if (::chmod(folder.c_str(), kForAll) != 0) throw file_error(folder, errno);
+            throw Error(ExitCode::kFileSystem, content.string(), "it changed while the snapshot was taken");
     } catch (const Error& failure) {
         return none(failure);
     }
@@ -149,6 +208,7 @@ fs::file_time_type ContentSnapshot::served_since(const fs::path& folder) {
 
 void ContentSnapshot::remove(const fs::path& folder) {
     std::error_code ignored;
+    unlink_files(folder);
     fs::remove_all(folder, ignored);
 }
 

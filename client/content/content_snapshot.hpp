@@ -22,6 +22,9 @@ namespace shoal::client {
 class ContentSnapshot {
   public:
     using CloneFile = std::function<bool(int from, int to)>;  ///< as clone_file()
+    /// Returns a copy of the file in an earlier snapshot, or an empty path. The new snapshot links to it,
+    /// which shows a daemon that it has verified the file already.
+    using EarlierCopy = std::function<std::filesystem::path(const manifest::WalkedFile&)>;
 
     /// Null where the file system cannot, and where somebody may still be writing the content: then it is to
     /// be served from where it is. Throws Error as manifest::walk_content().
@@ -30,7 +33,14 @@ class ContentSnapshot {
     static std::unique_ptr<ContentSnapshot> take(const std::filesystem::path& content,
                                                  const manifest::WalkOptions& options,
                                                  const std::function<void(const std::string&)>& warn,
-                                                 const CloneFile& clone = clone_file);
+                                                 const CloneFile& clone = clone_file,
+                                                 const EarlierCopy& earlier = nullptr);
+    /// Takes the files of `walk` as reflinks, or else as hard links, or else as copies. A hard link protects
+    /// against deletion and replacement, but not against writes. The snapshot is inside `content` if that is
+    /// a mount point or its parent is read-only. Throws Error (kFileSystem).
+    static std::unique_ptr<ContentSnapshot> take_selected(const std::filesystem::path& content,
+                                                          const manifest::Walk& walk,
+                                                          const EarlierCopy& earlier);
     ContentSnapshot(const ContentSnapshot&) = delete;
     ContentSnapshot& operator=(const ContentSnapshot&) = delete;
     ~ContentSnapshot();
@@ -55,6 +65,12 @@ class ContentSnapshot {
 
   private:
     ContentSnapshot(std::filesystem::path folder, std::filesystem::path content, FileLock lock);
+    static std::unique_ptr<ContentSnapshot> make_in(const std::filesystem::path& directory,
+                                                    const std::filesystem::path& content);
+    /// Creates the directories and links, and calls `put` for each regular file.
+    void fill(
+        const std::filesystem::path& content, const manifest::Walk& walk,
+        const std::function<void(const manifest::WalkedFile&, const std::filesystem::path& to)>& put) const;
 
     std::filesystem::path folder_;
     std::filesystem::path content_;

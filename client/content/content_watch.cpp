@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "client/content/content_snapshot.hpp"
+#include "client/content/hard_links.hpp"
 #include "manifest/tree.hpp"
 
 namespace shoal::client {
@@ -42,10 +44,10 @@ class Mark {
 
 ContentWatch::ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
                            bool directories)
-    : root_(path.string()) {
+    : root_(path.string()), in_snapshot_(ContentSnapshot::is_folder(path.parent_path())) {
     const auto add = [this](std::string_view below) {
         files_.push_back({std::string(below), {}});
-        files_.back().stamp = stamp_of(on_disk(files_.back()));
+        files_.back().stamp = stamp(on_disk(files_.back()));
     };
     for (const manifest::FileEntry& file : manifest.files) {
         if (!file.pad && file.symlink.empty()) add(manifest.single_file ? std::string_view() : file.path);
@@ -62,11 +64,21 @@ std::filesystem::path ContentWatch::on_disk(const File& file) const {
     return file.path.empty() ? root : root / file.path;
 }
 
+std::optional<FileStamp> ContentWatch::stamp(const std::filesystem::path& path, bool follow) const {
+    auto now = content_stamp(path, follow);
+    if (now && in_snapshot_) now->changed_ns = 0;
+    return now;
+}
+
+bool ContentWatch::is_unchanged(std::size_t file, const std::filesystem::path& path) const {
+    return file < marked_ && files_[file].stamp && files_[file].stamp == stamp(path, true);
+}
+
 std::string ContentWatch::changed(std::size_t most) {
     for (std::size_t looks = std::min(most, files_.size()); looks > 0; --looks) {
         const File& file = files_[next_];
         next_ = (next_ + 1) % files_.size();
-        const auto now = stamp_of(on_disk(file));
+        const auto now = stamp(on_disk(file));
         if (now != file.stamp)
             return fmt::format("{} {}", on_disk(file).string(), what_happened(file.stamp, now));
     }

@@ -12,8 +12,15 @@
 
 namespace shoal::client {
 
+struct StampedFile {
+    std::filesystem::path path;
+    std::optional<FileStamp> stamp;  ///< from content_stamp()
+};
+
 /// Notices by stat(2) that somebody writes to complete content, replaces or removes it, while it is served.
 /// What it notices may be harmless (a new link to a file, other permissions): only reading tells.
+/// This process's own hard links are not noticed. In a snapshot, whose files the publisher links and unlinks,
+/// ctimes are ignored.
 class ContentWatch {
   public:
     /// As it is now is as it should be.
@@ -26,6 +33,9 @@ class ContentWatch {
     /// empty: none. Goes on where the last call ended.
     /// @param most  files to look at
     std::string changed(std::size_t most);
+    /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
+    /// @param file  counts the manifest's files without padding and symbolic links
+    [[nodiscard]] bool is_unchanged(std::size_t file, const std::filesystem::path& path) const;
     /// Of the names, sizes, inodes and times of modification as they were at the start: another one after a
     /// restart says that somebody was there meanwhile. Never 0.
     [[nodiscard]] std::uint64_t mark() const;
@@ -37,8 +47,11 @@ class ContentWatch {
         std::optional<FileStamp> stamp;
     };
     [[nodiscard]] std::filesystem::path on_disk(const File& file) const;
+    [[nodiscard]] std::optional<FileStamp> stamp(const std::filesystem::path& path,
+                                                 bool follow = false) const;
 
     std::string root_;  ///< a path keeps all its parts beside it, for each torrent
+    bool in_snapshot_;
     std::vector<File> files_;
     std::size_t marked_ = 0;  ///< the first of them; the others are directories
     std::size_t next_ = 0;

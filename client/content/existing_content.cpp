@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <set>
+#include <utility>
 
 #include "common/base/error.hpp"
+#include "hashing/piece_hasher.hpp"
 #include "manifest/verify.hpp"
 
 namespace shoal::client {
@@ -23,6 +25,47 @@ std::string summarise(const std::vector<manifest::FileDifference>& differences) 
     const std::string first = manifest::describe(differences.front());
     return differences.size() == 1 ? first
                                    : fmt::format("{}, and {} more differ", first, differences.size() - 1);
+}
+
+/// Hashes the runs of files between two piece boundaries that have an unknown piece and a file on disk.
+std::vector<bool> check_unknown_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
+                                       const fs::path& root, std::vector<bool> good,
+                                       const manifest::CreateProgressFunction& progress) {
+    std::vector<hashing::ContentFile> files;
+    std::vector<std::size_t> pieces;
+    std::size_t first_file = 0;
+    std::size_t first_piece = 0;
+    std::uint64_t end = 0;
+    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
+        end += manifest.files[i].size;
+        if (end % manifest.piece_size != 0 && i + 1 < manifest.files.size()) continue;
+        const std::size_t end_piece = (end + manifest.piece_size - 1) / manifest.piece_size;
+        bool unknown = false;
+        for (std::size_t piece = first_piece; piece < end_piece; ++piece) unknown = unknown || !good[piece];
+        const std::size_t before = files.size();
+        bool present = false;
+        for (std::size_t one = first_file; unknown && one <= i; ++one) {
+            const manifest::FileEntry& file = manifest.files[one];
+            files.push_back({file_path(manifest, file, root).string(), file.size, file.pad});
+            present = present || (!file.pad && is_there(files.back().path));
+        }
+        if (!present) files.resize(before);
+        for (std::size_t piece = first_piece; present && piece < end_piece; ++piece) pieces.push_back(piece);
+        first_file = i + 1;
+        first_piece = end_piece;
+    }
+    if (pieces.empty()) return good;
+    const hashing::Content content(std::move(files));
+    hashing::HashOptions options;
+    options.piece_size = manifest.piece_size;
+    options.on_unreadable = hashing::OnUnreadable::kMark;
+    const hashing::PieceHashes found = hashing::hash_pieces(content, options, [&](std::uint64_t done) {
+        return !progress || progress({done, content.size()});
+    });
+    const auto expected = manifest::read_hashes(manifest_bytes, manifest.name).v1;
+    for (std::size_t i = 0; i < pieces.size(); ++i)
+        if (!found.unreadable[i] && found.sha1[i] == expected[pieces[i]]) good[pieces[i]] = true;
+    return good;
 }
 
 }  // namespace
@@ -73,7 +116,11 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
 }
 
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                              const fs::path& path, const manifest::CreateProgressFunction& progress) {
+                              const fs::path& path, const manifest::CreateProgressFunction& progress,
+                              const std::vector<bool>& known) {
+    if (!known.empty() && manifest.info_hash_v2.empty())
+        return check_unknown_pieces(manifest_bytes, manifest::parse_manifest(manifest_bytes, manifest.name),
+                                    path, known, progress);
     std::vector<bool> good(manifest.piece_count, false);
     if (!is_there(path)) return good;
     const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress,

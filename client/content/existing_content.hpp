@@ -30,9 +30,11 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
                        manifest::PieceLayers* layers = nullptr);
 
 /// One element a piece: does it match? All false where nothing is there.
+/// @param known  pieces of a v1 manifest that need not be read; empty: none
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
                               const std::filesystem::path& path,
-                              const manifest::CreateProgressFunction& progress);
+                              const manifest::CreateProgressFunction& progress,
+                              const std::vector<bool>& known = {});
 
 /// Bytes that the content will still take on its file system; sparse files count what they hold.
 std::uint64_t missing_space(const manifest::Manifest& manifest, const std::filesystem::path& path);

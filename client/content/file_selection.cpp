@@ -101,7 +101,7 @@ FileSelection select_files(const manifest::Manifest& manifest, const std::vector
         }
         if (!found) {
             throw Error(ExitCode::kUsage, fmt::format("--files '{}'", glob),
-                        fmt::format("no file of {} is called that", manifest.name),
+                        fmt::format("no file in {} matches", manifest.name),
                         "there are: " + what_is_there(manifest));
         }
     }

@@ -28,7 +28,7 @@ std::optional<Error> FreeSpace::shortage(std::string_view name, std::uint64_t ne
     std::string why = fmt::format("No space left on device: {} needs {} more, {} are free", name,
                                   format_size(needed), format_size(bytes_));
     if (needed <= bytes_)
-        why += fmt::format(", and others that are under way need {} of that", format_size(promised));
+        why += fmt::format(", and other active downloads need {} of that", format_size(promised));
     return Error(ExitCode::kFileSystem, std::filesystem::absolute(folder_).lexically_normal().string(), why,
                  what_to_do, ENOSPC);
 }

@@ -56,7 +56,7 @@ void require_letter_case(const manifest::Manifest& manifest, const fs::path& fol
     throw Error(ExitCode::kFileSystem, folder.string(),
                 fmt::format("its file system takes '{}' and '{}' for one name", printable(pair->first),
                             printable(pair->second)),
-                "choose a folder on a file system that tells upper and lower case apart");
+                "choose a directory on a case-sensitive file system");
 }
 
 void require_letter_case(const manifest::Manifest& manifest, const fs::path& folder) {

@@ -44,7 +44,7 @@ std::optional<fs::path> link_in_the_way(const fs::path& folder, const fs::path& 
 Error link_error(const fs::path& link) {
     return {ExitCode::kFileSystem, link.string(),
             "is a symbolic link, and content is not written through links",
-            "remove it, or put what it points to in its place"};
+            "remove it, or replace it with its target"};
 }
 
 }  // namespace shoal::client

@@ -15,6 +15,7 @@ struct FileStamp {
     std::uint64_t inode = 0;
     std::int64_t modified_ns = 0;
     std::int64_t changed_ns = 0;
+    std::uint64_t device = 0;  ///< only content_stamp() sets it; it may differ after a reboot
     bool operator==(const FileStamp&) const = default;
 };
 

@@ -28,8 +28,8 @@ FileDescriptor open_file(const fs::path& path, int flags) {
 
 class Copier {
   public:
-    Copier(const manifest::Manifest& manifest, const manifest::CreateProgressFunction& progress)
-        : total_(manifest.total_size), progress_(progress) {}
+    Copier(std::uint64_t total, const manifest::CreateProgressFunction& progress)
+        : total_(total), progress_(progress) {}
 
     /// At most `size` bytes: the older version may be longer.
     void copy(const fs::path& from, const fs::path& to, std::uint64_t size) {
@@ -80,7 +80,7 @@ ssize_t copy_some(int from, off_t& from_offset, int to, off_t& to_offset, std::s
 void reuse_content(const manifest::Manifest& manifest, const fs::path& from, const fs::path& to,
                    const manifest::CreateProgressFunction& progress) {
     if (!is_there(from)) throw file_error(from.string(), ENOENT);
-    Copier copier(manifest, progress);
+    Copier copier(manifest.total_size, progress);
     for (const manifest::FileEntry& file : manifest.files) {
         if (file.pad || !file.symlink.empty()) continue;
         const fs::path older = file_path(manifest, file, from);
@@ -91,6 +91,20 @@ void reuse_content(const manifest::Manifest& manifest, const fs::path& from, con
 
 bool clone_file(int from, int to) {
     return ::ioctl(to, FICLONE, from) == 0;
+}
+
+bool reflink_file(const fs::path& from, const fs::path& to) {
+    const FileDescriptor source = open_file(from, O_RDONLY);
+    const FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_EXCL);
+    if (target.get() < 0) return false;
+    if (source.get() >= 0 && clone_file(source.get(), target.get())) return true;
+    ::unlink(to.c_str());
+    return false;
+}
+
+void copy_file_start(const fs::path& from, const fs::path& to, std::uint64_t size,
+                     const manifest::CreateProgressFunction& progress) {
+    Copier(size, progress).copy(from, to, size);
 }
 
 void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, const std::filesystem::path& to,

@@ -22,6 +22,13 @@ void reuse_content(const manifest::Manifest& manifest, const std::filesystem::pa
 /// False, with errno, where their file system cannot.
 bool clone_file(int from, int to);
 
+/// Creates `to` as a reflink of `from`. Returns false, and leaves no file, if that is not possible.
+bool reflink_file(const std::filesystem::path& from, const std::filesystem::path& to);
+
+/// Copies at most `size` bytes into a file of that size. Throws Error as reuse_content().
+void copy_file_start(const std::filesystem::path& from, const std::filesystem::path& to, std::uint64_t size,
+                     const manifest::CreateProgressFunction& progress);
+
 /// Bytes of one file to a place in another, which is made where it is not there. The file system shares them
 /// between both where it can. Throws Error (kFileSystem).
 void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, const std::filesystem::path& to,

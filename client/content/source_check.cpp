@@ -93,13 +93,15 @@ SourceCheck::SourceCheck(const std::vector<std::filesystem::path>& secret_files)
     }
 }
 
-void SourceCheck::run(const manifest::Walk& walk, const std::function<void(const std::string&)>& warn) const {
+std::vector<std::string> SourceCheck::run(const manifest::Walk& walk,
+                                          const std::function<void(const std::string&)>& warn) const {
     for (const manifest::WalkedFile& file : walk.files) refuse_secret(file);
-    const std::vector<std::string> open = files_open_for_writing(walk);
-    if (open.empty()) return;
+    std::vector<std::string> open = files_open_for_writing(walk);
+    if (open.empty()) return open;
     warn(fmt::format("{}{} open for writing and may be incomplete: let the writer finish, or use --exclude",
                      printable(open.front()),
                      open.size() == 1 ? " is" : fmt::format(" and {} more files are", open.size() - 1)));
+    return open;
 }
 
 void SourceCheck::refuse_secret(const manifest::WalkedFile& file) const {

@@ -18,11 +18,13 @@ class SourceCheck {
 
     /// Throws Error (kUsage) if a file is a channel's secret key, or has the bytes of one of the secret
     /// files. Warns about files that are open for writing.
-    void run(const manifest::Walk& walk, const std::function<void(const std::string&)>& warn) const;
-
-  private:
+    /// @return those files
+    std::vector<std::string> run(const manifest::Walk& walk,
+                                 const std::function<void(const std::string&)>& warn) const;
+    /// The check for secrets alone.
     void refuse_secret(const manifest::WalkedFile& file) const;
 
+  private:
     struct Secret {
         std::string path;
         std::string bytes;

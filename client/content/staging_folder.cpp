@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/hard_links.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/rename.hpp"
@@ -49,7 +50,7 @@ void make_folders_below(const fs::path& root, const fs::path& relative) {
     for (const fs::path& element : relative) {
         folder /= element;
         if (!make_real_directory(folder)) {
-            throw Error(ExitCode::kFileSystem, folder.string(), "is there already, and is no folder",
+            throw Error(ExitCode::kFileSystem, folder.string(), "already exists and is not a directory",
                         "move it away, or choose another folder with -o");
         }
     }
@@ -336,6 +337,7 @@ void StagingFolder::remove() {
     // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
     // calls.
     if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
+        unlink_files(folder_ / kContent);
         for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
              entry.increment(error)) {
             std::error_code ignored;  // told below

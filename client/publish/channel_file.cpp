@@ -64,10 +64,10 @@ ChannelFile load_newest_channel(const std::string& name_or_path, const Warn& war
     try {
         keep_earlier_root(file.path, file.root);
         write_file_atomically(file.path, channel::write_signed_root(newest), Overwrite::kYes);
-        warn(fmt::format("{}: the trackers have a newer one, root {}: it is in the file now",
-                         file.path.string(), newest.root.version));
+        warn(fmt::format("{}: updated to the trackers' newer root {}", file.path.string(),
+                         newest.root.version));
     } catch (const Error& failure) {
-        warn(fmt::format("{}: the trackers have a newer one, root {}", failure.what(), newest.root.version));
+        warn(fmt::format("{}: the trackers have the newer root {}", failure.what(), newest.root.version));
     }
     file.root = std::move(newest);
     return file;

@@ -94,7 +94,7 @@ class Registration {
                 registered(trackers_[i].url());
             } catch (const Error& failure) {
                 if (i < own_trackers_) throw;
-                warn(fmt::format("{}: machines that only know this tracker do not hear of the others",
+                warn(fmt::format("{}: hosts that know only this tracker will not get the new root",
                                  failure.what()));
             }
         }
@@ -164,14 +164,14 @@ class Registration {
 }  // namespace
 
 DraftFile create_root(const RootOptions& options) {
-    require(!options.roots.empty(), "--root", "pass the secret key that 'shoal key new root' has made");
-    require(!options.publishers.empty(), "--publisher", "pass the .pub file of who may publish");
+    require(!options.roots.empty(), "--root", "pass the secret key created by 'shoal key new root'");
+    require(!options.publishers.empty(), "--publisher", "pass the publisher's .pub file");
     require(!options.trackers.empty(), "--tracker", "pass the tracker's announce URL");
     std::optional<channel::SignedRoot> before;
     if (options.after) before = load_channel(options.after->string()).root;
     // Publishers must not gain a role because somebody forgot the option.
     require(!before || before->root.head_keys == before->root.publish_keys || !options.heads.empty(),
-            "--head", "the root before has keys of its own for heads: name those of the next one");
+            "--head", "the previous root has separate head keys: pass the head keys for the new root");
     Root root = begin_root(before);
     root.name = options.name;
     root.expires = std::time(nullptr) + whole_seconds(options.root_expires, "--root-expires");
@@ -195,7 +195,7 @@ DraftFile create_root(const RootOptions& options) {
     const bool in_place = options.after && fs::weakly_canonical(*options.after) == fs::weakly_canonical(file);
     if (in_place && !draft.complete())
         throw Error(
-            ExitCode::kRefused, file.string(), "it stays, for its next root lacks signatures",
+            ExitCode::kRefused, file.string(), "not replaced, because the next root lacks signatures",
             "pass all keys that must sign (--root, --former-root), or name another file with -o, which "
             "'shoal channel sign' completes");
     if (in_place) keep_earlier_root(file, *former);
@@ -204,7 +204,7 @@ DraftFile create_root(const RootOptions& options) {
 }
 
 DraftFile sign_root(const RootOptions& options) {
-    require(!options.roots.empty(), "--root", "pass the secret root key that is to sign");
+    require(!options.roots.empty(), "--root", "pass the secret root key to sign with");
     DraftFile file = load_draft(options.name);
     for (const fs::path& key : options.roots) file.draft.sign(load_secret_key(key));
     write_file_atomically(file.path, file.draft.write(), Overwrite::kYes);

@@ -93,7 +93,7 @@ const channel::Publication& choose(Heard& heard, channel::Ratchet& ratchet, chan
         } else {
             heard.failures.emplace_back(ExitCode::kRefused,
                                         fmt::format("release {}", publication.release.release.number),
-                                        decision.why, "what is current stays");
+                                        decision.why, "the current release is unchanged");
         }
     }
     if (chosen != nullptr) return *chosen;

@@ -54,7 +54,7 @@ channel::PublicKey create_key(const fs::path& secret, const fs::path& open) {
     for (const fs::path& path : {secret, open}) {
         if (!begun && is_there(path))
             throw Error(ExitCode::kFileSystem, path.string(), "is there already",
-                        "choose another name: a key that is replaced is lost");
+                        "choose another name: an overwritten key cannot be recovered");
     }
     const channel::SecretKey key = begun ? *begun : channel::SecretKey::random();
     const std::string open_text = write_public_key(key.public_key());

@@ -6,6 +6,7 @@
 
 #include "client/remote/add_request.hpp"
 #include "common/base/error.hpp"
+#include "common/net/ip_address.hpp"
 #include "common/text/base64.hpp"
 #include "manifest/manifest.hpp"
 
@@ -18,14 +19,34 @@ constexpr int kSeeding = 6;
 constexpr int kDownloading = 4;
 constexpr int kLocalError = 3;
 
+bool is_on_this_host(const remote::RpcAddress& address) {
+    std::string host = address.url.substr(address.url.find("//") + 2);
+    host =
+        host.starts_with('[') ? host.substr(1, host.find(']') - 1) : host.substr(0, host.find_first_of(":/"));
+    const auto literal = IpAddress::parse(host);
+    return !address.unix_socket.empty() || host == "localhost" || (literal && literal->is_loopback());
+}
+
 }  // namespace
 
-std::optional<LocalDaemon> LocalDaemon::find() {
+remote::RpcAddress LocalDaemon::address_of(const remote::RpcTargets& targets, const Warn& warn) {
+    const std::vector<remote::RpcAddress> named = remote::daemons_of(targets);
+    if (named.size() == 1 && is_on_this_host(named.front())) return named.front();
+    // SHOAL_RPC may name other hosts for other commands, but only a local daemon can read the content.
+    remote::RpcTargets local = targets;
+    local.addresses.clear();
+    warn("--rpc does not name one loopback address or Unix socket: using " + remote::RpcAddress().name);
+    return remote::daemons_of(local).front();
+}
+
+std::optional<LocalDaemon> LocalDaemon::find(const remote::RpcAddress& address, const Warn& warn) {
     try {
-        auto client = std::make_shared<remote::RpcClient>(remote::RpcAddress{});
+        auto client = std::make_shared<remote::RpcClient>(address);
         client->call("session-get", {{"fields", {"version"}}});
         return LocalDaemon(std::move(client));
-    } catch (const Error&) {  // then there is none for us
+    } catch (const Error& failure) {
+        if (failure.code() == ExitCode::kUsage || address.name != remote::RpcAddress().name)
+            warn(std::string("the local daemon is not used: ") + failure.what());
         return std::nullopt;
     }
 }
@@ -86,13 +107,13 @@ bool LocalDaemon::serves() {
         client_->call("torrent-get",
                       {{"ids", {torrent_}}, {"fields", {"status", "leftUntilDone", "error", "errorString"}}});
     const json& found = answer.at("torrents");
-    if (found.empty()) throw Error(ExitCode::kFailed, "the daemon", "has the torrent no more");
+    if (found.empty()) throw Error(ExitCode::kFailed, "the daemon", "no longer has the torrent");
     const json& one = found.front();
     if (one.at("error") == kLocalError)
         throw Error(ExitCode::kFailed, "the daemon", one.at("errorString").get<std::string>());
     if (one.at("status") == kDownloading && one.at("leftUntilDone") != 0)
-        throw Error(ExitCode::kMismatch, "the daemon", "finds other content there: nothing was published",
-                    "publish it once nobody writes to it any more");
+        throw Error(ExitCode::kMismatch, "the daemon", "found different content: nothing was published",
+                    "publish again when no program writes to it");
     return one.at("status") == kSeeding && one.at("leftUntilDone") == 0;
 }
 

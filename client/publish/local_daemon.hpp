@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "client/publish/channel_file.hpp"
+#include "client/remote/daemons.hpp"
 #include "client/remote/rpc_client.hpp"
 
 namespace shoal::client {
@@ -14,8 +16,12 @@ namespace shoal::client {
 /// The daemon of this machine, for who has content to be served for longer than a command runs.
 class LocalDaemon {
   public:
-    /// Nothing where none answers at its usual address, or where it wants a password.
-    static std::optional<LocalDaemon> find();
+    /// Returns the address that the options name if it is one of this host, and otherwise the default one.
+    /// Throws Error for options that cannot be read.
+    static remote::RpcAddress address_of(const remote::RpcTargets& targets, const Warn& warn);
+    /// Returns nothing if no daemon answers or it refuses the credentials. Warns unless the default address
+    /// is merely unused.
+    static std::optional<LocalDaemon> find(const remote::RpcAddress& address, const Warn& warn);
     explicit LocalDaemon(std::shared_ptr<remote::Rpc> client) : client_(std::move(client)) {}
 
     /// A torrent, and the folder that its content is in.

@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <ctime>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "channel/release_manifest.hpp"
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/source_check.hpp"
-#include "client/publish/release_content.hpp"
+#include "client/publish/source_record.hpp"
+#include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::client {
@@ -80,6 +82,29 @@ std::optional<std::uint64_t> to_fetch_after(const std::optional<CurrentHead>& cu
     }
 }
 
+/// Signs the head again if it is old, ends its staging, or did not reach the trackers. They may find a head
+/// too old that they never had.
+void refresh_head(const Publisher& publisher, CurrentHead& current, bool switches,
+                  const std::string& manifest, bool others) {
+    SaidHead& said = current.said;
+    const channel::Head& head = said.head.head;
+    const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
+    if (!old && !switches && current.at_trackers) return;
+    std::optional<channel::Wave> wave = head.wave;
+    std::optional<channel::InfoHash> torrent = head.info_hash;
+    if (switches) {
+        wave = channel::Wave{channel::kBuckets, {}, wave->others};
+        torrent = said.release->release.info_hash_v1;
+    }
+    const channel::SignedHead again =
+        publisher.sign(head.sequence + 1, head.newest(), std::move(wave), torrent);
+    if (current.at_trackers)
+        publisher.point(again);
+    else
+        current.at_trackers = publisher.publish({again, *said.release, manifest}, others);
+    said.head = again;
+}
+
 /// @param said  is set to the current release afterwards
 Published make_current(const PublishOptions& options, const Publisher& publisher, const std::string& manifest,
                        ReleaseContent& content, SaidHead& said) {
@@ -88,26 +113,9 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     auto current = publisher.current();
     // Where an earlier run was killed after it had published: the same command only seeds.
     if (is_current(current, manifest)) {
+        const bool switches = current->said.head.head.staged() && !options.staged;
+        refresh_head(publisher, *current, switches, manifest, others);
         said = std::move(current->said);
-        const channel::Head& head = said.head.head;
-        const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
-        const bool switches = head.staged() && !options.staged;
-        // Followers would begin to doubt an old one, and trackers may find one too old that they never had.
-        if (old || switches || !current->at_trackers) {
-            std::optional<channel::Wave> wave = head.wave;
-            std::optional<channel::InfoHash> torrent = head.info_hash;
-            if (switches) {
-                wave = channel::Wave{channel::kBuckets, {}, wave->others};
-                torrent = said.release->release.info_hash_v1;
-            }
-            const channel::SignedHead again =
-                publisher.sign(head.sequence + 1, head.newest(), std::move(wave), torrent);
-            if (current->at_trackers)
-                publisher.point(again);
-            else
-                publisher.publish({again, *said.release, manifest}, others);
-            said.head = again;
-        }
         return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
     }
@@ -158,43 +166,133 @@ std::function<bool()> until_all_have(const Publisher& publisher, const channel::
     };
 }
 
+bool has_padding(const std::string& manifest) {
+    const auto files = manifest::parse_manifest(manifest, "the release").files;
+    return std::any_of(files.begin(), files.end(), [](const manifest::FileEntry& file) { return file.pad; });
+}
+
+/// Returns the manifest of `release` if it has the created content, and otherwise an empty string.
+/// @param manifest  of `release`; empty: unknown
+std::string manifest_if_same(const channel::Release& release, const std::string& manifest,
+                             const manifest::CreateOptions& create, const manifest::CreatedManifest& created,
+                             const Job& job) {
+    if (static_cast<std::uint64_t>(release.size) != created.total_size) return {};
+    const bool known = !manifest.empty() && channel::manifest_problem(release, manifest).empty();
+    // The chunk index may differ, because its sizes depend on earlier releases.
+    if (release.info_hash_v1 == from_hex<20>(created.info_hash_v1)) return known ? manifest : std::string();
+    if (!has_padding(created.bytes) || (known && has_padding(manifest))) return {};
+    std::string unpadded = manifest::create_manifest(create, job.on_hashed()).bytes;
+    return channel::manifest_problem(release, unpadded).empty() ? std::move(unpadded) : std::string();
+}
+
+/// Stamps the files of the source, except those that are open for writing: a write through a mapping need not
+/// change the stamp.
+SourceStamps stamp_source(const manifest::Walk& walk, const std::vector<std::string>& open) {
+    SourceStamps stamps;
+    const std::set<std::string> written(open.begin(), open.end());
+    for (const manifest::WalkedFile& file : walk.files)
+        if (const auto stamp = source_stamp(file.on_disk); stamp && !written.contains(file.on_disk))
+            stamps.files[file.path] = *stamp;
+    return stamps;
+}
+
 }  // namespace
+
+manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
+    manifest::CreateOptions create = options.create;
+    create.trackers = {publisher.root().trackers};
+    create.chunk_index = true;
+    // Publishing changes these, so content that included them would never be the same twice.
+    for (const char* ending : {".said", ".seen", ".back", ".hashes"})
+        create.ignore.push_back(publisher.beside(ending));
+    return create;
+}
+
+std::string manifest_to_publish(const Publisher& publisher, const manifest::CreateOptions& create,
+                                const manifest::CreatedManifest& created, const Job& job, bool offline_too) {
+    if (created.total_size <= manifest::kDefaultPieceSize) return created.bytes;  // it has only one layout
+    std::string same;
+    const auto current = publisher.current();
+    if (current && current->said.release && (offline_too || !current->manifest.empty()))
+        same = manifest_if_same(current->said.release->release, current->manifest, create, created, job);
+    if (same.empty() && !publisher.signs_heads()) {
+        if (const auto kept = publisher.history().releases; !kept.empty()) {
+            const channel::Package newest = publisher.trackers().package(kept.back());
+            same = manifest_if_same(newest.release.release, newest.manifest, create, created, job);
+        }
+    }
+    return same.empty() ? created.bytes : same;
+}
+
+Announced announce_release(const Publisher& publisher, const PublishOptions& options,
+                           const std::string& manifest, ReleaseContent& content, Job& job) {
+    job.facts = facts_of(manifest::parse_manifest(manifest, job.facts.name));
+    Announced announced;
+    // Before anybody hears of it, so that who follows here too finds it.
+    announced.by_daemon = !options.seeding.seed_for && !options.no_daemon &&
+                          content.hand_over(manifest, publisher.root().name, job.stop);
+    Published result = publisher.signs_heads()
+                           ? make_current(options, publisher, manifest, content, announced.said.emplace())
+                           : offer(options, publisher, manifest, content);
+    result.snapshot = content.source_is_free();
+    job.report.published(job.facts, result);
+    return announced;
+}
+
+std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishOptions& options,
+                                      const std::string& manifest) {
+    auto current = publisher.current();
+    if (current && (current->at_trackers || is_current(current, manifest)))
+        refresh_head(publisher, *current, false, manifest, options.seeding.profile.dht);
+    return current;
+}
 
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job) {
     const channel::Root& root = publisher.root();
-    manifest::CreateOptions create = options.create;
-    create.trackers = {root.trackers};
-    create.chunk_index = true;
-    // Publishing changes these, so content that included them would never be the same twice.
-    create.ignore = {publisher.beside(".said"), publisher.beside(".seen"), publisher.beside(".back")};
+    manifest::CreateOptions create = release_options(publisher, options);
     job.facts.name = create.content.filename().string();
-    SourceCheck(options.secrets)
-        .run(manifest::walk_content(create.content, manifest::walk_options(create)), job.warn());
-    ReleaseContent content(create, job.warn());
-    const auto created = manifest::create_manifest(create, job.on_hashed());
+    const manifest::Walk walk = manifest::walk_content(create.content, manifest::walk_options(create));
+    SourceStamps stamps = stamp_source(walk, SourceCheck(options.secrets).run(walk, job.warn()));
+    SourceRecord record(publisher.beside(".hashes"));
+    ReleaseContent content(
+        create, job.warn(), [&] { return publisher.local_daemon(); },
+        [&](const manifest::WalkedFile& file) { return record.unchanged_copy(file); });
+    const auto forget_changed = [&] {
+        bool any = false;
+        for (const manifest::WalkedFile& file : walk.files)
+            if (const auto before = stamps.files.find(file.path);
+                before != stamps.files.end() && source_stamp(file.on_disk) != before->second) {
+                stamps.files.erase(before);
+                any = true;
+            }
+        return any;
+    };
+    forget_changed();
+    auto created = record.hash(create, stamps, job.on_hashed());
+    // Cached hashes would not show a write between the stamps and the walk that hashing began with.
+    if (content.path() == options.create.content && forget_changed())
+        created = record.hash(create, stamps, job.on_hashed());
     for (const std::string& warning : created.warnings) job.report.warning(job.facts, warning);
-    const manifest::Manifest manifest = manifest::parse_manifest(created.bytes, create.content.string());
-    job.facts = facts_of(manifest);
-    content.watch(manifest);
-    // Before anybody hears of it, so that who follows here too finds it.
-    const bool daemon = !options.seeding.seed_for && !options.no_daemon &&
-                        content.hand_over(created.bytes, root.name, job.stop);
-    std::optional<SaidHead> said;
-    Published result = publisher.signs_heads()
-                           ? make_current(options, publisher, created.bytes, content, said.emplace())
-                           : offer(options, publisher, created.bytes, content);
-    result.snapshot = content.source_is_free();
-    job.report.published(job.facts, result);
-    if (daemon) {
-        if (!result.snapshot)
+    content.watch(manifest::parse_manifest(created.bytes, create.content.string()));
+    try {
+        record.save(options.create.content);
+    } catch (const Error& failure) {
+        job.report.warning(job.facts,
+                           fmt::format("{}: the next release will hash all files again", failure.what()));
+    }
+    const std::string manifest = manifest_to_publish(publisher, create, created, job, true);
+    const Announced announced = announce_release(publisher, options, manifest, content, job);
+    if (announced.by_daemon) {
+        if (!content.source_is_free())
             job.report.tell(
                 fmt::format("the daemon serves {}: leave it unchanged until the followers have it",
                             printable(content.path().string())));
         return content.published(root.name, static_cast<std::size_t>(root.keep));
     }
+    const std::optional<SaidHead>& said = announced.said;
     SeedingOptions seeding = options.seeding;
     if (said && !seeding.seed_for) seeding.enough = until_all_have(publisher, said->head.head);
-    seed_until_stopped({created.bytes, content.path(), content.watched()}, seeding, job,
+    seed_until_stopped({manifest, content.path(), content.watched()}, seeding, job,
                        said ? publisher.items_of(*said) : std::vector<std::string>());
 }
 

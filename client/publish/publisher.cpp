@@ -9,7 +9,6 @@
 #include "client/channels/tracker_json.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/publish/key_files.hpp"
-#include "client/publish/local_daemon.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/secret_file.hpp"
@@ -20,7 +19,8 @@ namespace shoal::client {
 Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
     : file_(std::make_unique<const ChannelFile>(load_newest_channel(options.channel, warn))),
       warn_(std::move(warn)),
-      trackers_(root(), options.token.empty() ? std::string() : read_secret(options.token), warn_) {
+      trackers_(root(), options.token.empty() ? std::string() : read_secret(options.token), warn_),
+      daemon_address_(LocalDaemon::address_of(options.rpc, warn_)) {
     for (const std::filesystem::path& path : options.keys) {
         const channel::SecretKey key = load_secret_key(path);
         const channel::PublicKey& open = key.public_key();
@@ -30,22 +30,28 @@ Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
             throw Error(
                 ExitCode::kRefused, path.string(),
                 fmt::format("key {} may not publish in '{}'", channel::key_name(open.id), root().name),
-                "'shoal channel show' names the keys that may");
+                "'shoal channel show' lists the permitted keys");
         if (releases) release_key_.emplace(key);
         if (heads) head_key_.emplace(key);
     }
     if (what == Signs::kReleases && !release_key_)
         throw Error(ExitCode::kRefused, options.keys.front().string(),
-                    fmt::format("it may only roll out and back in '{}'", root().name),
-                    "add --key with one that may sign releases: 'shoal channel show' names them");
+                    fmt::format("this key may only sign rollouts and rollbacks in '{}'", root().name),
+                    "add --key with a publisher key: 'shoal channel show' lists them");
     if (what == Signs::kHeads && !head_key_)
         throw Error(ExitCode::kRefused, options.keys.front().string(),
                     fmt::format("it may only sign releases of '{}'", root().name),
-                    "pass a key that may roll out and back: 'shoal channel show' names them");
+                    "pass a head key: 'shoal channel show' lists them");
     if (root().expires <= std::time(nullptr))
         throw Error(ExitCode::kRefused, file_->path.string(),
                     "the channel's root has expired by this machine's clock",
-                    "make its next one with 'shoal channel create --after'");
+                    "create the next root with 'shoal channel create --after'");
+}
+
+std::optional<LocalDaemon> Publisher::local_daemon() const {
+    return LocalDaemon::find(daemon_address_, [this](const std::string& text) {
+        if (!std::exchange(warned_of_daemon_, true)) warn_(text);
+    });
 }
 
 std::optional<CurrentHead> Publisher::current() const {
@@ -61,7 +67,7 @@ std::optional<CurrentHead> Publisher::current() const {
         if (!newest && said && said->head.head.sequence < trackers_.history().sequence) return std::nullopt;
     } catch (const Error& failure) {
         if (failure.code() != ExitCode::kNoPeer || !said) throw;
-        warn_(fmt::format("{}: going on from what was said here last, release {}", failure.what(),
+        warn_(fmt::format("{}: continuing from the last head signed on this host, release {}", failure.what(),
                           said->head.head.release));
     }
     if (!said) return std::nullopt;
@@ -78,7 +84,7 @@ std::vector<HostStatus> Publisher::hosts() const {
     return read_hosts(trackers_.ask("hosts"), std::time(nullptr));
 }
 
-void Publisher::publish(const channel::Publication& publication, bool others) const {
+bool Publisher::publish(const channel::Publication& publication, bool others) const {
     std::optional<Error> away;
     try {
         trackers_.publish(publication);
@@ -87,12 +93,13 @@ void Publisher::publish(const channel::Publication& publication, bool others) co
         away = failure;
     }
     const bool daemon = tell_others({publication.head, publication.release});
-    if (!away) return;
+    if (!away) return true;
     if (!daemon && !others) throw Error(*away);
     warn_(
-        fmt::format("{}: followers hear of it from the DHT and from each other; publish it again when a "
+        fmt::format("{}: followers get it from the DHT and from peers; publish it again when a "
                     "tracker is back",
                     away->what()));
+    return false;
 }
 
 void Publisher::point(const channel::SignedHead& head, bool urgent) const {
@@ -117,9 +124,9 @@ bool Publisher::tell_others(const SaidHead& said) const {
     try {
         write_file_atomically(said_path(), write_said(said), Overwrite::kYes);
     } catch (const Error& failure) {
-        warn_(fmt::format("{}: without a tracker nothing can be published from here", failure.what()));
+        warn_(fmt::format("{}: this host cannot publish while the trackers are down", failure.what()));
     }
-    auto daemon = LocalDaemon::find();
+    auto daemon = local_daemon();
     return daemon && daemon->say(root().name, items_of(said));
 }
 

@@ -13,6 +13,7 @@
 #include "client/channels/rollout_waves.hpp"
 #include "client/channels/said_head.hpp"
 #include "client/publish/channel_file.hpp"
+#include "client/publish/local_daemon.hpp"
 
 namespace shoal::client {
 
@@ -21,6 +22,7 @@ struct PublisherOptions {
     std::string channel;                      ///< its name or file
     std::vector<std::filesystem::path> keys;  ///< one with both roles, or one for each
     std::filesystem::path token;              ///< empty: none
+    remote::RpcTargets rpc;                   ///< the local daemon
 };
 
 /// What a command has to sign.
@@ -78,6 +80,8 @@ class Publisher final : public ChannelControl {
     [[nodiscard]] std::filesystem::path beside(std::string_view ending) const {
         return file_->path.string().append(ending);
     }
+    /// Connects to the daemon of this host. It warns once about one that cannot be used.
+    [[nodiscard]] std::optional<LocalDaemon> local_daemon() const;
     /// False: others say which release is the current one.
     [[nodiscard]] bool signs_heads() const { return head_key_.has_value(); }
 
@@ -96,7 +100,8 @@ class Publisher final : public ChannelControl {
     }
 
     /// @param others  followers hear of it also where no tracker can be told, and there is no daemon
-    void publish(const channel::Publication& publication, bool others) const;
+    /// @return whether a tracker has it
+    bool publish(const channel::Publication& publication, bool others) const;
     /// The head alone, of a release that the trackers keep.
     void point(const channel::SignedHead& head, bool urgent = false) const;
     /// For the DHT and for peers: mutable items of BEP 44.
@@ -119,6 +124,8 @@ class Publisher final : public ChannelControl {
     std::optional<channel::SecretKey> head_key_;
     Warn warn_;
     ChannelTrackers trackers_;
+    remote::RpcAddress daemon_address_;
+    mutable bool warned_of_daemon_ = false;
 };
 
 }  // namespace shoal::client

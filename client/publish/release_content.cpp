@@ -13,13 +13,23 @@ namespace shoal::client {
 
 namespace fs = std::filesystem;
 
-ReleaseContent::ReleaseContent(manifest::CreateOptions& create, Warn warn,
-                               std::function<std::optional<LocalDaemon>()> find_daemon)
+ReleaseContent::ReleaseContent(manifest::CreateOptions& create, Warn warn, FindDaemon find_daemon,
+                               const ContentSnapshot::EarlierCopy& earlier)
     : source_(create.content), warn_(std::move(warn)), find_daemon_(std::move(find_daemon)) {
-    remove_leftovers();
-    snapshot_ = ContentSnapshot::take(source_, manifest::walk_options(create), warn_);
+    remove_leftovers(source_.parent_path());
+    snapshot_ = ContentSnapshot::take(source_, manifest::walk_options(create), warn_, clone_file, earlier);
     path_ = create.content = snapshot_ ? snapshot_->content() : source_;
     if (snapshot_) create.only.reset();  // it has nothing else
+}
+
+ReleaseContent::ReleaseContent(fs::path source, std::shared_ptr<ContentSnapshot> snapshot, Warn warn,
+                               FindDaemon find_daemon)
+    : source_(std::move(source)),
+      warn_(std::move(warn)),
+      find_daemon_(std::move(find_daemon)),
+      snapshot_(std::move(snapshot)),
+      path_(snapshot_->content()) {
+    remove_leftovers(snapshot_->folder().parent_path());
 }
 
 ReleaseContent::~ReleaseContent() {
@@ -27,13 +37,13 @@ ReleaseContent::~ReleaseContent() {
     try {
         daemon_->forget();
     } catch (const Error& failure) {
-        warn_(fmt::format("{}: the daemon goes on serving what was not published", failure.what()));
+        warn_(fmt::format("{}: the daemon still serves the unpublished content", failure.what()));
     }
 }
 
-void ReleaseContent::remove_leftovers() const {
+void ReleaseContent::remove_leftovers(const fs::path& directory) const {
     std::optional<std::vector<LocalDaemon::Place>> places;
-    ContentSnapshot::remove_leftovers(source_.parent_path(), [&](const fs::path& folder) {
+    ContentSnapshot::remove_leftovers(directory, [&](const fs::path& folder) {
         if (!places) {
             const auto daemon = find_daemon_();
             if (!daemon) return true;  // it may be back one day
@@ -51,7 +61,7 @@ void ReleaseContent::watch(const manifest::Manifest& manifest) {
 void ReleaseContent::require_unchanged() {
     if (const std::string seen = watch_->changed(watch_->files()); !seen.empty())
         throw Error(ExitCode::kMismatch, seen, "nothing was published",
-                    "publish it once nobody writes to it any more");
+                    "publish again when no program writes to it");
 }
 
 bool ReleaseContent::hand_over(const std::string& manifest, const std::string& channel,
@@ -76,7 +86,7 @@ bool ReleaseContent::hand_over(const std::string& manifest, const std::string& c
         if (failure.code() == ExitCode::kInterrupted || failure.code() == ExitCode::kMismatch) throw;
         daemon_->forget();
         daemon_.reset();
-        warn_(fmt::format("{}: we serve it ourselves", failure.what()));
+        warn_(fmt::format("{}: seeding from this process", failure.what()));
         return false;
     }
 }

@@ -21,9 +21,14 @@ namespace shoal::client {
 /// snapshots of a channel as the channel keeps releases. What was not published goes with this object.
 class ReleaseContent {
   public:
+    using FindDaemon = std::function<std::optional<LocalDaemon>()>;
+
     /// @param create  its content is replaced by what is to be hashed
-    ReleaseContent(manifest::CreateOptions& create, Warn warn,
-                   std::function<std::optional<LocalDaemon>()> find_daemon = LocalDaemon::find);
+    ReleaseContent(manifest::CreateOptions& create, Warn warn, FindDaemon find_daemon,
+                   const ContentSnapshot::EarlierCopy& earlier = nullptr);
+    /// For a snapshot that the caller has taken of `source`.
+    ReleaseContent(std::filesystem::path source, std::shared_ptr<ContentSnapshot> snapshot, Warn warn,
+                   FindDaemon find_daemon);
     ReleaseContent(const ReleaseContent&) = delete;
     ReleaseContent& operator=(const ReleaseContent&) = delete;
     ~ReleaseContent();
@@ -45,12 +50,12 @@ class ReleaseContent {
     void published(const std::string& channel, std::size_t keep);
 
   private:
-    void remove_leftovers() const;
+    void remove_leftovers(const std::filesystem::path& directory) const;
 
     std::filesystem::path source_;
     Warn warn_;
-    std::function<std::optional<LocalDaemon>()> find_daemon_;
-    std::unique_ptr<ContentSnapshot> snapshot_;
+    FindDaemon find_daemon_;
+    std::shared_ptr<ContentSnapshot> snapshot_;
     std::filesystem::path path_;
     std::optional<ContentWatch> watch_;
     std::optional<LocalDaemon> daemon_;  ///< where it serves the content

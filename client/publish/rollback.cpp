@@ -31,7 +31,7 @@ channel::ReleaseName choose(std::optional<std::int64_t> number, const std::optio
     const auto digest = digest_before(current, history);
     const std::string newest = current ? std::to_string(current->said.head.head.release) : "the current one";
     if (!number && !digest)
-        throw Error(ExitCode::kUsage, "release " + newest, "is the first one: nothing is before it",
+        throw Error(ExitCode::kUsage, "release " + newest, "is the first release",
                     "name another one with --release");
     std::string there;
     for (const channel::ReleaseName& kept : history.releases) {
@@ -57,8 +57,9 @@ void note_begun(const fs::path& path, const Begun& begun, const Warn& warn) {
     try {
         write_file_atomically(path, out.dump(), Overwrite::kYes);
     } catch (const Error& failure) {
-        warn(fmt::format("{}: if this call is cut off, look at 'shoal channel status' before the next",
-                         failure.what()));
+        warn(fmt::format(
+            "{}: if this rollback is interrupted, check 'shoal channel status' before you repeat it",
+            failure.what()));
     }
 }
 

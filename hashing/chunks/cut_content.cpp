@@ -19,14 +19,15 @@ constexpr std::uint64_t kSection = 64u << 20;  // what a thread takes at a time
 
 /// Where a chunk ends whatever the content is: both ends of each file that is long enough, and the end of
 /// all.
-std::vector<std::uint64_t> edges_of(const hashing::Content& content, std::uint64_t long_enough) {
-    std::vector<std::uint64_t> edges;
+std::vector<std::uint64_t> edges_of(const hashing::Content& content, const CutOptions& options) {
+    std::vector<std::uint64_t> edges = options.edges;
     for (std::size_t i = 0; i < content.files().size(); ++i) {
-        if (content.files()[i].size < long_enough) continue;
+        if (content.files()[i].size < options.sizes.average) continue;
         edges.push_back(content.offset(i));
         edges.push_back(content.offset(i + 1));
     }
     edges.push_back(content.size());
+    std::sort(edges.begin(), edges.end());
     return edges;
 }
 
@@ -106,7 +107,7 @@ void wait_for(std::vector<std::future<void>>& threads, const std::function<bool(
 
 std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions& options,
                                const CutProgress& progress) {
-    const std::vector<std::uint64_t> edges = edges_of(content, options.sizes.average);
+    const std::vector<std::uint64_t> edges = edges_of(content, options);
     hashing::ReadPolicy policy;
     policy.on_unreadable = options.on_unreadable;
     std::vector<std::vector<Chunk>> sections((content.size() + kSection - 1) / kSection);

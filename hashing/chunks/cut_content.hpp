@@ -16,6 +16,7 @@ struct CutOptions {
     /// Is the id of a chunk with so many bytes of interest? Others get none, which saves most of the time.
     /// Called by all threads. Null: all are.
     std::function<bool(std::uint64_t size)> wants;
+    std::vector<std::uint64_t> edges;  ///< further offsets at which a chunk must end
 };
 
 /// Called a few times a second on the calling thread; returning false ends the work with Error

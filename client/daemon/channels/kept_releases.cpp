@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/shared_files.hpp"
+#include "client/content/staging_folder.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/channels/linked_tree.hpp"
 #include "client/daemon/channels/release_marker.hpp"
@@ -143,9 +145,7 @@ void KeptReleases::switch_to(const LocalRelease& release) {
         throw Error(ExitCode::kFileSystem, folders_.link().string(), "holds files of no release",
                     "move it away");
     folders_.point_to(release.target());
-    if (record_.placement != Placement::kExchange) return;
-    for (const LocalRelease& one : record_.releases.all())
-        if (const auto torrent = torrent_of(one)) engine_.content_touched(*torrent);
+    drop_partial();
 }
 
 std::optional<TorrentNumber> KeptReleases::torrent_of(const LocalRelease& release) const {
@@ -204,6 +204,7 @@ bool KeptReleases::tidy(std::size_t keep, const std::function<bool(const channel
 void KeptReleases::remove(const LocalRelease& release) {
     if (!record_.releases.shares_folder(release)) {
         if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
+        if (!release.complete) keep_partial(release);
         if (const std::filesystem::path hidden = folders_.hide(release.folder); !hidden.empty())
             calls_.delete_later(hidden);
         remove_marker(record_.folder, release.folder);
@@ -212,7 +213,24 @@ void KeptReleases::remove(const LocalRelease& release) {
     record_.releases.remove(release.name);
 }
 
+void KeptReleases::keep_partial(const LocalRelease& release) {
+    namespace fs = std::filesystem;
+    if (release.root.empty() || release.single_file) return;
+    const fs::path staged = client::StagingFolder(folders_.path(release.folder), release.hash)
+                                .content(fs::path(release.root).filename());
+    if (!client::is_there(staged)) return;
+    drop_partial();
+    std::error_code lost;  // then the data is downloaded again
+    fs::rename(staged, folders_.path(client::kPartialRelease), lost);
+}
+
+void KeptReleases::drop_partial() {
+    if (const std::filesystem::path hidden = folders_.hide(client::kPartialRelease); !hidden.empty())
+        calls_.delete_later(hidden);
+}
+
 void KeptReleases::leave() {
+    drop_partial();
     for (const LocalRelease& release : record_.releases.all())
         if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
 }

@@ -80,6 +80,10 @@ class KeptReleases {
     void forget_what_was_replaced();
     bool adopt();
     void remove(const LocalRelease& release);
+    /// Saves an unfinished download for the next one, so that a host catches up although releases come faster
+    /// than it can download a whole one.
+    void keep_partial(const LocalRelease& release);
+    void drop_partial();
 
     const channel::Root& root_;
     FollowRecord& record_;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <system_error>
 
+#include "client/content/hard_links.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/path_rules.hpp"
@@ -57,8 +58,8 @@ void make_linked_tree(const fs::path& content, const fs::path& tree) {
             fs::copy_symlink(from, to);
         } else if (entry->is_directory()) {
             make_linked_tree(from, to);
-        } else if (::link(from.c_str(), to.c_str()) != 0) {
-            if (errno != EPERM && errno != EOPNOTSUPP) throw file_error(to.string(), errno);
+        } else if (const int reason = client::add_hard_link(from, to)) {
+            if (reason != EPERM && reason != EOPNOTSUPP) throw file_error(to.string(), reason);
             throw Error(ExitCode::kFileSystem, to.string(), "its file system has no hard links",
                         "follow the channel with --place link");
         }

@@ -75,7 +75,7 @@ void ReleaseFetch::package_failed(const std::string& why) {
     const std::int64_t wait = std::min(kLongestWait, std::int64_t{1} << std::min(in_vain_, 4));
     asking->again_at = calls_.engine().now() + wait;
     ++in_vain_;
-    trouble_ = fmt::format("release {} cannot be had: {}", asking->name.number, why);
+    trouble_ = fmt::format("cannot get release {}: {}", asking->name.number, why);
     log::warning("a channel is held up", {{"channel", channel_}, {"why", trouble_}});
 }
 
@@ -87,7 +87,7 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
     try {
         package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source);
         if (package.release.name() != asking->name)
-            throw Error(ExitCode::kRefused, source, "sends another release than was asked for");
+            throw Error(ExitCode::kRefused, source, "sent a different release than requested");
     } catch (const Error& failure) {
         package_failed(failure.what());
         return false;
@@ -107,7 +107,7 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
 bool ReleaseFetch::take_release(const channel::SignedRelease& release, const channel::Root& root,
                                 const std::vector<std::string>& peers) {
     if (!asks_for(release.name())) return false;
-    log::info("release comes without a tracker",
+    log::info("downloading a release without a tracker",
               {{"channel", channel_}, {"release", std::to_string(release.release.number)}});
     released_ = release;
     return fetch(kept_.enter(release), magnet_request(release.release, root, peers));
@@ -146,7 +146,7 @@ void ReleaseFetch::copy_from(const TorrentView& other, const LocalRelease& relea
         throw Error(ExitCode::kFailed, other.name,
                     fmt::format("the daemon has it already, as {} in {}, and {}", other.number, other.folder,
                                 manifest.empty() ? "no tracker gives its manifest" : "it is not complete"),
-                    "it is copied from there as soon as that has changed");
+                    "it will be copied from there once that is resolved");
     state_ = WritingOut{release.name};
     calls_.copy(follower_, manifest, fs::path(other.folder) / other.name, kept_.folders().path(release.root));
 }

@@ -7,8 +7,10 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <set>
 #include <system_error>
 
+#include "client/content/hard_links.hpp"
 #include "client/daemon/channels/linked_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -23,6 +25,7 @@ namespace fs = std::filesystem;
 constexpr const char* kGone = ".gone-";
 constexpr const char* kNext = ".current.next";
 constexpr const char* kTree = ".tree-";
+constexpr const char* kTreeMarker = ".linked-";
 
 /// `visit` for what is below `root`, which comes last; links are neither visited nor followed.
 void for_all(const fs::path& root, const std::function<void(const fs::path&, const struct stat&)>& visit) {
@@ -50,8 +53,11 @@ void ReleaseFolders::open() const {
     if (::access(folder_.c_str(), W_OK | X_OK) != 0) throw file_error(folder_.string(), errno);
     const fs::file_status status = fs::symlink_status(link(), error);
     if (fs::exists(status) && !fs::is_symlink(status) && release_of(link()).empty())
-        throw Error(ExitCode::kFileSystem, link().string(), "is there already, and is no link",
+        throw Error(ExitCode::kFileSystem, link().string(), "already exists and is not a symbolic link",
                     "move it away, or choose another folder");
+    // An earlier version wrote no markers.
+    if (const std::string release = fs::is_directory(status) ? release_of(link()) : ""; !release.empty())
+        mark_tree(link(), release);
     // Of a daemon that was killed right after a switch.
     std::vector<fs::path> left;
     for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error))
@@ -69,11 +75,15 @@ bool ReleaseFolders::is_current(std::string_view content) const {
     if (content.empty()) return false;  // what it is called is not known yet
     std::error_code error;
     const fs::path target = fs::read_symlink(link(), error);
-    return error ? may_be_linked_tree(link(), folder_ / content) : target == content;
+    if (!error) return target == content;
+    const std::string marked = fs::read_symlink(tree_marker(link()), error).string();
+    return (error || marked == content.substr(0, content.find('/'))) &&
+           may_be_linked_tree(link(), folder_ / content);
 }
 
 void ReleaseFolders::point_to(std::string_view content) const {
     placement_ == Placement::kLink ? point_link_to(content) : put_tree_of(content);
+    remove_stale_markers();
     sync_folder(folder_);
 }
 
@@ -91,13 +101,16 @@ void ReleaseFolders::point_link_to(std::string_view content) const {
 
 void ReleaseFolders::put_tree_of(std::string_view content) const {
     const fs::path files = folder_ / content;
+    const std::string release(content.substr(0, content.find('/')));
     std::error_code error;
-    if (!fs::is_symlink(fs::symlink_status(link(), error)) && is_linked_tree(link(), files)) return;
-    const fs::path tree = folder_ / (kTree + std::string(content.substr(0, content.find('/'))));
+    if (!fs::is_symlink(fs::symlink_status(link(), error)) && is_linked_tree(link(), files))
+        return mark_tree(link(), release);
+    const fs::path tree = folder_ / (kTree + release);
     if (!is_linked_tree(tree, files)) {
         if (fs::exists(fs::symlink_status(tree, error))) delete_all(tree);
         make_linked_tree(files, tree);
     }
+    mark_tree(tree, release);
     if (exchange(tree)) put_away(tree);
 }
 
@@ -105,7 +118,8 @@ bool ReleaseFolders::exchange(const fs::path& next) const {
     const int reason = exchange_names(next, link());
     if (reason == 0) return true;
     if (reason == ENOTSUP)
-        throw Error(ExitCode::kFileSystem, folder_.string(), "its file system cannot exchange two folders",
+        throw Error(ExitCode::kFileSystem, folder_.string(),
+                    "its file system cannot exchange two directories",
                     "follow the channel with --place link");
     if (reason != ENOENT) throw file_error(link().string(), reason);
     if (::rename(next.c_str(), link().c_str()) != 0) throw file_error(link().string(), errno);
@@ -124,14 +138,47 @@ void ReleaseFolders::put_away(const fs::path& old) const {
 
 std::string ReleaseFolders::release_of(const fs::path& tree) const {
     std::error_code error;
+    const std::string marked = fs::read_symlink(tree_marker(tree), error).string();
+    std::string similar;
+    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
+        std::string name = entry->path().filename().string();
+        if (name.starts_with('.') || entry->path() == link() || !entry->is_directory(error)) continue;
+        std::vector<fs::path> roots{entry->path()};
+        for (fs::directory_iterator root(entry->path(), error); !error && root != end; root.increment(error))
+            if (root->is_directory(error)) roots.push_back(root->path());
+        for (const fs::path& root : roots) {
+            if (!may_be_linked_tree(tree, root)) continue;
+            if (name == marked || (marked.empty() && is_linked_tree(tree, root))) return name;
+            similar = name;
+        }
+    }
+    return similar;
+}
+
+fs::path ReleaseFolders::tree_marker(const fs::path& tree) const {
+    struct stat info {};
+    return folder_ / fmt::format("{}{}", kTreeMarker, ::lstat(tree.c_str(), &info) == 0 ? info.st_ino : 0);
+}
+
+void ReleaseFolders::mark_tree(const fs::path& tree, const std::string& release) const {
+    const fs::path marker = tree_marker(tree);
+    std::error_code error;
+    if (fs::read_symlink(marker, error) == release) return;
+    ::unlink(marker.c_str());
+    if (::symlink(release.c_str(), marker.c_str()) != 0) throw file_error(marker.string(), errno);
+}
+
+void ReleaseFolders::remove_stale_markers() const {
+    std::set<fs::path> markers;
+    std::set<fs::path> used{tree_marker(link())};
+    std::error_code error;
     for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
         const std::string name = entry->path().filename().string();
-        if (name.starts_with('.') || entry->path() == link() || !entry->is_directory(error)) continue;
-        if (may_be_linked_tree(tree, entry->path())) return name;
-        for (fs::directory_iterator root(entry->path(), error); !error && root != end; root.increment(error))
-            if (root->is_directory(error) && may_be_linked_tree(tree, root->path())) return name;
+        if (name.starts_with(kTreeMarker)) markers.insert(entry->path());
+        if (name.starts_with(kTree)) used.insert(tree_marker(entry->path()));
     }
-    return {};
+    for (const fs::path& marker : markers)
+        if (!used.contains(marker)) ::unlink(marker.c_str());
 }
 
 std::string ReleaseFolders::free_name(std::int64_t number, std::string_view digest) const {
@@ -160,7 +207,8 @@ void ReleaseFolders::make_writable(std::string_view release) const {
     if (!fs::exists(root, error)) return;
     // A folder lets nobody in who has not the right to look; that one is never taken away.
     for_all(root, [](const fs::path& path, const struct stat& info) {
-        if ((info.st_mode & S_IWUSR) == 0) set_mode(path, info.st_mode | S_IWUSR);
+        const bool shared = S_ISREG(info.st_mode) && info.st_nlink > 1;
+        if ((info.st_mode & S_IWUSR) == 0 && !shared) set_mode(path, info.st_mode | S_IWUSR);
     });
 }
 
@@ -209,6 +257,7 @@ void delete_all(const fs::path& path) {
             if (!entry->is_symlink() && entry->is_directory()) open(entry->path());
     };
     if (fs::is_directory(fs::symlink_status(path, error))) open(path);
+    client::unlink_files(path);
     fs::remove_all(path, error);
     if (error) throw file_error(path.string(), error.value());
 }

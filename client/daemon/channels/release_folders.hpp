@@ -20,6 +20,8 @@ namespace shoal::daemon {
 /// release's files. At a switch it is exchanged for that of the next release, and stays for who has it open:
 ///
 ///     .tree-42/   what `current` was with release 42, and will be again
+///     .linked-977 a symbolic link to "42": the release of the tree with that inode. Releases share files, so
+///                 the files alone do not show it.
 ///
 /// Throws Error (kFileSystem).
 class ReleaseFolders {
@@ -39,7 +41,6 @@ class ReleaseFolders {
     /// @param content  below the folder: "43/today"
     [[nodiscard]] bool is_current(std::string_view content) const;
     /// In one step: who opens `current` finds the old release or the new one. On the disk when it returns.
-    /// Links to files change their st_ctime.
     void point_to(std::string_view content) const;
 
     /// "43", or with some digits of `digest` behind it where something has that name already.
@@ -47,6 +48,7 @@ class ReleaseFolders {
     void make(std::string_view release) const;
     /// Nobody may write to it any more, but for root.
     void make_read_only(std::string_view release) const;
+    /// Files that have another name stay read-only, because another release may share them.
     void make_writable(std::string_view release) const;
 
     /// Out of sight at once; the caller deletes what it returns. Empty: it was not there.
@@ -63,6 +65,10 @@ class ReleaseFolders {
     void put_away(const std::filesystem::path& old) const;
     /// The name of the release whose files a tree shows; empty: none of those here.
     [[nodiscard]] std::string release_of(const std::filesystem::path& tree) const;
+    /// Where the name of a tree's release is recorded.
+    [[nodiscard]] std::filesystem::path tree_marker(const std::filesystem::path& tree) const;
+    void mark_tree(const std::filesystem::path& tree, const std::string& release) const;
+    void remove_stale_markers() const;
 
     std::filesystem::path folder_;
     Placement placement_;

@@ -86,6 +86,7 @@ Delivering ContentDelivery::deliver(Torrent& torrent) {
     delivery.facts = std::make_unique<manifest::Manifest>(
         manifest::parse_manifest(store_.manifest(record.number).value_or(""), record.name));
     const manifest::Manifest wanted = wanted_part(*delivery.facts, torrent);
+    client::require_same_stamps(torrent.linked);
     client::finish_tree(wanted, torrent.content_path(),
                         torrent.wants_all() ? manifest::Match::kExact : manifest::Match::kTree);
     take_over_place(torrent);
@@ -121,6 +122,7 @@ void ContentDelivery::take_over_place(Torrent& torrent) {
 
 bool ContentDelivery::content_moved(Torrent& torrent, const Delivering& delivery) {
     torrent.record.staged = torrent.record.replaces = false;
+    std::vector<client::StampedFile>().swap(torrent.linked);
     torrent.record.placed = delivery.placed;
     if (torrent.record.file_choices.empty()) {
         // A client that waits for the content need not wait for the next activity report.
@@ -185,7 +187,7 @@ void ContentDelivery::file_placed(Torrent& torrent, const client::FilePlaced& pl
     torrent.set_placed(std::move(delivery.placed));
     torrent.record.replaces = false;
     torrent.watch.reset();
-    log::info("files that were chosen later are in their place", {torrent.log_id(), torrent.log_name()});
+    log::info("newly selected files delivered", {torrent.log_id(), torrent.log_name()});
     announce_done(torrent);
     saver_.write(torrent);
     StagingPool::drop(torrent);
@@ -220,8 +222,7 @@ void ContentDelivery::announce_done(Torrent& torrent, const manifest::Manifest* 
     if (first_time) log::info("torrent done", {torrent.log_id(), torrent.log_name()});
     if (!torrent.record.hook_owed || std::exchange(torrent.hook_noticed, true)) return;
     if (!first_time)
-        log::info("hook of a torrent that was done before the daemon ended",
-                  {torrent.log_id(), torrent.log_name()});
+        log::info("running the pending hook of a completed torrent", {torrent.log_id(), torrent.log_name()});
     outcomes_.notify(TorrentNotice::Kind::kDone, torrent);
 }
 

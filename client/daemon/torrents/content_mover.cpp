@@ -43,7 +43,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced && !torrent.is_source()))
         throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
     if (torrent.record.displaced && move)
-        throw Error(ExitCode::kUsage, torrent.place().string(), "is not its content any more",
+        throw Error(ExitCode::kUsage, torrent.place().string(), "no longer holds this torrent's content",
                     "move the torrent without its content");
     if (const fs::path place = fs::path(folder) / torrent.record.name;
         torrent.is_source() && !client::is_there(place))

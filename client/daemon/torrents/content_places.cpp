@@ -106,10 +106,9 @@ std::string ContentPlaces::difference(const Torrent& torrent) const {
 void ContentPlaces::require_own(const Torrent& torrent) const {
     for (const Torrent* const other : torrents_.near(torrent)) {
         if (!other->record.staged || other->record.removing || other->place() != torrent.place()) continue;
-        throw Error(
-            ExitCode::kFailed, torrent.place().string(),
-            fmt::format("another torrent of that name is on its way there, number {}", other->record.number),
-            "give one of them another folder, or have this one replace the other's content");
+        throw Error(ExitCode::kFailed, torrent.place().string(),
+                    fmt::format("is the destination of another download, torrent {}", other->record.number),
+                    "give one of them another folder, or have this one replace the other's content");
     }
 }
 
@@ -294,6 +293,7 @@ void ContentPlaces::note_placed(Torrent& torrent, const manifest::Manifest& fact
 void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& facts) {
     torrent.watch = std::make_unique<client::ContentWatch>(wanted_part(facts, torrent), torrent.place(),
                                                            torrent.record.role == TorrentRole::kRelease);
+    torrent.last_watch.reset();
     const std::uint64_t now = torrent.watch->mark();
     if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
 }

@@ -56,10 +56,19 @@ void ContentVerifier::recheck(Torrent& torrent) {
 void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen) {
     log::warning("content changed while it was served",
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
-    torrent.watch.reset();
+    if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
     torrent.question = SeenToChange{seen};
     torrent.record.foreign = true;
     swarm_.hold(torrent.swarm_id);
+    // Reading all of a source cannot clear a file that is missing or has another size.
+    if (torrent.is_source() && !places_.difference(torrent).empty()) {
+        starter_.leave(torrent);
+        torrent.activity = {};
+        torrent.activity.state = Torrent::State::kDownloading;
+        torrent.activity.wanted = torrent.size;
+        saver_.touch_soon(torrent);
+        return outcomes_.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
+    }
     recheck(torrent);
     torrent.activity.state = Torrent::State::kCheckWaiting;
     saver_.touch_soon(torrent);
@@ -111,7 +120,7 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
         return outcomes_.fail(
             torrent, TroubleReason::kPlaceTaken,
             fmt::format("{} is the content of torrent {} ({}): start this one again to "
-                        "have it take the place over when it is complete, which stops that one",
+                        "replace that content when the download is complete, which stops the other torrent",
                         torrent.place().string(), owner->record.number, owner->record.name));
     }
     if (change != nullptr)

@@ -47,7 +47,7 @@ bool Removals::is_over(Removal& removal) {
         store_.remove(removal.number);
     } catch (const Error& failure) {
         if (removal.looks > 0) return false;
-        log::error("what a torrent left cannot be removed",
+        log::error("cannot delete the files of a removed torrent",
                    {{"id", std::to_string(removal.number)}, {"why", failure.what()}});
     }
     return true;

@@ -32,7 +32,7 @@ void SessionSettings::reconfigure(EngineOptions options) {
     fs::create_directories(session_.download_folder, error);
     if (error && session_state_.changes().download_folder) {
         // Chosen by RPC, say on a disk that is not mounted now: no reason not to start.
-        log::error("the download folder of an earlier choice cannot be used, the configured one is",
+        log::error("the saved download directory is unusable, using the configured one",
                    {{"folder", session_.download_folder}, {"why", error.message()}});
         session_.download_folder = options_.session.download_folder;
         fs::create_directories(session_.download_folder, error);

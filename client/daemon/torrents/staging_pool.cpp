@@ -12,7 +12,7 @@ void remove_staging(client::StagingFolder& staging) {
     try {
         staging.remove();
     } catch (const Error& failure) {
-        log::warning("hidden folder stays", {{"why", failure.what()}});
+        log::warning("cannot remove the staging directory", {{"why", failure.what()}});
     }
 }
 
@@ -60,7 +60,7 @@ void StagingPool::remove_leftovers(const Torrent& torrent) {
     try {
         torrent.hidden_folder().remove_leftovers();
     } catch (const Error& failure) {
-        log::warning("hidden folder stays", {{"why", failure.what()}});
+        log::warning("cannot remove the staging directory", {{"why", failure.what()}});
     }
 }
 

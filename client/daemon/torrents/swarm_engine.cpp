@@ -261,13 +261,13 @@ void SwarmEngine::on(Torrent& torrent, const client::MoveFailed& failed) {
     places_.watch(torrent);
     saver_.touch_soon(torrent);
     outcomes_.fail(torrent, reason_of(failed.error_number),
-                   "cannot move the content into its place: " + failed.why);
+                   "cannot move the content to its destination: " + failed.why);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::FilePlaceFailed& failed) {
     delivery_.abort(torrent);
     outcomes_.fail(torrent, reason_of(failed.error_number),
-                   "cannot put a file into its place: " + failed.why);
+                   "cannot move a file to its destination: " + failed.why);
 }
 
 void SwarmEngine::stop(TorrentNumber number) {

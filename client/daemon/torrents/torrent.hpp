@@ -12,6 +12,7 @@
 
 #include "client/content/chunk_reuse.hpp"
 #include "client/content/content_watch.hpp"
+#include "client/content/shared_files.hpp"
 #include "client/content/staging_folder.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
@@ -54,9 +55,9 @@ struct Settled {};
 struct Queued {
     std::string manifest;  ///< of a small torrent; else it is read again then
 };
-/// It starts from older content, and joins the swarm when that is copied.
+/// It starts from older content, and joins the swarm when that is copied. A source is only verified.
 struct Copying {
-    std::shared_ptr<client::HeldContent> held;  ///< once the copy is made
+    std::shared_ptr<client::PreparedRelease> prepared;  ///< once the copy is made
 };
 /// The daemon was killed while content moved to record.moving_to: the rest of it follows, then it joins the
 /// swarm.
@@ -132,6 +133,12 @@ struct Torrent {
     client::HeldBlocks held_blocks;                  ///< of an older version; of this run
     std::unique_ptr<client::ContentWatch> watch;     ///< while complete content is served from its place
     std::unique_ptr<client::StagingFolder> staging;  ///< open while something grows there, see awaited_files
+    /// The watch that noticed a change. It still shows which of the other files are as they were verified.
+    std::unique_ptr<client::ContentWatch> last_watch;
+    std::vector<client::StampedFile> linked;  ///< staged files that an earlier release shares; of this run
+    /// For a source that was just added: an earlier one, whose unchanged files need not be read.
+    std::shared_ptr<const client::EarlierRelease> earlier_source;
+
     struct TrackerTime {
         std::int64_t at = 0;
         int peers = 0;  ///< in the last answer

@@ -91,7 +91,7 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     auto record = store_.load(number);
     if (!record) return;  // set aside, and logged
     if (power_failed && !record->have.empty() && may_have_lost(*record)) {
-        log::warning("content is read again, because the machine was started without a stop of the daemon",
+        log::warning("verifying content again after an unclean shutdown of the host",
                      {{"id", std::to_string(number)}, {"torrent", record->name}});
         record->have.clear();
     }
@@ -137,12 +137,18 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         files = count_files(facts);
         if (source) require_servable(request, facts, record.folder);
         if (const std::string remark = manifest::remark_on(facts); !remark.empty())
-            log::warning("torrent added with a remark", {{"torrent", name}, {"remark", remark}});
+            log::warning("torrent added with a warning", {{"torrent", name}, {"remark", remark}});
     } else {
         const client::Magnet magnet = client::parse_magnet(request.magnet);
         hashes = {magnet.info_hash_v1, magnet.info_hash_v2};
         name = magnet.name;
         record.magnet = request.magnet;
+    }
+    if (source) {
+        record.role = request.role;
+        // Before a torrent with the same hash is removed, which may be that source.
+        if (auto earlier = starter_.earlier_release(record); earlier.verified)
+            torrent->earlier_source = std::make_shared<const client::EarlierRelease>(std::move(earlier));
     }
     bool duplicate = false;
     for (const std::string& hash : hashes) {

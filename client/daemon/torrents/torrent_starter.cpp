@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
@@ -25,6 +26,20 @@ bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
     const TorrentRecord& record = torrent.record;
     return has_every_piece(spec) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
            !spec.check && spec.paths.empty() && record.trackers.empty();
+}
+
+fs::path partial_release(const TorrentRecord& record) {
+    return fs::path(record.folder).parent_path() / client::kPartialRelease;
+}
+
+/// Hard links from before a restart are made again, because nothing is known about them any more.
+bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) {
+    const TorrentRecord& record = torrent.record;
+    if (!record.staged) return false;
+    if (!record.reuse.empty()) return true;
+    return record.role == TorrentRole::kRelease && torrent.linked.empty() &&
+           (client::is_there(partial_release(record)) ||
+            client::has_hard_links(facts, torrent.content_path()));
 }
 
 }  // namespace
@@ -60,6 +75,12 @@ void TorrentStarter::start(Torrent& torrent) {
     }
     // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
     if (torrent.is_source() && torrent.record.foreign && !torrent.checking()) leave(torrent);
+    // A shared file may have been changed through the earlier release, and must then be replaced.
+    if (!torrent.linked.empty() && torrent.trouble == TroubleKind::kLocal &&
+        torrent.trouble_reason != TroubleReason::kDiskFull) {
+        leave(torrent);
+        torrent.linked.clear();
+    }
     const auto is_out = [&] {
         return torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>();
     };
@@ -226,6 +247,8 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
         if (!record.moving_to.empty()) return resume_move(torrent, facts);
+        if (torrent.earlier_source && !record.foreign) return begin_source_check(torrent, manifest_bytes);
+        torrent.earlier_source.reset();
         spec.manifest = client::asked_at_once(facts, manifest_bytes);
         spec.read_manifest = store_.manifest_reader(record.number);
         // Bits of other content say nothing about this one.
@@ -235,7 +258,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         for (const std::int8_t choice : record.file_choices) spec.file_choices.push_back(choice);
         const bool begun = places_.inspect(torrent, facts, spec);
         // A copy may share its blocks with the older version, so what is needed shows only after it.
-        const bool copies = record.staged && !record.reuse.empty();
+        const bool copies = starts_from_older(torrent, facts);
         if (record.staged && record.started && !copies && !has_every_piece(spec)) {
             need = find_room(torrent, facts, begun);
             if (!need) return;
@@ -297,28 +320,73 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     join(torrent);
 }
 
-void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
-                                const std::string& manifest) {
-    const auto held = std::make_shared<client::HeldContent>();
-    jobs_.start(
-        torrent.number(), [held, manifest, wanted = wanted_part(facts, torrent), from = torrent.record.reuse,
-                           to = torrent.content_path()](const client::FileJobs::Stopped& stopped) {
-            *held = client::reuse_version(manifest, wanted, from, to,
-                                          [&](const manifest::CreateProgress&) { return !stopped(); });
-        });
-    torrent.work = Copying{held};
+client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& record) const {
+    const Torrent* best = nullptr;
+    for (const auto& [number, other] : torrents_) {
+        const TorrentRecord& theirs = other->record;
+        const bool usable = theirs.role == record.role && !theirs.staged && other->has_metadata &&
+                            other->wants_all() && (theirs.done_at != 0 || other->watch);
+        const std::vector<std::string>& labels = theirs.settings.labels;
+        if (!usable || std::ranges::find_first_of(labels, record.settings.labels) == labels.end()) continue;
+        best = other.get();
+        if (other->place() == record.reuse) break;
+    }
+    if (best == nullptr) return {};
+    client::EarlierRelease earlier{store_.manifest(best->number()).value_or(""), best->place(), std::nullopt};
+    const client::ContentWatch* watch =
+        best->watch && best->owns_place() ? best->watch.get() : best->last_watch.get();
+    if (watch != nullptr && !earlier.manifest.empty()) earlier.verified = *watch;
+    return earlier;
+}
+
+void TorrentStarter::prepare(
+    Torrent& torrent, std::function<client::PreparedRelease(const manifest::CreateProgressFunction&)> job) {
+    const auto prepared = std::make_shared<client::PreparedRelease>();
+    jobs_.start(torrent.number(), [prepared, job = std::move(job)](const client::FileJobs::Stopped& stopped) {
+        *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
+    });
+    torrent.work = Copying{prepared};
     torrent.activity.state = State::kCheckWaiting;
     torrent.activity.paused = !torrent.record.started;
 }
 
+void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
+                                const std::string& manifest) {
+    const TorrentRecord& record = torrent.record;
+    const fs::path from = record.reuse;
+    const fs::path to = torrent.content_path();
+    if (record.role == TorrentRole::kRelease)
+        return prepare(torrent, [manifest, earlier = earlier_release(record), from,
+                                 partial = partial_release(record), to](const auto& progress) {
+            return client::prepare_release(manifest, earlier, from, partial, to, progress);
+        });
+    prepare(torrent, [manifest, wanted = wanted_part(facts, torrent), from, to](const auto& progress) {
+        return client::PreparedRelease{client::reuse_version(manifest, wanted, from, to, progress), {}};
+    });
+}
+
+void TorrentStarter::begin_source_check(Torrent& torrent, const std::string& manifest) {
+    prepare(torrent, [manifest, earlier = std::move(torrent.earlier_source),
+                      root = torrent.place()](const auto& progress) {
+        client::PreparedRelease checked;
+        std::vector<bool> good = client::verify_source(manifest, *earlier, root, progress);
+        // Without pieces it gets the ordinary check, which reports what differs.
+        if (std::ranges::find(good, false) == good.end()) checked.held.pieces = std::move(good);
+        return checked;
+    });
+}
+
 void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure) {
-    const auto held = std::get<Copying>(std::exchange(torrent.work, Settled{})).held;
+    const auto prepared = std::get<Copying>(std::exchange(torrent.work, Settled{})).prepared;
     if (failure) std::rethrow_exception(failure);
     torrent.record.reuse.clear();
     store_.save(torrent.record);
-    torrent.record.have = std::move(held->pieces);
-    torrent.held_blocks = std::move(held->blocks);
+    torrent.record.have = std::move(prepared->held.pieces);
+    torrent.held_blocks = std::move(prepared->held.blocks);
+    torrent.linked = std::move(prepared->linked);
     join(torrent);
+    // Until the swarm reports, its publisher would take it for a download.
+    if (torrent.is_source()) torrent.activity.state = State::kCheckWaiting;
 }
 
 void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& facts) {
@@ -334,7 +402,7 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
     };
     add_files_in({});
     if (record.staged || !record.placed.empty()) add_files_in(torrent.hidden_folder().content_folder());
-    log::info("move goes on", {torrent.log_id(), torrent.log_name(), {"to", record.moving_to}});
+    log::info("resuming the move", {torrent.log_id(), torrent.log_name(), {"to", record.moving_to}});
     jobs_.start(record.number, [files = std::move(files), from = record.folder,
                                 to = record.moving_to](const client::FileJobs::Stopped& stopped) {
         client::finish_move(files, from, to, stopped);

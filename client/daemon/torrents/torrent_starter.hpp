@@ -38,6 +38,9 @@ class TorrentStarter {
     void metadata_received(Torrent& torrent, const client::MetadataReceived& metadata);
     /// Connects to the peers of magnet links whose names have been resolved. Call it once a second.
     void dial_resolved_peers();
+    /// Finds the complete torrent with this record's role and one of its labels that a new release should
+    /// start from: the one at `record.reuse`, or else the newest. Its manifest is empty if there is none.
+    [[nodiscard]] client::EarlierRelease earlier_release(const TorrentRecord& record) const;
     /// The background jobs of torrents that are Copying or FinishingMove, by torrent number.
     client::FileJobs& jobs() { return jobs_; }
     /// Takes the result of a Copying torrent's job.
@@ -51,6 +54,10 @@ class TorrentStarter {
     /// Opens the staging directory if one is needed, and sets where the swarm writes.
     void open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
+    /// Makes the torrent Copying until `job` has run in the background.
+    void prepare(Torrent& torrent,
+                 std::function<client::PreparedRelease(const manifest::CreateProgressFunction&)> job);
+    void begin_source_check(Torrent& torrent, const std::string& manifest);
     /// Continues a move that a kill interrupted. ContentMover::resumed_move_ended() takes the result.
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 

@@ -109,7 +109,7 @@ TEST_F(Snapshot, IsNoneWhereTheFileSystemCannotAndNobodyIsToldOfThat) {
 TEST_F(Snapshot, IsNoneWhileSomebodyWrites) {
     const FileDescriptor writer(::open((content_ / "sub/model").c_str(), O_WRONLY | O_CLOEXEC));
     EXPECT_THAT(take(), IsNull());
-    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("somebody has it open for writing")));
+    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("it is open for writing")));
     EXPECT_EQ(snapshots(), 0);
 }
 
@@ -119,7 +119,7 @@ TEST_F(Snapshot, IsNoneWhereTheContentChangesMeanwhile) {
         return copy_all(from, to);
     };
     EXPECT_THAT(take(late), IsNull());
-    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("changed while one was taken")));
+    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("changed while the snapshot was taken")));
 }
 
 TEST_F(Snapshot, OfAMakerThatWasKilledIsRemovedUnlessADaemonServesIt) {

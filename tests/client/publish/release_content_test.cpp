@@ -70,7 +70,7 @@ TEST_F(ReleaseContentTest, IsLeftToThePublisherWithoutADaemonThatCanReadIt) {
     state_.update(json{{"error", 3}, {"errorString", "Permission denied"}});
     EXPECT_FALSE(hand_over());
     EXPECT_TRUE(torrents_.empty());
-    EXPECT_THAT(warnings_, testing::Contains("the daemon: Permission denied: we serve it ourselves"));
+    EXPECT_THAT(warnings_, testing::Contains("the daemon: Permission denied: seeding from this process"));
     rpc_.reset();
     EXPECT_FALSE(hand_over());
 }

@@ -140,7 +140,7 @@ class Channels(ChannelCase):
         path = self.folder / "camera-latest.channel"
         old = path.read_bytes()
         self.assertIn("File exists", self.create(code=5))
-        self.assertIn("it stays, for its next root lacks signatures: pass all keys",
+        self.assertIn("not replaced, because the next root lacks signatures: pass all keys",
                       self.create("--after", path, root="next", code=REFUSED))
         self.assertEqual(path.read_bytes(), old)
         self.assertIn("root 2", self.create("--after", path, "--former-root", "root.key", root="next"))

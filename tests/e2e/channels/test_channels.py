@@ -221,7 +221,7 @@ class Following(ChannelCase):
         self.assertIn("has no release yet", self.latest(code=1))
         rollback = ("rollback", "camera/latest", "--key", "camera.key")
         self.assertIn("the trackers keep only 1, 2", self.shoal(*rollback, "--release", 3, code=2))
-        self.assertIn("back: camera/latest release 2, after one that a new root took away", self.shoal(*rollback))
+        self.assertIn("back: camera/latest release 2, after a release revoked by a new root", self.shoal(*rollback))
         self.assertEqual(self.latest()["release"], 2)
         self.assertIn("back: camera/latest release 1, after 2", self.shoal(*rollback, "--release", 1))
 

@@ -1,0 +1,94 @@
+#include "client/content/hard_links.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdint>
+#include <map>
+#include <system_error>
+#include <utility>
+
+#include "common/base/mutex.hpp"
+#include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_io.hpp"
+
+namespace shoal::client {
+namespace {
+
+/// The lock is held from the stat before an operation to the stat after it, so that no other thread sees a
+/// ctime which is not recorded yet.
+class LinkTimes {
+  public:
+    static LinkTimes& instance() {
+        static LinkTimes times;
+        return times;
+    }
+
+    std::optional<FileStamp> stamp(const std::filesystem::path& path, bool follow) {
+        const Lock lock(mutex_);
+        struct stat info {};
+        if (::fstatat(AT_FDCWD, path.c_str(), &info, follow ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
+            return std::nullopt;
+        return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds_of(info.st_mtim),
+                         original(info), info.st_dev};
+    }
+
+    /// Runs a system call that adds or removes a name of the file at `path`. Returns 0 or errno.
+    template <typename Call>
+    int change(const std::filesystem::path& path, const Call& call) {
+        // Closed after the lock is released, because freeing a large file takes long.
+        const FileDescriptor file(::open(path.c_str(), O_PATH | O_CLOEXEC));
+        if (file.get() < 0) return errno;
+        const Lock lock(mutex_);
+        struct stat before {};
+        struct stat after {};
+        if (::fstat(file.get(), &before) != 0 || call() != 0) return errno;
+        const std::int64_t first = original(before);
+        if (::fstat(file.get(), &after) == 0 && after.st_nlink > 0)
+            times_[{before.st_dev, before.st_ino}] = {first, nanoseconds_of(after.st_ctim)};
+        else
+            times_.erase({before.st_dev, before.st_ino});
+        return 0;
+    }
+
+  private:
+    struct Times {
+        std::int64_t original = 0;
+        std::int64_t latest = 0;
+    };
+
+    std::int64_t original(const struct stat& info) SHOAL_REQUIRES(mutex_) {
+        const std::int64_t now = nanoseconds_of(info.st_ctim);
+        const auto known = times_.find({info.st_dev, info.st_ino});
+        return known != times_.end() && known->second.latest == now ? known->second.original : now;
+    }
+
+    Mutex mutex_;
+    std::map<std::pair<dev_t, ino_t>, Times> times_ SHOAL_GUARDED_BY(mutex_);
+};
+
+}  // namespace
+
+std::optional<FileStamp> content_stamp(const std::filesystem::path& path, bool follow) {
+    return LinkTimes::instance().stamp(path, follow);
+}
+
+int add_hard_link(const std::filesystem::path& from, const std::filesystem::path& to) {
+    return LinkTimes::instance().change(
+        from, [&] { return ::linkat(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW); });
+}
+
+void unlink_files(const std::filesystem::path& path) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const fs::file_status status = fs::symlink_status(path, error);
+    if (fs::is_regular_file(status))
+        LinkTimes::instance().change(path, [&] { return ::unlink(path.c_str()); });
+    if (!fs::is_directory(status)) return;
+    for (fs::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error))
+        unlink_files(entry->path());
+}
+
+}  // namespace shoal::client

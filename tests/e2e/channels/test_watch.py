@@ -1,0 +1,192 @@
+"""`shoal publish --watch`: clips arrive once they are complete, whatever fails in between."""
+
+import json
+import os
+import signal
+import subprocess
+import unittest
+import unittest.mock
+
+from channel_support import Machine, start_local_daemon
+from clip_support import CLIP, ClipCase, bytes_read
+from shoal_testing.processes import Background, wait_until
+from shoal_testing.tools import program
+from tree_support import LOCAL
+
+SMALL = 50_000
+
+
+class WatchCase(ClipCase):
+    def watch(self, *words):
+        self.watcher = Background([program("shoal"), "publish", "camera/latest", self.clips, "--key", "camera.key", "--watch", "--settle", "300ms",
+                                   "--json", *LOCAL, *words], self.folder / "watcher", cwd=self.folder)
+        self.addCleanup(self.watcher.stop)
+
+    def events(self, name):
+        return [event for event in map(json.loads, self.watcher.output().splitlines()) if event["event"] == name]
+
+    def snapshots(self):
+        return list(self.folder.glob(".shoal-snapshot-*"))
+
+
+class WithoutADaemon(WatchCase):
+    def setUp(self):
+        super().setUp()
+        self.channel()
+        self.host = self.follower("host")
+
+    def test_an_open_file_waits_and_holds_up_no_other(self):
+        self.watch()
+        self.watcher.wait_for("has no settled data")
+        with (self.clips / "open").open("wb", buffering=0) as recording:
+            recording.write(b"the first half")
+            self.record("a", size=SMALL)
+            self.wait_for_files(self.host, "a")
+            self.record("b", size=SMALL)
+            self.wait_for_files(self.host, "a", "b")
+            recording.write(b" and the second")
+        self.arrived(self.host, 3)
+        (self.clips / "a").unlink()
+        self.arrived(self.host, 4)
+        self.assertEqual(self.watcher.stop(signal.SIGINT), 0)
+        self.assertEqual([event["release"] for event in self.events("published")], [1, 2, 3, 4])
+        self.assertEqual((len(self.events("stopped")), self.snapshots()), (1, []))
+
+    def test_a_replaced_file_keeps_its_last_version_and_an_overwritten_one_is_left_out(self):
+        self.record("index", "log", size=SMALL)
+        old = (self.clips / "index").read_bytes()
+        self.watch()
+        self.arrived(self.host, 1)
+        with (self.folder / "next").open("wb", buffering=0) as index, (self.clips / "log").open("ab", buffering=0) as log:
+            index.write(b"half")
+            (self.folder / "next").rename(self.clips / "index")
+            log.write(b"half")
+            self.record("a", size=SMALL)
+            self.wait_for_files(self.host, "a", "index")
+            self.assertEqual(self.host.current()["index"], old)
+        self.wait_for_files(self.host, "a", "index", "log")
+        wait_until(lambda: self.host.current()["index"] == b"half", "the new index")
+
+    def test_what_cannot_be_sent_is_named_once_and_left_out(self):
+        self.record("a", "bad\\name", size=SMALL)
+        os.mkfifo(self.clips / "pipe")
+        (self.clips / "key").write_bytes((self.folder / "other.key").read_bytes())
+        self.watch()
+        self.wait_for_files(self.host, "a")
+        self.record("b", size=SMALL)
+        self.wait_for_files(self.host, "a", "b")
+        for text in ("FIFO", "secret key", "rename it"):
+            self.assertEqual(sum(text in event["message"] for event in self.events("warning")), 1, text)
+
+    def test_the_release_is_served_after_its_clips_were_deleted(self):
+        self.record("a", size=SMALL)
+        content = (self.clips / "a").read_bytes()
+        self.watch()
+        self.arrived(self.host, 1)
+        self.host.daemon.stop()
+        (self.clips / "a").unlink()
+        self.watcher.wait_for("has no settled data")
+        late = self.follower("late")
+        late.wait("healthy", 1)
+        self.assertEqual(late.current(), {"a": content})
+
+    def test_it_outlasts_the_tracker_and_a_host_that_was_away_catches_up(self):
+        self.record("a", size=SMALL)
+        self.watch()
+        self.arrived(self.host, 1)
+        self.host.daemon.stop()
+        self.tracker.stop()
+        self.record("b", size=SMALL)
+        self.watcher.wait_for("will retry")
+        self.tracker.start()
+        (self.clips / "a").unlink()
+        self.record("c", size=SMALL)
+        self.host.start()
+        self.wait_for_files(self.host, "b", "c")
+
+    def test_a_restart_reads_and_publishes_nothing_again(self):
+        self.record("a", "b", "c")
+        self.watch()
+        self.arrived(self.host, 1)
+        for how in (signal.SIGINT, signal.SIGKILL):
+            self.watcher.stop(how)
+            self.watch()
+            self.watcher.wait_for("listening")
+            self.assertEqual([event["release"] for event in self.events("published_already")], [1])
+            self.assertLess(bytes_read(self.watcher), CLIP)
+            self.assertEqual(len(self.snapshots()), 1)
+
+    def test_a_mount_point_holds_its_own_snapshots(self):
+        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", self.clips], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.clips], check=True)
+        self.watch("--no-whole-tree", "--hidden")
+        for names in ("a", "ab"):
+            self.record(names[-1], size=SMALL)
+            self.wait_for_files(self.host, *names)
+        self.assertEqual(((self.clips / "a").stat().st_nlink, self.snapshots()), (3, []))
+
+    def test_wrong_options_are_refused(self):
+        publish = ("publish", "camera/latest", "--key", "camera.key")
+        self.assertIn("--watch needs a directory", self.shoal(*publish, self.content, "--watch", code=2))
+        self.assertIn("--watch", self.shoal(*publish, self.clips, "--settle", "1s", code=2))
+        self.assertIn("--seed-for", self.shoal(*publish, self.clips, "--watch", "--seed-for", "1s", code=2))
+
+
+class WithADaemon(WatchCase):
+    def test_snapshots_and_torrents_do_not_accumulate(self):
+        self.start_publisher()
+        host = self.follower("host")
+        self.record("0", "1")
+        self.watch()
+        first = self.arrived(host, 1)
+        for number in range(2, 6):
+            self.record(str(number))
+            self.assertEqual(self.arrived(host, number)["0"], first["0"])
+        (self.clips / "0").unlink()
+        self.arrived(host, 6)
+        wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 3, "as many as the channel keeps")
+        self.assertNotIn("content changed", self.publisher.output() + host.daemon.output())
+        self.assertEqual(self.events("listening"), [])
+
+    def test_it_seeds_while_the_daemon_is_away(self):
+        self.start_publisher()
+        self.record("a", size=SMALL)
+        self.watch()
+        self.watcher.wait_for('"published"')
+        self.publisher.stop()
+        host = self.follower("host")
+        self.arrived(host, 1)
+        start_local_daemon(self)
+        self.record("b", size=SMALL)
+        self.arrived(host, 2)
+        self.assertEqual(len(self.torrents()), 2)
+
+    def test_it_renews_the_head_and_leaves_a_rollback_alone(self):
+        self.create("--expires", "6s")
+        self.register()
+        self.record("a", size=SMALL)
+        self.watch()
+        self.watcher.wait_for('"release":1')
+        self.record("b", size=SMALL)
+        self.watcher.wait_for('"release":2')
+
+        def status():
+            return json.loads(self.call("GET", "?status")[1])
+        renewed = status()["sequence"]
+        wait_until(lambda: status()["sequence"] > renewed, "a renewal")
+        back = json.loads(self.shoal("rollback", "camera/latest", "--key", "camera.key", "--json"))["sequence"]
+        wait_until(lambda: status()["sequence"] > back, "a renewal of the rollback")
+        self.assertEqual(self.latest()["release"], 1)
+
+    def test_a_daemon_that_needs_credentials_is_named_and_then_used(self):
+        self.channel()
+        daemon = Machine(self, "publisher", "--rpc-auth", "user:a-long-password")
+        self.record("a", size=SMALL)
+        self.assertIn("SHOAL_RPC_AUTH", self.publish_tree(self.clips, "--rpc", daemon.rpc, "--seed-for", "0s"))
+        with unittest.mock.patch.dict(os.environ, SHOAL_RPC=daemon.rpc, SHOAL_RPC_AUTH="user:a-long-password"):
+            self.assertNotIn("listening", self.publish_tree(self.clips))
+            self.assertEqual([row["name"] for row in self.torrents()], ["clips"])
+
+
+if __name__ == "__main__":
+    unittest.main()
