@@ -124,14 +124,14 @@ void setup_publish(CLI::App& app) {
     add_duration(command, "--seed-for", options.seeding.seed_for,
                  "Seed from this process for this long; by default the local daemon seeds, or without one "
                  "this process does until all followers have the release");
-    command.add_flag("--watch", options.watch, "Keep running, and publish the directory whenever it changes")
+    command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for")
         ->excludes("--from-list");
     add_duration(command, "--settle", options.settle,
                  "Publish a watched file once it is closed and unchanged for this long")
         ->needs("--watch");
-    show_in_help(command, {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--limit-up",
-                           "--json", "--quiet"});
+    show_in_help(command,
+                 {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--json", "--quiet"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");

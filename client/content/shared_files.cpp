@@ -128,10 +128,10 @@ void prune_staged(const FilePairs& pairs, const fs::path& root) {
 void take_partial(const fs::path& partial, const fs::path& to) {
     std::error_code error;
     if (!is_there(to) && fs::is_directory(fs::symlink_status(partial, error))) {
-        manifest::WalkOptions all;
-        all.filter.hidden = true;
-        all.skip_unsendable = true;
-        const manifest::Walk walk = manifest::walk_content(partial, all);
+        manifest::Walk walk;
+        for (const fs::directory_entry& entry : fs::recursive_directory_iterator(partial))
+            if (!entry.is_symlink() && entry.is_regular_file())
+                walk.files.emplace_back().on_disk = entry.path();
         constexpr int kMaxWaits = 40;
         for (int waits = 0; waits < kMaxWaits && !files_open_for_writing(walk).empty(); ++waits)
             std::this_thread::sleep_for(std::chrono::milliseconds(50));

@@ -1,6 +1,7 @@
 #include "client/daemon/torrents/swarm_engine.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 #include <variant>
 
@@ -211,9 +212,13 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
     }
     // A read that met the very moment of the delivery.
     if (torrent.is<Delivering>()) return swarm_.retry(torrent.swarm_id);
-    outcomes_.fail(torrent,
-                   failed.content_changed ? TroubleReason::kContentChanged : reason_of(failed.error_number),
-                   failed.path.empty() ? failed.why : failed.path + ": " + failed.why);
+    // A delivered release is read-only. A refused write means that a check has found damage in it.
+    const bool damaged =
+        failed.error_number == EACCES && torrent.record.role == TorrentRole::kRelease && torrent.owns_place();
+    outcomes_.fail(
+        torrent,
+        failed.content_changed || damaged ? TroubleReason::kContentChanged : reason_of(failed.error_number),
+        failed.path.empty() ? failed.why : failed.path + ": " + failed.why);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TrackerAnswered& answered) {

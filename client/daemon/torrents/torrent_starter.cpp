@@ -355,11 +355,15 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
     const TorrentRecord& record = torrent.record;
     const fs::path from = record.reuse;
     const fs::path to = torrent.content_path();
-    if (record.role == TorrentRole::kRelease)
-        return prepare(torrent, [manifest, earlier = earlier_release(record), from,
+    if (record.role == TorrentRole::kRelease) {
+        client::EarlierRelease earlier = earlier_release(record);
+        // A repair trusts no file: the damage may be in a shared inode whose stamp does not show it.
+        if (client::is_there(torrent.place())) earlier.verified.reset();
+        return prepare(torrent, [manifest, earlier = std::move(earlier), from,
                                  partial = partial_release(record), to](const auto& progress) {
             return client::prepare_release(manifest, earlier, from, partial, to, progress);
         });
+    }
     prepare(torrent, [manifest, wanted = wanted_part(facts, torrent), from, to](const auto& progress) {
         return client::PreparedRelease{client::reuse_version(manifest, wanted, from, to, progress), {}};
     });

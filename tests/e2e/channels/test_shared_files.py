@@ -1,6 +1,5 @@
 """Releases share their unchanged files, and nobody reads or writes those again."""
 
-import json
 import os
 import signal
 import time
@@ -98,6 +97,17 @@ class SharedFiles(ClipCase):
         self.host.wait("healthy", 1)
         self.assertEqual(describe(self.host.to / "current"), before)
 
+    def test_damage_that_no_stamp_shows_is_repaired_after_a_verification(self):
+        self.first_release()
+        self.record("b")
+        self.next_release(2)
+        self.host.daemon.stop()
+        overwrite_unnoticed(self.host.to / "2" / "clips" / "c")
+        self.host.start()
+        self.shoal("verify", "2", "--rpc", self.host.rpc)
+        self.host.daemon.wait_for("release is here")
+        self.arrived(self.host, 2)
+
     def start_stalled_release(self):
         """Release 2 has its links on the follower, and waits for the new clip."""
         self.record("b")
@@ -115,6 +125,20 @@ class SharedFiles(ClipCase):
         self.wait_for_error("changed while the next release was prepared", self.host)
         self.shoal("resume", "2", "--rpc", self.host.rpc)
         self.arrived(self.host, 2)
+
+    def test_a_download_never_writes_into_a_shared_file(self):
+        self.first_release()
+        self.start_stalled_release()
+        self.shoal("pause", "1", "--rpc", self.host.rpc)
+        overwrite_unnoticed(self.host.to / "1" / "clips" / "c")
+        before = describe(self.host.to / "1")
+        self.shoal("verify", "2", "--rpc", self.host.rpc)
+        wait_until(lambda: self.torrents(self.host)[1]["left"] > 1.5 * CLIP, "the check finds the damage")
+        self.shoal("limit", "--up", "unlimited")
+        self.wait_for_error("Permission denied", self.host)
+        self.shoal("resume", "2", "--rpc", self.host.rpc)
+        self.arrived(self.host, 2)
+        self.assertEqual(describe(self.host.to / "1"), before)
 
     def test_after_a_crash_nothing_is_written_into_the_earlier_release(self):
         first = self.first_release()
@@ -158,13 +182,12 @@ class SharedFiles(ClipCase):
         self.host = self.follower("host")
         self.shoal("limit", "--up", "2MB/s")
         self.publish_tree(self.clips)
-        wait_until(lambda: any(row["progress"] >= 0.19 for row in self.torrents(self.host)), "one clip")
+        wait_until(lambda: any(row["size"] - row["left"] >= CLIP for row in self.torrents(self.host)), "one clip")
         self.shoal("pause", "all", "--rpc", self.host.rpc)
         self.shoal("limit", "--up", "unlimited")
         self.record("b")
         self.next_release(2)
-        sent = json.loads(self.shoal("list", "--json", "--rpc", self.host.rpc))
-        self.assertEqual(len(sent), 1)
+        self.assertEqual(len(self.torrents(self.host)), 1)
         self.assertLess(self.downloaded(self.host), 5.5 * CLIP)
         self.assertFalse((self.host.to / ".partial").exists())
 

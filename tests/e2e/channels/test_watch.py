@@ -17,8 +17,8 @@ SMALL = 50_000
 
 
 class WatchCase(ClipCase):
-    def watch(self, *words):
-        self.watcher = Background([program("shoal"), "publish", "camera/latest", self.clips, "--key", "camera.key", "--watch", "--settle", "300ms",
+    def watch(self, *words, settle="300ms"):
+        self.watcher = Background([program("shoal"), "publish", "camera/latest", self.clips, "--key", "camera.key", "--watch", "--settle", settle,
                                    "--json", *LOCAL, *words], self.folder / "watcher", cwd=self.folder)
         self.addCleanup(self.watcher.stop)
 
@@ -124,6 +124,14 @@ class WithoutADaemon(WatchCase):
             self.record(names[-1], size=SMALL)
             self.wait_for_files(self.host, *names)
         self.assertEqual(((self.clips / "a").stat().st_nlink, self.snapshots()), (3, []))
+
+    def test_frequent_releases_do_not_accumulate_on_a_follower(self):
+        self.watch(settle="0s")
+        for number in range(1, 10):
+            (self.folder / "next").write_text(str(number))
+            (self.folder / "next").rename(self.clips / str(number))
+            self.host.wait("healthy", number)
+        self.assertLessEqual(len(self.host.view()["kept"]), 7)
 
     def test_wrong_options_are_refused(self):
         publish = ("publish", "camera/latest", "--key", "camera.key")

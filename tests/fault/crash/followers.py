@@ -99,7 +99,9 @@ class DaemonFollow(Daemon):
         self.channel.point(2)  # it may not have been said before the kill
         self.healthy(daemon, 2)
         require(tree(self.target / "current") == self.shared.new, "the new release is not as it was published")
-        wait_until(lambda: {path.name for path in self.target.glob(".*")} <= self.KEPT, "nothing hidden left")
+        trees = [path for path in (self.target / "current", self.target / ".tree-1") if path.is_dir() and not path.is_symlink()]
+        kept = self.KEPT | {f".linked-{tree.stat().st_ino}" for tree in trees}
+        wait_until(lambda: {path.name for path in self.target.glob(".*")} <= kept, "nothing hidden left")
 
 
 class DaemonExchange(DaemonFollow):
