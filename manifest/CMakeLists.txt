@@ -4,6 +4,7 @@ add_library(shoal_manifest STATIC
   create_options.cpp
   decode.cpp
   edit.cpp
+  file_groups.cpp
   find_content.cpp
   find_manifests.cpp
   lint.cpp

@@ -24,17 +24,15 @@ struct PublishCommand : PublishOptions {
 
 void run_publish(const PublishCommand& options) {
     run_job(options.common, [&](Job& job) {
-        std::optional<Publisher> publisher;
-        if (!options.watch) publisher.emplace(with_fleet_channel(options.publisher, job.warn()), Signs::kReleases,
-                                  job.warn());
         PublishOptions release = options;
         release.create.content = canonical_content(options.create.content);
         apply_tree_options(options.tree, torrentgen::Selects::kTree, release.create);
-        release.secrets = options.publisher.keys;
-        release.secrets.push_back(options.publisher.token);
         release.seeding = seeding_options(options.common, options.seeding.seed_for);
-        publisher ? publish(*publisher, release, job)
-                  : watch_directory(options.publisher, release, options.settle, job);
+        const PublisherOptions signer = with_fleet_channel(options.publisher, job.warn());
+        release.secrets = signer.keys;
+        release.secrets.push_back(signer.token);
+        if (options.watch) return watch_directory(signer, release, options.settle, job);
+        publish(Publisher(signer, Signs::kReleases, job.warn()), release, job);
     });
 }
 

@@ -159,7 +159,7 @@ PublisherOptions with_fleet_channel(const PublisherOptions& options, const Warn&
         root.output = path;
         create_root(with_fleet_root(root));
         warn(fmt::format("the channel {} did not exist, and was created as {}", name, path.string()));
-        wait_for_daemon_restart({});
+        wait_for_daemon_restart(options.rpc);
     }
     if (a_tracker_lacks(load_channel(name).root.root))
         register_channel(

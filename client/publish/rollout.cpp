@@ -188,18 +188,18 @@ class Rollout {
     /// host starts the soak again, and it ends only when every host has reported after its last second.
     void watch(const channel::Wave& wave, bool soaking) {
         Clock::time_point soaked = Clock::now() + options_.soak;
-        std::optional<std::int64_t> soak_ended_at;  // seconds since 1970
+        std::int64_t soak_ended_at = 0;  // seconds since 1970; 0 until then
         while (true) {
             if (auto progress = look(wave)) {
                 if (limit_.exceeded(progress->failed.size(), progress->hosts)) stop(wave, *progress);
                 if (warn_of_silent_hosts(*progress)) {
                     soaked = Clock::now() + options_.soak;
-                    soak_ended_at.reset();
+                    soak_ended_at = 0;
                 }
-                if (!soak_ended_at && Clock::now() >= soaked) soak_ended_at = std::time(nullptr);
-                if (soaking && soak_ended_at && options_.soak.count() > 0)
-                    require_reports_since(*progress, *soak_ended_at);
-                if (progress->missing.empty() && (!soaking || soak_ended_at)) {
+                if (soak_ended_at == 0 && Clock::now() >= soaked) soak_ended_at = std::time(nullptr);
+                if (soaking && soak_ended_at != 0 && options_.soak.count() > 0)
+                    require_reports_since(*progress, soak_ended_at);
+                if (progress->missing.empty() && (!soaking || soak_ended_at != 0)) {
                     if (!soaking) say_done(*progress);
                     return;
                 }

@@ -89,7 +89,8 @@ void Follower::make_room() {
 }
 
 void Follower::drop_overtaken() {
-    if (overtaken_) tidy(kAll);
+    // Each head postpones inspect(), so frequent releases need a limit of their own.
+    if (overtaken_) tidy(2 * static_cast<std::size_t>(root().keep));
 }
 
 void Follower::tidy(std::size_t keep) {

@@ -25,9 +25,12 @@ int open_for_writing(const std::string& path, std::int64_t size, mode_t permissi
     }
     if (descriptor < 0) return -1;
     struct stat info {};
+    const bool known = ::fstat(descriptor, &info) == 0;
+    // Releases share read-only files, whose mode does not stop root.
+    const bool shared = known && info.st_nlink > 1 && (info.st_mode & S_IWUSR) == 0;
     // Its full length at once, with holes: readers of the parts that are there then never meet an early end.
-    if (::fstat(descriptor, &info) != 0 || (info.st_size < size && ::ftruncate(descriptor, size) != 0)) {
-        const int reason = errno;
+    if (!known || shared || (info.st_size < size && ::ftruncate(descriptor, size) != 0)) {
+        const int reason = shared ? EACCES : errno;
         ::close(descriptor);
         errno = reason;
         return -1;

@@ -26,7 +26,7 @@ class Roles(ChannelCase):
         self.assertEqual(self.latest()["release"], 1)
 
     def test_a_key_for_heads_signs_no_release(self):
-        self.assertIn("it may only roll out and back in 'camera/latest': add --key", self.publish(key="other", code=REFUSED))
+        self.assertIn("this key may only sign rollouts and rollbacks in 'camera/latest': add --key", self.publish(key="other", code=REFUSED))
         self.assertEqual(self.call("GET")[0], 404)
 
     def test_show_tells_which_key_may_do_what(self):
@@ -134,7 +134,7 @@ class Roots(FollowingCase):
         self.three_more()
         path.write_bytes(first)  # as a publisher's machine has it that nobody told
         refused = self.publish(key="camera", code=REFUSED)
-        self.assertIn("the trackers have a newer one, root 4: it is in the file now", refused)
+        self.assertIn("updated to the trackers' newer root 4", refused)
         self.assertIn("may not publish", refused)
         self.assertEqual(json.loads(self.shoal("channel", "show", path, "--json"))["version"], 4)
         self.assertIn("published: camera/latest release 1\n", self.publish(key="other"))

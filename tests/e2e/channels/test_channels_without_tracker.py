@@ -42,7 +42,7 @@ class WithoutTracker(FollowingCase):
                                 *network], self.folder / "alone.log", cwd=self.folder)
         self.addCleanup(publisher.stop)
         publisher.wait_for("published: camera/latest release 2")
-        self.assertIn("followers hear of it from the DHT", publisher.output())
+        self.assertIn("followers get it from the DHT", publisher.output())
         return content.read_bytes()
 
     def test_a_release_reaches_machines_by_the_dht(self):

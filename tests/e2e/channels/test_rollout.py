@@ -155,7 +155,7 @@ class Rollout(FollowingCase):
         self.canary.follow("--label", "canary", "--on-switch", "")
         self.rollout(1)
         self.assertEqual(self.other.current(), {"today": content})
-        self.assertIn("nothing is before it", self.shoal("rollback", "camera/latest", "--key", "camera.key", code=2))
+        self.assertIn("is the first release", self.shoal("rollback", "camera/latest", "--key", "camera.key", code=2))
 
     def test_who_publishes_a_staged_release_again_has_all_switch(self):
         first = self.follow()
@@ -201,7 +201,7 @@ class Rollback(FollowingCase):
         self.release(2)
         back = ("rollback", "camera/latest", "--key", "camera.key")
         self.assertIn("back: camera/latest release 1, after 2", self.shoal(*back))
-        self.assertIn("nothing is before", self.shoal(*back, code=2))
+        self.assertIn("is the first release", self.shoal(*back, code=2))
         self.release(3)
         self.assertIn("back: camera/latest release 1, after 3", self.shoal(*back))
 

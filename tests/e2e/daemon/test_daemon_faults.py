@@ -104,7 +104,7 @@ class FullDisks(DaemonTest):
         self.shoal(daemon, "add", first, second)
         self.shoal(daemon, "add", elsewhere, "--dir", self.small_disk("other", "7m"))
         self.assertEqual(set(self.errors(daemon)), {"second"})
-        self.assertIn("others that are under way need 6.02 MiB", self.errors(daemon)["second"])
+        self.assertIn("other active downloads need 6.02 MiB", self.errors(daemon)["second"])
         self.shoal(daemon, "pause", "first")
         self.shoal(daemon, "resume", "second")
         self.assertEqual(self.errors(daemon), {})

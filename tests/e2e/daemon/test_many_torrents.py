@@ -269,7 +269,7 @@ class ManyTorrents(DaemonTest):
         # In the middle, so that there are some to go on with.
         (self.manifests / "twin.torrent").rename(self.manifests / "blob-07.twin.torrent")
         refused = self.shoal(daemon, "add", self.manifests, expect=1)
-        self.assertRegex(refused, r"blob-07\.twin\.torrent: .*blob-07: another torrent of that name is on its way there")
+        self.assertRegex(refused, r"blob-07\.twin\.torrent: .*blob-07: is the destination of another download")
         self.assertIn(f"1 of {COUNT + 1} torrents: could not be added", refused)
         self.wait_for_all_blobs(daemon)
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
