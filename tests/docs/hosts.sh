@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# For the setup of a transcript: `. hosts.sh` creates the hosts gpu1 to gpu5 (10.0.0.11 to 10.0.0.15). Each of them and the origin has its own
+# network, /etc, /srv and /run. `ssh` and `scp` are replaced by scripts that enter a host; tests/e2e/push uses the real ones.
+HOSTS_DIR=$PWD/.hosts
+mkdir -p "$HOSTS_DIR/bin"
+export HOSTS_DIR PATH=$HOSTS_DIR/bin:$PATH
+
+private_directories() {
+    mount -t tmpfs none /srv && mount -t tmpfs none /run && mkdir /run/etc /run/work &&
+        mount -t overlay none -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work /etc && rm -rf /etc/shoal && mkdir /etc/shoal /srv/shoal
+}
+export -f private_directories
+
+cat >"$HOSTS_DIR/bin/ssh" <<'SCRIPT'
+#!/bin/bash
+while [ ! -s "$HOSTS_DIR/$1.pid" ]; do shift || exit 255; done
+exec nsenter --target "$(cat "$HOSTS_DIR/$1.pid")" --net --mount --uts --pid sh -c "${*:2}"
+SCRIPT
+cat >"$HOSTS_DIR/bin/scp" <<'SCRIPT'
+#!/bin/bash
+ssh "${2%%:*}" "install -m $(stat -c %a "$1") /dev/stdin ${2#*:}/${1##*/}" <"$1"
+SCRIPT
+chmod +x "$HOSTS_DIR"/bin/*
+
+ip link add lan type bridge && ip link set lan addrgenmode none up
+ip address del 10.0.0.1/24 dev lo && ip address add 10.0.0.1/24 dev lan
+for i in 1 2 3 4 5; do
+    # The first unshare stays in the transcript's network. It is killed with it, and takes the host's processes along.
+    unshare --pid --kill-child unshare --net --mount --uts bash -c "hostname gpu$i && private_directories &&
+        read -r pid _ </proc/self/stat && mount -t proc none /proc && echo \$pid >'$HOSTS_DIR/gpu$i.pid' && sleep infinity" &
+    timeout 60 sh -c "until [ -s '$HOSTS_DIR/gpu$i.pid' ]; do sleep 0.02; done"
+    ip link add "gpu$i" master lan type veth peer name eth0 netns "$(cat "$HOSTS_DIR/gpu$i.pid")"
+    ip link set "gpu$i" addrgenmode none up
+    ssh "gpu$i" "ip link set lo up && ip address add 10.0.0.1$i/24 dev eth0 && ip link set eth0 up"
+done </dev/null >"$HOSTS_DIR/setup.log" 2>&1
+private_directories
+
+# Starts what the packages would: the tracker on the origin, and a daemon on every machine.
+start_services() {
+    local daemon="shoal daemon --state-dir /run/shoal --download-dir /srv/shoal"
+    local ready="timeout 60 sh -c 'until shoal list; do sleep 0.1; done'"
+    shoal-tracker --db :memory: &
+    for i in 1 2 3 4 5; do ssh "gpu$i" "$daemon" & done
+    $daemon &
+    for i in 1 2 3 4 5; do ssh "gpu$i" "$ready"; done
+    sh -c "$ready"
+} </dev/null >"$HOSTS_DIR/services.log" 2>&1
