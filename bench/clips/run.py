@@ -68,7 +68,7 @@ class Camera:
         self.shoal("follow", "clips.channel", "--to", folder / "to", *FOLLOWER)
 
     def start(self, log: str, ready: str, name: str, *words: object) -> Background:
-        running = self.stack.enter_context(Background([program(name), *words], self.folder / f"{log}.log", cwd=self.folder))
+        running: Background = self.stack.enter_context(Background([program(name), *words], self.folder / f"{log}.log", cwd=self.folder))
         running.wait_for(ready)
         return running
 
@@ -89,7 +89,7 @@ class Camera:
         cost = {name: value - before[name] for name, value in self.counters().items()}
         cost["cpu"] = cost["publish_cpu"] + cost["daemon_cpu"] + cost["follower_cpu"]
         cost["kept"] = used_bytes(self.folder / "to")
-        cost["downloaded"] = max(json.loads(self.shoal("list", "--json", *FOLLOWER)), key=lambda row: row["id"])["downloaded"]
+        cost["downloaded"] = max((row["id"], row["downloaded"]) for row in json.loads(self.shoal("list", "--json", *FOLLOWER)))[1]
         return cost
 
     def counters(self) -> dict[str, float]:
