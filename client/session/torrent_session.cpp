@@ -135,9 +135,8 @@ class TorrentSession final : public Swarm {
             wake_up_.take();
             session_.pop_alerts(&alerts);
         }
+        queue_events(alerts);
         std::vector<Event> events = std::exchange(told_, {});
-        for (Event& event : torrents_.take_woken()) events.push_back(std::move(event));
-        for (const lt::alert* alert : alerts) take(*alert, events);
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
         sessions_.update_ip_filter();
@@ -256,6 +255,14 @@ class TorrentSession final : public Swarm {
 
     void recheck(TorrentId torrent) override {
         const lt::torrent_handle& handle = at(torrent);
+        // The report of an earlier check, such as the one that waking causes, would pass for this one's.
+        std::vector<lt::alert*> alerts;
+        session_.pop_alerts(&alerts);
+        queue_events(alerts);
+        std::erase_if(told_, [torrent](const Event& event) {
+            const auto* const checked = std::get_if<ContentChecked>(&event);
+            return checked != nullptr && checked->torrent == torrent;
+        });
         request_activity();  // the check resets the totals
         handle.force_recheck();
     }
@@ -353,6 +360,11 @@ class TorrentSession final : public Swarm {
         lt::settings_pack settings;
         settings.set_int(lt::settings_pack::connection_speed, speed);
         session_.apply_settings(std::move(settings));
+    }
+
+    void queue_events(const std::vector<lt::alert*>& alerts) {
+        for (Event& event : torrents_.take_woken()) told_.push_back(std::move(event));
+        for (const lt::alert* alert : alerts) take(*alert, told_);
     }
 
     /// Whatever goes wrong with one alert is the trouble of its torrent.

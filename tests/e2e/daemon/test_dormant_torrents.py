@@ -1,6 +1,7 @@
 """Complete torrents that nobody wants: the daemon keeps little of them in memory, and nobody notices."""
 
 import json
+import os
 import unittest
 
 from daemon_support import DaemonTest, wait_until
@@ -85,6 +86,19 @@ class DormantTorrents(DaemonTest):
         self.shoal(daemon, "resume", "1")
         self.assertEqual([row["state"] for row in self.rows(daemon)], ["seeding"])
         self.assert_served()
+
+    def test_verifying_it_reports_damage_instead_of_overwriting_it(self):
+        self.assertEqual(self.dormant().stop(), 0)
+        before = self.content.stat()
+        damaged = b"changed" + self.content.read_bytes()[7:]
+        self.content.write_bytes(damaged)
+        os.utime(self.content, ns=(before.st_atime_ns, before.st_mtime_ns))
+        daemon = self.dormant_daemon(log="again.log")
+        wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it is loaded")
+        self.shoal(daemon, "verify", "1")
+        wait_until(lambda: self.rows(daemon)[0]["state"] in ("error", "downloading"), "the result of the check")
+        self.assertIn("other content", self.get(daemon, 1, "errorString"))
+        self.assertEqual(self.content.read_bytes(), damaged)
 
     def test_it_is_verified_moved_and_removed(self):
         daemon = self.dormant()
