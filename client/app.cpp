@@ -42,8 +42,8 @@ void setup_program(CLI::App& app) {
     add_group(app, "Other tools", {setup_init, setup_doctor, setup_dht_node, setup_portable});
     app.footer(
         "Examples:\n"
-        "  shoal share model.bin --tracker http://tracker:6969/announce\n"
-        "  shoal get model.bin.torrent -o /srv/models");
+        "  shoal push model.bin --to /srv/models --hosts 'gpu[01-64]'\n"
+        "  shoal share model.bin --tracker http://tracker:6969/announce");
 }
 
 }  // namespace

@@ -129,7 +129,7 @@ class Walker {
         const std::string path = std::filesystem::path(listed).lexically_normal().string();
         const std::string trimmed = path.ends_with('/') ? path.substr(0, path.size() - 1) : path;
         if (trimmed.starts_with('/') || leaves_root(trimmed)) {
-            throw Error(ExitCode::kUsage, printable(listed), "is not below the folder to share",
+            throw Error(ExitCode::kUsage, printable(listed), "is not inside the directory to share",
                         "list paths relative to it");
         }
         const auto elements = split_path(trimmed);
@@ -221,7 +221,7 @@ class Walker {
     LeftOut special_ = LeftOut::special_files();
     LeftOut dot_files_ = LeftOut::dot_files();
     LeftOut empty_{"empty folder", "left out, see --whole-tree"};
-    LeftOut working_{"temporary shoal folder", "left out"};
+    LeftOut working_{"temporary shoal directory", "left out"};
 };
 
 }  // namespace
@@ -256,11 +256,11 @@ Walk walk_content(const std::filesystem::path& root, const WalkOptions& options)
         return Walker(path, options, std::move(ignored)).run();
     }
     if (!S_ISREG(status.st_mode)) {
-        throw Error(ExitCode::kFileSystem, printable(path), "neither a regular file nor a folder",
-                    "name a file or a folder");
+        throw Error(ExitCode::kFileSystem, printable(path), "neither a regular file nor a directory",
+                    "name a file or a directory");
     }
     if (options.only) {
-        throw Error(ExitCode::kUsage, printable(path), "--from-list needs a directory", "name the folder");
+        throw Error(ExitCode::kUsage, printable(path), "--from-list needs a directory", "name the directory");
     }
     Walk walk;
     walk.single_file = true;

@@ -65,7 +65,7 @@ hashing::Content to_content(const Walk& walk, const std::vector<FileEntry>& entr
 void check_limits(const CreatePlan& plan) {
     if (plan.total_size == 0) {
         throw Error(ExitCode::kFileSystem, plan.name, "there is nothing in it to share",
-                    "name a file or folder with at least one byte, or widen --include");
+                    "name a file or directory with at least one byte, or widen --include");
     }
     if (plan.total_size + plan.pad_size > kMaxTorrentBytes) {
         throw Error(ExitCode::kUsage, plan.name, "more than 256 TiB", "split it into several manifests");
@@ -106,7 +106,7 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
         !plan.single_file && walk.files.size() == 1 && walk.files[0].path.find('/') == std::string::npos;
     if (plan.format == Format::kV2 && flat) {
         plan.warnings.push_back(
-            "v2 cannot tell a folder with one file from that file: the folder will be gone");
+            "v2 cannot distinguish a directory with one file from that file, so only the file will arrive");
     }
     if (plan.single_file) plan.files.front().path = plan.name;
     for (const FileEntry& file : plan.files) (file.pad ? plan.pad_size : plan.total_size) += file.size;

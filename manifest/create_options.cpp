@@ -52,11 +52,11 @@ void check_authority(const std::string& pem) {
     if (pem.empty()) return;
     if (pem.find("PRIVATE KEY") != std::string::npos) {
         throw Error(ExitCode::kUsage, "--ssl-ca",
-                    "the file holds a private key, and the manifest would publish it",
+                    "the file contains a private key, and the manifest would publish it",
                     "name the authority's certificate alone");
     }
     if (pem.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
-        throw Error(ExitCode::kUsage, "--ssl-ca", "the file holds no certificate", "a PEM file is needed");
+        throw Error(ExitCode::kUsage, "--ssl-ca", "the file contains no certificate", "a PEM file is needed");
     }
 }
 

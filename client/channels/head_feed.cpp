@@ -75,7 +75,7 @@ void HeadFeed::tick(Time now) {
         http_.cancel(listening->id);
         // Something between us and the tracker may keep events back until there are many.
         if (!listening->heard) asks_left_ = kAsks;
-        failed("the tracker is silent", now);
+        failed("the tracker does not respond", now);
     }
 }
 

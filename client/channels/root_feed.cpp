@@ -42,7 +42,8 @@ void RootFeed::go_on(std::int64_t known, Time now) {
 void RootFeed::refuse(Time now) {
     rests_until_ = now + kRest;
     trouble_ = fmt::format(
-        "no way to the channel's root {}: call 'shoal follow' with its newest file, if that stays so",
+        "cannot reach the channel's root {} from the trusted one: if this persists, run 'shoal follow' with "
+        "the newest channel file",
         newest_);
 }
 

@@ -54,7 +54,8 @@ void run_root_action(const ChannelOptions& options) {
                                               : load_draft(options.root.name);
     print_root(file.draft, file.path, options.json);
     if (action == "sign" && file.draft.complete() && !options.json)
-        fmt::print("signed     by all who must\nnext       shoal channel register {}\n", file.path.string());
+        fmt::print("signed     by all required keys\nnext       shoal channel register {}\n",
+                   file.path.string());
 }
 
 void run_latest(const ChannelOptions& options) {

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 namespace {
 
 Error is_taken(const fs::path& place) {
-    return {ExitCode::kFileSystem, place.string(), "is there already",
+    return {ExitCode::kFileSystem, place.string(), "already exists",
             "share that file with --web-seed, or pass --force to replace it"};
 }
 

@@ -82,9 +82,9 @@ fs::path file_path(const manifest::Manifest& manifest, const manifest::FileEntry
 
 std::string tree_difference(const manifest::Manifest& manifest, const fs::path& path, manifest::Match match) {
     struct stat info {};
-    if (::stat(path.c_str(), &info) != 0) return errno == ENOENT ? "it is missing" : "it can't be read";
+    if (::stat(path.c_str(), &info) != 0) return errno == ENOENT ? "it is missing" : "it cannot be read";
     if (manifest.single_file == S_ISDIR(info.st_mode)) {
-        return manifest.single_file ? "it is a folder, not a file" : "it is not a folder";
+        return manifest.single_file ? "it is a directory, not a file" : "it is not a directory";
     }
     return summarise(manifest::compare_tree(manifest, path, match));
 }

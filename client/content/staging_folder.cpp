@@ -51,7 +51,7 @@ void make_folders_below(const fs::path& root, const fs::path& relative) {
         folder /= element;
         if (!make_real_directory(folder)) {
             throw Error(ExitCode::kFileSystem, folder.string(), "already exists and is not a directory",
-                        "move it away, or choose another folder with -o");
+                        "move it away, or choose another directory with -o");
         }
     }
 }

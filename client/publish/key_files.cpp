@@ -53,7 +53,7 @@ channel::PublicKey create_key(const fs::path& secret, const fs::path& open) {
     const auto begun = is_there(open) ? std::nullopt : unfinished_key(secret, note);
     for (const fs::path& path : {secret, open}) {
         if (!begun && is_there(path))
-            throw Error(ExitCode::kFileSystem, path.string(), "is there already",
+            throw Error(ExitCode::kFileSystem, path.string(), "already exists",
                         "choose another name: an overwritten key cannot be recovered");
     }
     const channel::SecretKey key = begun ? *begun : channel::SecretKey::random();

@@ -44,7 +44,7 @@ Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
                     "pass a head key: 'shoal channel show' lists them");
     if (root().expires <= std::time(nullptr))
         throw Error(ExitCode::kRefused, file_->path.string(),
-                    "the channel's root has expired by this machine's clock",
+                    "the channel's root has expired according to this host's clock",
                     "create the next root with 'shoal channel create --after'");
 }
 

@@ -250,12 +250,11 @@ class Rollout {
     std::optional<WaveProgress> look(const channel::Wave& wave) {
         try {
             if (const std::int64_t there = control_.current_sequence(); there > sequence_)
-                throw Error(
-                    ExitCode::kRefused, name_,
-                    fmt::format(
-                        "somebody else has published: the channel is at sequence {}, this rollout at {}",
-                        there, sequence_),
-                    "see 'shoal channel log'");
+                throw Error(ExitCode::kRefused, name_,
+                            fmt::format("another publisher has changed the channel: the channel is at "
+                                        "sequence {}, this rollout at {}",
+                                        there, sequence_),
+                            "see 'shoal channel log'");
             return progress_of(control_.hosts(), wave, name_, release_.number, sequence_, since_);
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
@@ -272,8 +271,8 @@ class Rollout {
         // Also after the deadline: what is bad must not stay for want of a tracker.
         say_head(*others_, std::nullopt, std::max(ends_at_, Clock::now() + kBackWithin), true);
         say("stopped",
-            fmt::format("{}: {} of {} hosts failed: everybody goes back to release {}", wave_,
-                        bad.failed.size(), bad.hosts, others_->number),
+            fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", wave_, bad.failed.size(),
+                        bad.hosts, others_->number),
             {{"failed", bad.failed.size()}, {"hosts", bad.hosts}});
         std::vector<HostStatus> missing;
         const Clock::time_point until = Clock::now() + kBackWithin;

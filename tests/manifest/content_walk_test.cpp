@@ -121,7 +121,7 @@ TEST(WalkContent, LeavesOutSpecialFilesAndWhatItIsToldToIgnore) {
         walk_content(folder / "root", {{}, Symlinks::kSkip, {folder / "root" / "a.torrent"}, {}});
     EXPECT_THAT(paths(found), ElementsAre("a"));
     EXPECT_THAT(found.warnings, ElementsAre(HasSubstr("fifo: special file left out")));
-    expect_file_error([&] { walk(folder / "root" / "fifo"); }, "neither a regular file nor a folder");
+    expect_file_error([&] { walk(folder / "root" / "fifo"); }, "neither a regular file nor a directory");
     expect_file_error([&] { walk(folder / "missing"); }, "missing: No such file");
 }
 

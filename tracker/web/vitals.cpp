@@ -178,11 +178,11 @@ void write_sharing(const Vitals& vitals, Page& page) {
                  vitals.shared_refused);
     page.counter("shoal_tracker_shared_loads_total",
                  "Full loads from Redis: at the start, and after changes were missed.", vitals.shared_loads);
-    page.gauge(
-        "shoal_tracker_shared_lost_trackers",
-        "Trackers that fell silent in the last 30 days without leaving. While it is not 0, completions "
-        "may be missing from the counts.",
-        vitals.shared_lost_trackers);
+    page.gauge("shoal_tracker_shared_lost_trackers",
+               "Trackers that stopped responding in the last 30 days without leaving. While it is not 0, "
+               "completions "
+               "may be missing from the counts.",
+               vitals.shared_lost_trackers);
     page.gauge("shoal_tracker_shared_written_timestamp_seconds", "When Redis was last up to date.",
                vitals.shared_written_at);
 }
@@ -220,8 +220,7 @@ std::string_view store_problem(const Vitals& vitals) {
 }
 
 std::string_view shared_problem(const Vitals& vitals) {
-    return vitals.shared_healthy ? ""
-                                 : "Redis cannot be used: other trackers do not hear of what happens here";
+    return vitals.shared_healthy ? "" : "Redis cannot be used: changes are not shared with other trackers";
 }
 
 std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& registered) {

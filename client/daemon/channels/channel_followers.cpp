@@ -264,7 +264,7 @@ void ChannelFollowers::follow(const FollowRequest& request) {
     FollowRecord record = record_after(request, name, known == nullptr ? nullptr : &known->record());
     for (const auto& [other, one] : followed_)
         if (other != name && one.follower->record().folder == record.folder)
-            throw Error(ExitCode::kUsage, record.folder, fmt::format("is the folder of '{}'", other),
+            throw Error(ExitCode::kUsage, record.folder, fmt::format("is the directory of '{}'", other),
                         "choose another directory");
     FollowHooks hooks = hooks_for(request, root, known);
     if (known != nullptr && known->record().folder == record.folder) {
@@ -301,7 +301,7 @@ void ChannelFollowers::unfollow(std::string_view channel) {
     departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
                     std::chrono::steady_clock::now());
     followed_.erase(found);
-    log::info("channel not followed any more", {{"channel", std::string(channel)}});
+    log::info("channel unfollowed", {{"channel", std::string(channel)}});
 }
 
 std::vector<FollowView> ChannelFollowers::followed() const {

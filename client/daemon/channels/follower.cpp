@@ -71,7 +71,7 @@ void Follower::guarded(const std::function<void()>& what) {
         what();
     } catch (const std::exception& failure) {
         if (std::exchange(trouble_, failure.what()) != failure.what())
-            log::error("a channel is held up", {{"channel", name()}, {"why", trouble_}});
+            log::error("a channel cannot be updated", {{"channel", name()}, {"why", trouble_}});
         calls_.stop_hook(*this);
         fetch_.stop();
         state_ = Idle{};

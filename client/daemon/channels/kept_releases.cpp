@@ -142,8 +142,8 @@ const LocalRelease* KeptReleases::current() const {
 
 void KeptReleases::switch_to(const LocalRelease& release) {
     if (record_.placement == Placement::kLink && current() == nullptr && current_holds_data())
-        throw Error(ExitCode::kFileSystem, folders_.link().string(), "holds files of no release",
-                    "move it away");
+        throw Error(ExitCode::kFileSystem, folders_.link().string(),
+                    "contains files that belong to no release", "move it away");
     folders_.point_to(release.target());
     drop_partial();
 }

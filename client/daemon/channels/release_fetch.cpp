@@ -76,7 +76,7 @@ void ReleaseFetch::package_failed(const std::string& why) {
     asking->again_at = calls_.engine().now() + wait;
     ++in_vain_;
     trouble_ = fmt::format("cannot get release {}: {}", asking->name.number, why);
-    log::warning("a channel is held up", {{"channel", channel_}, {"why", trouble_}});
+    log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", trouble_}});
 }
 
 bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
@@ -145,7 +145,7 @@ void ReleaseFetch::copy_from(const TorrentView& other, const LocalRelease& relea
     if (other.left != 0 || other.done_at == 0 || manifest.empty())
         throw Error(ExitCode::kFailed, other.name,
                     fmt::format("the daemon has it already, as {} in {}, and {}", other.number, other.folder,
-                                manifest.empty() ? "no tracker gives its manifest" : "it is not complete"),
+                                manifest.empty() ? "no tracker has its manifest" : "it is not complete"),
                     "it will be copied from there once that is resolved");
     state_ = WritingOut{release.name};
     calls_.copy(follower_, manifest, fs::path(other.folder) / other.name, kept_.folders().path(release.root));
@@ -185,12 +185,12 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
     if (!moved && torrent.state == TorrentState::kStopped) {
         why = fmt::format("release {} is paused: 'shoal resume {}' continues it", number, torrent.number);
     } else if (slow.cause == "peers" && !has_seed(calls_.engine(), torrent)) {
-        why = fmt::format("nobody serves release {}: {}: publish it again", number, slow.why);
+        why = fmt::format("no host serves release {}: {}: publish it again", number, slow.why);
     } else if (slow.cause == "peers" || slow.cause == "tracker") {
         why = fmt::format("release {} does not arrive: {}", number, slow.why);
     }
     if (why == trouble_) return;
-    if (trouble_.empty()) log::warning("a channel is held up", {{"channel", channel_}, {"why", why}});
+    if (trouble_.empty()) log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", why}});
     trouble_ = std::move(why);
     calls_.changed(follower_);
 }
@@ -216,7 +216,8 @@ bool ReleaseFetch::written_out(const std::exception_ptr& failure) {
     if (failure) std::rethrow_exception(failure);
     record_.releases.find(writing->name)->complete = true;
     save_();
-    log::info("release is here", {{"channel", channel_}, {"release", std::to_string(writing->name.number)}});
+    log::info("release downloaded",
+              {{"channel", channel_}, {"release", std::to_string(writing->name.number)}});
     state_ = Idle{};
     return true;
 }

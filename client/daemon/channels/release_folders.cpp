@@ -54,7 +54,7 @@ void ReleaseFolders::open() const {
     const fs::file_status status = fs::symlink_status(link(), error);
     if (fs::exists(status) && !fs::is_symlink(status) && release_of(link()).empty())
         throw Error(ExitCode::kFileSystem, link().string(), "already exists and is not a symbolic link",
-                    "move it away, or choose another folder");
+                    "move it away, or choose another directory");
     // An earlier version wrote no markers.
     if (const std::string release = fs::is_directory(status) ? release_of(link()) : ""; !release.empty())
         mark_tree(link(), release);

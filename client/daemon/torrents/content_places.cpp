@@ -108,14 +108,14 @@ void ContentPlaces::require_own(const Torrent& torrent) const {
         if (!other->record.staged || other->record.removing || other->place() != torrent.place()) continue;
         throw Error(ExitCode::kFailed, torrent.place().string(),
                     fmt::format("is the destination of another download, torrent {}", other->record.number),
-                    "give one of them another folder, or have this one replace the other's content");
+                    "give one of them another directory, or have this one replace the other's content");
     }
 }
 
 Error ContentPlaces::not_its_own(const Torrent& torrent, const Torrent& owner) {
     return {ExitCode::kFailed, torrent.place().string(),
             fmt::format("belongs to torrent {} ({}) now", owner.record.number, owner.record.name),
-            fmt::format("remove torrent {}, or give one of them another folder", owner.record.number)};
+            fmt::format("remove torrent {}, or give one of them another directory", owner.record.number)};
 }
 
 std::optional<fs::path> ContentPlaces::find_link(const Torrent& torrent, const manifest::Manifest& facts) {

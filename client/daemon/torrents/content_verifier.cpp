@@ -124,15 +124,14 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
                         torrent.place().string(), owner->record.number, owner->record.name));
     }
     if (change != nullptr)
-        return outcomes_.fail(
-            torrent, TroubleReason::kContentChanged,
-            fmt::format("content changed: {}. Put the old content back, or start the torrent again to "
-                        "have what is there replaced when that is complete",
-                        differs.empty() ? change->what : differs));
+        return outcomes_.fail(torrent, TroubleReason::kContentChanged,
+                              fmt::format("content changed: {}. Restore the old content, or resume the "
+                                          "torrent to download it again and replace the changed files",
+                                          differs.empty() ? change->what : differs));
     // Somebody else's file under our name: only the user can say that it may be overwritten.
     outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
-                   fmt::format("{} is there already, with other content{}: move it away, or start the "
-                               "torrent again to have it replaced when that is complete",
+                   fmt::format("{} already exists with different content{}: move it away, or resume the "
+                               "torrent to replace it once the download is complete",
                                torrent.content_path().string(), differs.empty() ? "" : " (" + differs + ")"));
 }
 

@@ -29,7 +29,7 @@ std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torre
         promised = disk.promised;
     }
     if (auto shortage =
-            free->shortage(record.name, need.bytes, promised, "make room, then 'shoal resume' it"))
+            free->shortage(record.name, need.bytes, promised, "free some space, then 'shoal resume' it"))
         return std::move(*shortage);
     return need;
 }

@@ -219,7 +219,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         if (const auto facts = facts_of(store_, torrent)) take_facts(torrent, *facts);
         torrent.trouble_text =
             Error(ExitCode::kFailed, torrent.place().string(), "belongs to another torrent now",
-                  "remove one of them, or give one another folder")
+                  "remove one of them, or give one of them another directory")
                 .what();
         return;
     }
@@ -239,7 +239,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     std::optional<PromisedSpace::Need> need;
     if (manifest_bytes.empty()) {
         if (record.magnet.empty())
-            throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state folder",
+            throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state directory",
                         "add it again");
         spec.magnet = record.magnet;
         torrents_.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});

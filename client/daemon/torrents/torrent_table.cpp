@@ -69,7 +69,8 @@ Torrent* TorrentTable::find(TorrentNumber number) {
 const Torrent& TorrentTable::at(TorrentNumber number) const {
     const auto found = torrents_.find(number);
     if (found == torrents_.end())
-        throw Error(ExitCode::kFailed, "torrent " + std::to_string(number), "there is none of that number");
+        throw Error(ExitCode::kFailed, "torrent " + std::to_string(number),
+                    "there is no torrent with this ID");
     return *found->second;
 }
 

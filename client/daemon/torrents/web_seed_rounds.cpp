@@ -44,7 +44,7 @@ void WebSeedRounds::begin(Torrent& torrent) {
             [this, id](const std::string& url) { swarm_.add_web_seed(id, url); },
             [this, id](const std::string& url) { swarm_.remove_web_seed(id, url); },
             [name = torrent.record.name](const std::string& url, const webseed::Finding& finding) {
-                log::warning("web seed fails", {{"torrent", name}, {"url", url}, {"why", finding.why}});
+                log::warning("web seed failed", {{"torrent", name}, {"url", url}, {"why", finding.why}});
             }});
     begun_.insert(torrent.number());
     torrent.web_seeds->begin(facts->web_seeds, torrent.single_file, *bytes, moment(clock_()));

@@ -54,7 +54,7 @@ TEST_F(RootFeedTest, GoesOnWhereAnotherTrackerWasQuicker) {
 TEST_F(RootFeedTest, LeavesATrackerInPeaceThatDoesNotHaveIt) {
     feed.look(9, 1, now);
     EXPECT_EQ(answer("{}", 404), std::nullopt);
-    EXPECT_THAT(feed.trouble(), HasSubstr("no way to the channel's root 9: call 'shoal follow'"));
+    EXPECT_THAT(feed.trouble(), HasSubstr("cannot reach the channel's root 9 from the trusted one"));
     feed.look(9, 1, now + seconds(59));
     EXPECT_EQ(http.urls.size(), 1u);
     now += seconds(60);

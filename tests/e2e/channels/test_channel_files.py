@@ -56,18 +56,18 @@ class Keys(ChannelCase):
         secret, public = self.folder / "root.key", self.folder / "root.pub"
         self.assertEqual(secret.stat().st_mode & 0o777, 0o600)
         before = secret.read_bytes(), public.read_bytes()
-        self.assertIn("root.key: is there already", self.shoal("key", "new", "root", code=5))
+        self.assertIn("root.key: already exists", self.shoal("key", "new", "root", code=5))
         self.assertEqual((secret.read_bytes(), public.read_bytes()), before)
         secret.unlink()
-        self.assertIn("root.pub: is there already", self.shoal("key", "new", "root", code=5))
+        self.assertIn("root.pub: already exists", self.shoal("key", "new", "root", code=5))
         self.assertFalse(secret.exists())
 
     def test_an_old_secret_key_is_never_handed_out_as_a_new_one(self):
         self.keys("root", "other")
         (self.folder / "root.pub").unlink()
-        self.assertIn("root.key: is there already", self.shoal("key", "new", "root", code=5))
+        self.assertIn("root.key: already exists", self.shoal("key", "new", "root", code=5))
         (self.folder / "other.pub").rename(self.folder / ".root.pub.unfinished")
-        self.assertIn("root.key: is there already", self.shoal("key", "new", "root", code=5))
+        self.assertIn("root.key: already exists", self.shoal("key", "new", "root", code=5))
         self.assertFalse((self.folder / "root.pub").exists())
 
     def test_says_what_it_made(self):
@@ -163,7 +163,7 @@ class Channels(ChannelCase):
         self.assertIn("--root: it is missing", self.shoal("channel", "sign", path, code=2))
         self.assertEqual(path.read_bytes(), before)
         self.assertIn("signed     1 of 2 signatures", self.sign("root"), "it has signed already")
-        self.assertIn("signed     by all who must\nnext       shoal channel register camera-latest.channel", self.sign("third"))
+        self.assertIn("signed     by all required keys\nnext       shoal channel register camera-latest.channel", self.sign("third"))
         self.assertTrue(json.loads(self.shoal("channel", "show", path, "--json"))["complete"])
 
     def test_the_old_roots_keys_sign_the_next_one_later(self):
@@ -173,7 +173,7 @@ class Channels(ChannelCase):
         self.assertIn("signed     1 of 1 signatures\nsigned     0 of 2 signatures by root 1's keys; not yet by ", made)
         self.sign("root", "next.channel")
         self.assertIn("shoal channel sign", self.shoal("channel", "register", "next.channel", code=REFUSED))
-        self.assertIn("by all who must", self.sign("second", "next.channel"))
+        self.assertIn("by all required keys", self.sign("second", "next.channel"))
         self.assertIn("root 2", self.shoal("channel", "show", "next.channel"))
 
     def test_a_new_root_keeps_what_nobody_changes(self):

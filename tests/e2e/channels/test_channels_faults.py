@@ -131,7 +131,7 @@ class Clocks(FollowingCase):
         with unittest.mock.patch.dict(os.environ, clock(-YEAR)):
             self.assertIn("by the tracker's clock", self.publish(code=REFUSED))
         with unittest.mock.patch.dict(os.environ, clock(YEAR + DAY)):
-            self.assertIn("by this machine's clock", self.publish(code=REFUSED))
+            self.assertIn("according to this host's clock", self.publish(code=REFUSED))
         self.assertIn("has no release yet", self.latest(code=1))
         self.publish()
 

@@ -79,7 +79,7 @@ class Following(FollowingCase):
         self.shoal("follow", "camera/latest", "--to", f"{machine.to}/", "--rpc", machine.rpc)
         self.shoal("channel", "create", "other", "--root", "root.key", "--publisher", "camera.pub", "--tracker", f"{self.url}/announce")
         for folder in (f"{machine.to}/", machine.to, f"{machine.to}/../to//"):
-            self.assertIn("is the folder of 'camera/latest'", self.shoal("follow", "other", "--to", folder, "--rpc", machine.rpc, code=1))
+            self.assertIn("is the directory of 'camera/latest'", self.shoal("follow", "other", "--to", folder, "--rpc", machine.rpc, code=1))
         machine.follow()
 
     def test_a_machine_that_was_off_catches_up(self):

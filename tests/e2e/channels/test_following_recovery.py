@@ -41,9 +41,9 @@ class Recovery(FollowingCase):
         self.running[0].stop()
         machine = Machine(self, "one")
         machine.follow()
-        wait_until(lambda: "nobody serves release 1" in machine.view()["why"], "a reason")
-        self.assertIn("nobody serves release 1", self.shoal("follow", "--rpc", machine.rpc))
-        wait_until(lambda: "nobody serves release 1" in self.shoal("channel", "status", "camera/latest"), "the reason at the tracker")
+        wait_until(lambda: "no host serves release 1" in machine.view()["why"], "a reason")
+        self.assertIn("no host serves release 1", self.shoal("follow", "--rpc", machine.rpc))
+        wait_until(lambda: "no host serves release 1" in self.shoal("channel", "status", "camera/latest"), "the reason at the tracker")
         self.release(2)
         self.assertEqual(machine.wait("healthy", 2)["why"], "")
 

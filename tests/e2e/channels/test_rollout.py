@@ -93,7 +93,7 @@ class Rollout(FollowingCase):
         rollout.wait_for("1 of 1 healthy")
         third = self.release(3)
         self.assertEqual(rollout.wait(), REFUSED)
-        self.assertIn("somebody else has published", rollout.output())
+        self.assertIn("another publisher has changed the channel", rollout.output())
         for machine in (self.canary, self.other):
             machine.wait("healthy", 3)
             self.assertEqual(machine.current(), {"today": third})

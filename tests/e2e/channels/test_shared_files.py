@@ -90,10 +90,10 @@ class SharedFiles(ClipCase):
         self.record("b")
         self.next_release(2)
         overwrite_unnoticed(self.host.to / "2" / "clips" / "c")
-        wait_until(lambda: self.host.daemon.output().count("release is here") == 3, "the repair")
+        wait_until(lambda: self.host.daemon.output().count("release downloaded") == 3, "the repair")
         self.arrived(self.host, 2)
         self.shoal("rollback", "camera/latest", "--key", "camera.key")
-        wait_until(lambda: self.host.daemon.output().count("release is here") == 4, "the repair of release 1")
+        wait_until(lambda: self.host.daemon.output().count("release downloaded") == 4, "the repair of release 1")
         self.host.wait("healthy", 1)
         self.assertEqual(describe(self.host.to / "current"), before)
 
@@ -105,7 +105,7 @@ class SharedFiles(ClipCase):
         overwrite_unnoticed(self.host.to / "2" / "clips" / "c")
         self.host.start()
         self.shoal("verify", "2", "--rpc", self.host.rpc)
-        self.host.daemon.wait_for("release is here")
+        self.host.daemon.wait_for("release downloaded")
         self.arrived(self.host, 2)
 
     def start_stalled_release(self):

@@ -150,7 +150,7 @@ class WebSeeds(ClientTest):
         wait_until(lambda: line in run([program("shoal"), "status", "1", "--rpc", address]).stdout, "the reason")
         row, = json.loads(run([program("shoal"), "status", "1", "--json", "--rpc", address]).stdout)
         self.assertEqual(row["web_seeds"], [{"url": url, "why": "returned HTTP 403 Forbidden"}])
-        daemon.wait_for(r"web seed fails .*why=.*403 Forbidden")
+        daemon.wait_for(r"web seed failed .*why=.*403 Forbidden")
 
     def test_the_daemon_downloads_a_redirected_folder(self):
         random_file(self.origin / "set" / "a.dat", 100_000)

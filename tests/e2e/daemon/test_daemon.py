@@ -252,7 +252,7 @@ class Daemon(DaemonTest):
         (downloads / "content.bin").write_bytes(b"somebody's own work")
         self.shoal(daemon, "add", torrent)
         row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the refusal to overwrite it")[0]
-        self.assertIn("is there already", row["error"])
+        self.assertIn("already exists with different content", row["error"])
         self.assertEqual((downloads / "content.bin").read_bytes(), b"somebody's own work")
 
     def test_content_that_is_there_already_when_a_paused_torrent_is_started(self):
@@ -265,7 +265,7 @@ class Daemon(DaemonTest):
         self.shoal(daemon, "add", "--paused", torrent)
         self.shoal(daemon, "resume", "1")
         row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the refusal to overwrite it")[0]
-        self.assertIn("is there already", row["error"])
+        self.assertIn("already exists with different content", row["error"])
         self.assertEqual(mine.read_bytes(), b"somebody's own work")
         self.shoal(daemon, "remove", "--delete-content", "1")
         self.assertEqual(self.rows(daemon), [])

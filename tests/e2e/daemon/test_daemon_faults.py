@@ -65,7 +65,7 @@ class FullDisks(DaemonTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
         refusal = {content.name: f"{self.downloads}: No space left on device: content.bin needs 6.00 MiB more, 4.00 MiB are free: "
-                                 "make room, then 'shoal resume' it"}
+                                 "free some space, then 'shoal resume' it"}
         self.assertEqual(self.errors(daemon), refusal)
         self.assertIn('shoal_torrents_in_trouble{reason="disk_full"} 1\n', self.page(daemon, "/metrics")[1])
         for before in ([], ["pause", "1"]):
@@ -238,7 +238,7 @@ class Kills(DaemonTest):
         self.shoal(daemon, "add", torrent)
         for number in range(2):
             row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the refusal to overwrite it")[0]
-            self.assertIn("is there already", row["error"])
+            self.assertIn("already exists with different content", row["error"])
             wait_until(lambda: self.saved(1)["foreign"], "a note of it in the state folder")
             daemon.process.kill()
             daemon.process.wait()

@@ -205,13 +205,13 @@ class Links(DaemonTest):
         (self.downloads / content.name).symlink_to(self.outside / "precious")
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
-        self.wait_for_error(daemon, "is there already")
+        self.wait_for_error(daemon, "already exists with different content")
         self.assertIn("is a symbolic link", self.shoal(daemon, "resume", "1", expect=1))
         self.assert_untouched()
         daemon.process.kill()
         daemon.process.wait()
         again = self.daemon(log="again.log")
-        self.wait_for_error(again, "is there already")
+        self.wait_for_error(again, "already exists with different content")
         self.assertIn("is a symbolic link", self.shoal(again, "resume", "1", expect=1))
         self.assert_untouched()
 
@@ -227,7 +227,7 @@ class Links(DaemonTest):
             file.write(b"their own change")
         self.before = tree(self.outside)
         self.shoal(daemon, "verify", "1")
-        self.wait_for_error(daemon, "is there already")
+        self.wait_for_error(daemon, "already exists with different content")
         self.assert_untouched()
 
     def test_inside_a_folder_of_content(self):
@@ -246,7 +246,7 @@ class Links(DaemonTest):
             path.symlink_to(target)
             with self.subTest(link=link):
                 self.shoal(daemon, "add", torrent)
-                self.wait_for_error(daemon, "is there already")
+                self.wait_for_error(daemon, "already exists with different content")
                 self.assertIn("is a symbolic link", self.shoal(daemon, "resume", str(number), expect=1))
                 self.assert_untouched()
                 self.shoal(daemon, "remove", str(number))

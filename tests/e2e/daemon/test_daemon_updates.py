@@ -189,7 +189,7 @@ class ChangedContent(UpdateTest):
         self.assertEqual(daemon.stop(), 0)
         os.replace(self.new, self.place)
         again = self.daemon(log="again.log")
-        self.assertIn("is there already", self.wait_for_state(again, 1, "error")["error"])
+        self.assertIn("already exists with different content", self.wait_for_state(again, 1, "error")["error"])
         self.assertEqual(digest(self.place), self.versions[1])
 
     def test_that_is_only_touched_is_served_on(self):

@@ -97,7 +97,7 @@ class DormantTorrents(DaemonTest):
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it is loaded")
         self.shoal(daemon, "verify", "1")
         wait_until(lambda: self.rows(daemon)[0]["state"] in ("error", "downloading"), "the result of the check")
-        self.assertIn("other content", self.get(daemon, 1, "errorString"))
+        self.assertIn("different content", self.get(daemon, 1, "errorString"))
         self.assertEqual(self.content.read_bytes(), damaged)
 
     def test_it_is_verified_moved_and_removed(self):

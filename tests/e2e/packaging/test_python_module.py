@@ -91,7 +91,7 @@ class Module(DaemonTest):
         self.downloads.mkdir(exist_ok=True)
         (self.downloads / content.name).write_bytes(bytes(content.stat().st_size))
         taken = remote.add(torrent)
-        with self.assertRaisesRegex(shoal.TorrentFailed, "is there already, with other content"):
+        with self.assertRaisesRegex(shoal.TorrentFailed, "already exists with different content"):
             remote.wait(taken.hash, timeout=PATIENCE)
         daemon.stop()
         self.assertFalse(remote.healthy())

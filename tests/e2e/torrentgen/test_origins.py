@@ -269,7 +269,7 @@ class ObjectStores(OriginTest):
         store.asked.clear()
         refused = share()
         self.assertEqual(refused.wait(), 5)
-        self.assertIn("is there already", refused.output())
+        self.assertIn("already exists", refused.output())
         self.assertEqual(store.asked, [])
         store.after_bytes = lambda: store.objects.update({"/models/a.bin": b"other"})
         self.assertEqual(share("--force").wait(), 6)

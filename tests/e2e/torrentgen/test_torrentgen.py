@@ -257,7 +257,7 @@ class CreateMore(TorrentgenCase):
         self.assertEqual([file["path"] for file in made["files"]], ["a/deep/c.bin", "a.txt"])
         made = json.loads(self.out("create", "tree", "--from-list", "-", "--dry-run", "--json", input=b"b.bin\0empty\0"))
         self.assertEqual([file["path"] for file in made["files"]], ["b.bin", "empty"])
-        self.assertIn("not below", self.err("create", "tree", "--from-list", "-", code=2, input=b"../x\n"))
+        self.assertIn("not inside", self.err("create", "tree", "--from-list", "-", code=2, input=b"../x\n"))
         self.assertIn("nope: No such file", self.err("create", "tree", "--from-list", "-", code=5, input=b"nope\n"))
 
     def test_similar_and_collections(self):

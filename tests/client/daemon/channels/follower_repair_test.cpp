@@ -186,7 +186,7 @@ TEST_P(FollowerRepairTest, SaysWhyNothingArrivesUntilSomethingDoes) {
     follower->tick();
     EXPECT_EQ(follower->view().why, "");
     rest();
-    EXPECT_EQ(follower->view().why, "nobody serves release 1: no peers found: publish it again");
+    EXPECT_EQ(follower->view().why, "no host serves release 1: no peers found: publish it again");
     torrent.trackers.emplace_back().seeds = 1;
     rest();
     EXPECT_EQ(follower->view().why, "release 1 does not arrive: no peers found");

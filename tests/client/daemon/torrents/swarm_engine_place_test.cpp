@@ -201,7 +201,7 @@ TEST_F(SwarmEnginePlaceTest, VerifiesSharedContentWithoutWritingIt) {
     ASSERT_TRUE(wait_until(twin, in_trouble));
     // Who looks first says that it is the other's.
     EXPECT_THAT(engine_.view(twin).trouble_text,
-                AnyOf(HasSubstr("is the content of torrent 1"), HasSubstr("other content"),
+                AnyOf(HasSubstr("is the content of torrent 1"), HasSubstr("different content"),
                       HasSubstr("content changed")));
     EXPECT_EQ(content()[kDamagedAt], '!');
     engine_.remove(twin, true);
