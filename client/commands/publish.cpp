@@ -70,8 +70,8 @@ void run_rollback(const RollbackOptions& options) {
                                    {"sequence", back.head.sequence},
                                    {"already", back.already}});
         }
-        fmt::print("{}back: {} release {}, after {}\n", back.already ? "already " : "", back.head.channel,
-                   back.head.release,
+        fmt::print("{}rolled back: {} to release {} from {}\n", back.already ? "already " : "",
+                   back.head.channel, back.head.release,
                    back.after ? std::to_string(*back.after) : "a release revoked by a new root");
         if (back.already)
             fmt::print("the interrupted rollback had already completed; repeat it to go back further\n");

@@ -286,7 +286,8 @@ class Rollout {
         } while (!missing.empty() && Clock::now() < until && !stop_.wait_for(kLookEvery));
         throw Error(kRolloutStopped, fmt::format("release {}", release_.number),
                     "stopped, because hosts have failed: " + names_of(bad.failed, true),
-                    missing.empty() ? "all are back" : "not back yet: " + names_of(missing, false));
+                    missing.empty() ? "all hosts are rolled back"
+                                    : "not rolled back yet: " + names_of(missing, false));
     }
 
     void say(const char* event, const std::string& text, decltype(RolloutEvent::counts) counts) const {

@@ -56,7 +56,7 @@ class ChannelFleet:
             if number < 18:
                 self.report(number, "healthy", 2, 3, 2, labels=["canary"])
             elif number < 20:
-                self.report(number, "failed", 2, 3, 1, "--check: try-model ended with 1: too dark", ["canary"])
+                self.report(number, "failed", 2, 3, 1, "--check: try-model exited with code 1: too dark", ["canary"])
             elif number % 5 == 0:
                 self.report(number, "fetching", 2, 3, 1, percent=100 - 99 * number / hosts, bytes_per_second=112_000_000)
         self.report(21, "fetched", 2, 3, 1, interval=1)

@@ -68,8 +68,8 @@ std::string refusal_of(const HookResult& result) {
     while (!words.empty() && words.back() == '\n') words.remove_suffix(1);
     words.remove_prefix(words.rfind('\n') + 1);
     constexpr std::size_t kShown = 200;
-    return fmt::format("{} ended with {}{}{}", result.program, result.exit_code, words.empty() ? "" : ": ",
-                       printable(words, kShown));
+    return fmt::format("{} exited with code {}{}{}", result.program, result.exit_code,
+                       words.empty() ? "" : ": ", printable(words, kShown));
 }
 
 }  // namespace shoal::daemon

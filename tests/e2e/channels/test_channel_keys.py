@@ -22,7 +22,7 @@ class Roles(ChannelCase):
         random_file(self.content, 300_000, seed=2)
         self.publish("--key", "camera.key", key="other")
         self.assertIn("it may only sign releases", self.shoal("rollback", "camera/latest", "--key", "camera.key", code=REFUSED))
-        self.assertIn("back: camera/latest release 1, after 2", self.shoal("rollback", "camera/latest", "--key", "other.key"))
+        self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal("rollback", "camera/latest", "--key", "other.key"))
         self.assertEqual(self.latest()["release"], 1)
 
     def test_a_key_for_heads_signs_no_release(self):

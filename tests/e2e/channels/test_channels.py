@@ -208,7 +208,7 @@ class Following(ChannelCase):
         random_file(self.content, 300_000, seed=5)
         self.publish()
         self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (3, 3))
-        self.assertIn("back: camera/latest release 2, after 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertIn("rolled back: camera/latest to release 2 from 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
 
     def test_after_a_key_was_revoked_the_others_releases_come_back(self):
         self.create("--publisher", "other.pub")
@@ -221,9 +221,9 @@ class Following(ChannelCase):
         self.assertIn("has no release yet", self.latest(code=1))
         rollback = ("rollback", "camera/latest", "--key", "camera.key")
         self.assertIn("the trackers keep only 1, 2", self.shoal(*rollback, "--release", 3, code=2))
-        self.assertIn("back: camera/latest release 2, after a release revoked by a new root", self.shoal(*rollback))
+        self.assertIn("rolled back: camera/latest to release 2 from a release revoked by a new root", self.shoal(*rollback))
         self.assertEqual(self.latest()["release"], 2)
-        self.assertIn("back: camera/latest release 1, after 2", self.shoal(*rollback, "--release", 1))
+        self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal(*rollback, "--release", 1))
 
 
 class AtTheTracker(ChannelCase):

@@ -46,7 +46,7 @@ class Following(FollowingCase):
         first = self.release(1)
         machine.wait("healthy", 1)
         self.release(2)
-        self.assertIn("ended with 1: too dark", machine.wait("failed", 2)["why"])
+        self.assertIn("exited with code 1: too dark", machine.wait("failed", 2)["why"])
         self.assertEqual(machine.current(), {"today": first})
         third = self.release(3)
         machine.wait("healthy", 3)

@@ -56,7 +56,7 @@ class Rollout(FollowingCase):
         self.release(2, "--staged")
         said = self.rollout(2, code=STOPPED)
         self.assertIn("too dark", said)
-        self.assertIn("all are back", said)
+        self.assertIn("all hosts are rolled back", said)
         for machine in (self.canary, self.other):
             machine.wait("healthy", 1)
             self.assertEqual(machine.current(), {"today": content})
@@ -136,7 +136,7 @@ class Rollout(FollowingCase):
         self.release(3, "--staged")
         self.rollout(2)
         self.rollout(3)
-        self.assertIn("back: camera/latest release 2, after 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertIn("rolled back: camera/latest to release 2 from 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
         wait_until(lambda: self.other.current() == {"today": second}, "the release before")
         self.release(4, "--staged")
         self.assertIn("for everybody", self.rollout(4))
@@ -169,7 +169,7 @@ class Rollout(FollowingCase):
             machine.wait("healthy", 2)
             self.assertEqual(machine.current(), {"today": second})
         self.assertIn("release 2\n", self.shoal(*publish))
-        self.assertIn("back: camera/latest release 1, after 2", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
 
     def test_a_label_that_nobody_has_is_refused(self):
         self.follow()
@@ -186,7 +186,7 @@ class Rollback(FollowingCase):
         machine.wait("healthy", 1)
         self.release(2)
         machine.wait("healthy", 2)
-        self.assertIn("back: camera/latest release 1, after 2", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
         wait_until(lambda: machine.current() == {"today": first}, "the release before")
         machine.wait("healthy", 1)
         wait_until(lambda: "1 of 1 host healthy" in self.shoal("channel", "status", "camera/latest"), "the tracker knows of it")
@@ -200,16 +200,16 @@ class Rollback(FollowingCase):
         self.release(1)
         self.release(2)
         back = ("rollback", "camera/latest", "--key", "camera.key")
-        self.assertIn("back: camera/latest release 1, after 2", self.shoal(*back))
+        self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal(*back))
         self.assertIn("is the first release", self.shoal(*back, code=2))
         self.release(3)
-        self.assertIn("back: camera/latest release 1, after 3", self.shoal(*back))
+        self.assertIn("rolled back: camera/latest to release 1 from 3", self.shoal(*back))
 
     def test_goes_back_to_what_everybody_has_where_a_wave_is_under_way(self):
         self.release(1)
         self.release(2)
         self.release(3, "--staged")
-        self.assertIn("back: camera/latest release 2, after 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertIn("rolled back: camera/latest to release 2 from 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
 
 
 class CutOff(FollowingCase):
@@ -230,9 +230,9 @@ class CutOff(FollowingCase):
             call.stop(signal.SIGKILL)
             connection.close()
         self.assertEqual(self.latest()["release"], 2)
-        self.assertIn("already back: camera/latest release 2, after 3\n", self.shoal(*back))
+        self.assertIn("already rolled back: camera/latest to release 2 from 3\n", self.shoal(*back))
         self.assertEqual(self.latest()["release"], 2)
-        self.assertEqual("back: camera/latest release 1, after 2\n", self.shoal(*back))
+        self.assertEqual("rolled back: camera/latest to release 1 from 2\n", self.shoal(*back))
 
 
 if __name__ == "__main__":

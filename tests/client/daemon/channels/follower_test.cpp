@@ -83,7 +83,7 @@ TEST_F(FollowerTest, AReleaseThatFailsItsCheckIsNeverTheCurrentOne) {
     EXPECT_FALSE(job);
     EXPECT_EQ(current(), "v1");
     EXPECT_EQ(state(), "failed");
-    EXPECT_EQ(follower->view().why, "--check: try-it ended with 3");
+    EXPECT_EQ(follower->view().why, "--check: try-it exited with code 3");
     start(kBoth);
     EXPECT_FALSE(job) << "it is not tried again after a restart";
     say(head(3, 2));
