@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2029  # the commands for ssh are meant to be expanded here
 # For the setup of a transcript: `. hosts.sh` creates the hosts gpu1 to gpu5 (10.0.0.11 to 10.0.0.15). Each of them and the origin has its own
 # network, /etc, /srv and /run. `ssh` and `scp` are replaced by scripts that enter a host; tests/e2e/push uses the real ones.
 HOSTS_DIR=$PWD/.hosts

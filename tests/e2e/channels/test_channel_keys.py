@@ -89,8 +89,8 @@ class Builder(FollowingCase):
         self.assertEqual(machine.current(), {"today": second})
 
     def test_the_same_command_again_offers_nothing_new(self):
-        self.assertIn("published: camera/latest release 1\nit waits", self.publish())
-        self.assertIn("already published: camera/latest release 1\nit waits", self.publish())
+        self.assertIn("published: camera/latest release 1\nto deploy it, run", self.publish())
+        self.assertIn("already published: camera/latest release 1\nto deploy it, run", self.publish())
         self.assertRegex(self.shoal("channel", "status", "camera/latest"), r"'shoal rollout' makes one of these the current one:\n.*\n +1 +0 .* waits")
         random_file(self.content, 300_000, seed=2)
         told, = (event for event in map(json.loads, self.publish("--json").splitlines()) if event["event"] == "published")

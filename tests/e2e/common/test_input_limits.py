@@ -40,7 +40,7 @@ class Limits(DaemonTest):
         os.truncate(path, 5 << 30)
         done = self.check_config()
         self.assertEqual(done.returncode, 2)
-        self.assertIn("a.toml: larger than 1 MiB", done.stderr)
+        self.assertIn("a.toml: the file is larger than 1 MiB", done.stderr)
 
     def test_paths_in_a_manifest(self):
         def version_1(parts):

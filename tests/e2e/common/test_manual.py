@@ -93,7 +93,7 @@ class Manual(unittest.TestCase):
         return [candidate.split("\t")[0] for candidate in done.stdout.splitlines()]
 
     def test_bash(self):
-        self.assertEqual(self.bash("shoal", "")[:4], ["get", "share", "seed", "daemon"])
+        self.assertEqual(self.bash("shoal", "")[:4], ["push", "get", "share", "seed"])
         self.assertEqual(self.bash("shoal", "da"), ["daemon"])
         self.assertEqual(self.bash("shoal", "l"), ["list", "ls", "limit"])
         self.assertEqual(self.bash("shoal", "help", "dae"), ["daemon"])
