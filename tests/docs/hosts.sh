@@ -22,7 +22,7 @@ ssh "${2%%:*}" "install -m $(stat -c %a "$1") /dev/stdin ${2#*:}/${1##*/}" <"$1"
 SCRIPT
 chmod +x "$HOSTS_DIR"/bin/*
 
-ip link add lan type bridge && ip link set lan addrgenmode none up
+ip link add lan type bridge && ip link set lan addrgenmode none && ip link set lan up
 ip address del 10.0.0.1/24 dev lo && ip address add 10.0.0.1/24 dev lan
 for i in 1 2 3 4 5; do
     # The first unshare stays in the transcript's network. It is killed with it, and takes the host's processes along.
@@ -30,7 +30,7 @@ for i in 1 2 3 4 5; do
         read -r pid _ </proc/self/stat && mount -t proc none /proc && echo \$pid >'$HOSTS_DIR/gpu$i.pid' && sleep infinity" &
     timeout 60 sh -c "until [ -s '$HOSTS_DIR/gpu$i.pid' ]; do sleep 0.02; done"
     ip link add "gpu$i" master lan type veth peer name eth0 netns "$(cat "$HOSTS_DIR/gpu$i.pid")"
-    ip link set "gpu$i" addrgenmode none up
+    ip link set "gpu$i" addrgenmode none && ip link set "gpu$i" up
     ssh "gpu$i" "ip link set lo up && ip address add 10.0.0.1$i/24 dev eth0 && ip link set eth0 up"
 done </dev/null >"$HOSTS_DIR/setup.log" 2>&1
 private_directories

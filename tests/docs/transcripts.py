@@ -52,7 +52,7 @@ _VARIES = [
     (re.compile(r"milliseconds=\d+"), "milliseconds=N"),
     (re.compile(rf"\b{_NUMBER} [kMG]?B/s"), "RATE"),
     (re.compile(rf"\bin {_NUMBER} ?(ms|s)\b"), "in DURATION"),
-    (re.compile(rf"\b{_NUMBER} [KMG]iB (sent|free)"), r"SIZE \1"),
+    (re.compile(rf"\b{_NUMBER} [KMG]iB (sent|free|transferred)"), r"SIZE \1"),
     (re.compile(r'responded: "(\w+)"'), r"responded: \1"),  # Transmission 4 prints no quotes.
     (re.compile(r"\b\d+ allowed"), "N allowed"),
     (re.compile(r',"(eta|slow|slow_why|stalled)":("[^"]*"|[\d.]+)'), ""),

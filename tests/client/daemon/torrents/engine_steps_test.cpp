@@ -361,7 +361,7 @@ TEST_F(EngineSteps, RefuseATorrentWhoseContentWouldMeetAnothersOnAPathOfItsOwn) 
     request.manifest = manifest("two");
     request.own_place = true;
     EXPECT_THAT([&] { engine_->add(request); },
-                ThrowsMessage<Error>(AllOf(HasSubstr("show"), HasSubstr("number " + std::to_string(one)))));
+                ThrowsMessage<Error>(AllOf(HasSubstr("show"), HasSubstr("torrent " + std::to_string(one)))));
     EXPECT_THAT(engine_->torrents(), ElementsAre(one));
     request.folder = (folder_ / "elsewhere").string();
     engine_->add(request);
