@@ -252,7 +252,7 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     if (delete_content) removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
     log::info("torrent removed", {{"id", std::to_string(number)},
                                   {"torrent", torrent.record.name},
-                                  {"with content", delete_content ? "yes" : "no"}});
+                                  {"with content", deletes ? "yes" : "no"}});
     removals_.remember(number, clock_());
     if (deletes) {
         if (const auto facts = facts_of(store_, torrent))

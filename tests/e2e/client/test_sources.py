@@ -79,6 +79,7 @@ class Sources(TreeCase):
             self.wait_for_error("which the daemon only reads")
             self.shoal("remove", number, "--delete-content")
         self.shoal("remove", "1", "--delete-content")
+        self.publisher.wait_for(r"torrent removed id=1 .* with content=no")
         self.restart_publisher()
         self.assertEqual(fingerprint(self.work), before)
 

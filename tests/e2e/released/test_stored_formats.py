@@ -172,6 +172,8 @@ class DaemonState(FixtureCase):
     def test_removal_leaves_nothing(self):
         def check(box):
             box.daemon()
+            # Unpacking has changed the file's identity, so the daemon does not delete it before it has checked it.
+            box.wait(lambda: torrents("status")["complete"]["status"] == SEEDING, "the check of the complete torrent")
             box.run("shoal", "remove", "all", "--delete-content")
             box.wait(lambda: not list((ROOT / "downloads").iterdir()), "the directory is empty")
         self.for_each("daemon", check)
