@@ -121,14 +121,14 @@ for _ in $(seq 300); do
     if cmp -s "$work/head/srv/models/model.bin" "$work/node/srv/models/model.bin"; then break; fi
     sleep 0.2
 done
-cmp "$work/head/srv/models/model.bin" "$work/node/srv/models/model.bin" || die "NOT SO: the follower has the content"
+cmp "$work/head/srv/models/model.bin" "$work/node/srv/models/model.bin" || die "the follower does not have the content"
 echo "ok: the follower has the content"
 nsenter --target "$node" --mount --pid --net --root env SHOAL_RPC_AUTH=fleet:a-password shoal list
-nsenter --target "$head" --net curl -fsS http://10.78.0.1:6969/api/v1/torrents | grep -q '"registered": *true' || die "NOT SO: the tracker has it registered"
+nsenter --target "$head" --net curl -fsS http://10.78.0.1:6969/api/v1/torrents | grep -q '"registered": *true' || die "the torrent is not registered at the tracker"
 echo "ok: the tracker has it registered"
 step "Second run"
 play
 sed -n '/^PLAY RECAP/,$p' "$work/play.log" | grep -E '^(tracker|origin|follower)' >"$work/recap"
-[ "$(grep -c 'changed=0 .*unreachable=0 .*failed=0' "$work/recap")" -eq 3 ] || die "NOT SO: the second run changes nothing"
+[ "$(grep -c 'changed=0 .*unreachable=0 .*failed=0' "$work/recap")" -eq 3 ] || die "the second run changed something"
 echo "ok: the second run changes nothing"
 echo "All is well."
