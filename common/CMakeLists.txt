@@ -4,6 +4,7 @@ add_library(shoal_common STATIC
   base/error.cpp
   base/log.cpp
   base/rate_meter.cpp
+  net/host_and_port.cpp
   net/ip_address.cpp
   net/ip_network.cpp
   net/socket_address.cpp

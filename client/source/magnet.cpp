@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "common/base/error.hpp"
-#include "common/net/ip_address.hpp"
+#include "common/net/host_and_port.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 
@@ -68,15 +68,6 @@ std::string v2_hash(std::string_view text, std::string_view link) {
     std::string hash = lower_case(text.substr(kSha256.size()));
     if (all_zeros(hash)) throw bad_link(link, "its info-hash is all zeros");
     return hash;
-}
-
-/// "HOST:PORT" with an address or a name, IPv6 in brackets.
-bool is_host_and_port(std::string_view text) {
-    if (const auto endpoint = Endpoint::parse(text)) return endpoint->port != 0;
-    const auto colon = text.rfind(':');
-    if (colon == std::string_view::npos || colon == 0) return false;
-    const auto port = parse_port(text.substr(colon + 1));
-    return port && *port != 0 && text.substr(0, colon).find_first_of(":[]/ ") == std::string_view::npos;
 }
 
 /// BEP 53: "0,2,4,6-8".

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/net/host_and_port.hpp"
 #include "manifest/manifest.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
@@ -32,6 +33,10 @@ void setup_magnet(CLI::App& app) {
     command->callback([options] {
         const manifest::Manifest manifest = manifest::load_manifest(options->torrent);
         print_remark(manifest);
+        for (const std::string& peer : options->peers)
+            if (!is_host_and_port(peer))
+                print_warnings(
+                    {fmt::format("--peer: '{}' is not HOST:PORT, so clients will ignore it", peer)});
         fmt::print("{}\n", manifest::magnet_link(manifest, options->peers));
     });
 }

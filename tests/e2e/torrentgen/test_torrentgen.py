@@ -382,6 +382,12 @@ class Magnet(TorrentgenCase):
         self.assertEqual(link, made["magnet"])
         self.assertEqual(link, f"magnet:?xt=urn:btih:{made['info_hash_v1']}&dn=a%20b&xl=7&tr=http%3A%2F%2Ft%2Fannounce")
 
+    def test_a_peer_without_a_port_gets_a_warning(self):
+        self.write("a", b"content")
+        self.out("create", "a")
+        self.assertEqual(self.err("magnet", "a.torrent", "--peer", "seed:6881", "--peer", "[::1]:6881", "--peer", "seed"),
+                         "torrentgen: warning: --peer: 'seed' is not HOST:PORT, so clients will ignore it\n")
+
 
 class Verify(TorrentgenCase):
     def test_good_content(self):
