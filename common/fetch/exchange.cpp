@@ -10,8 +10,8 @@
 
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
-#include "common/posix/portable_runtime.hpp"
 #include "common/fetch/request_filter.hpp"
+#include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::fetch {
