@@ -70,6 +70,20 @@ bool leaves_root(const std::string& path) {
     return path.empty() || path == "." || path == ".." || path.starts_with("../");
 }
 
+std::vector<std::string> patterns_to_check(const WalkOptions& options) {
+    if (!options.warn_unmatched) return {};
+    std::vector<std::string> patterns = options.filter.include;
+    patterns.insert(patterns.end(), options.filter.exclude.begin(), options.filter.exclude.end());
+    return patterns;
+}
+
+void warn_about_patterns(const std::vector<std::string>& unmatched, Walk& walk) {
+    for (const std::string& pattern : unmatched)
+        walk.warnings.push_back(fmt::format("the pattern '{}' matches nothing in the source{}",
+                                            printable(pattern),
+                                            walk.single_file ? ", which is a single file" : ""));
+}
+
 class Walker {
   public:
     Walker(std::string root, const WalkOptions& options, std::set<Identity> ignore)
@@ -88,6 +102,7 @@ class Walker {
         if (options_.whole_tree) separate_links(walk_, root_);
         for (const LeftOut* left_out : {&links_, &special_, &dot_files_, &empty_, &working_})
             left_out->report(walk_.warnings);
+        warn_about_patterns(unmatched_, walk_);
         return std::move(walk_);
     }
 
@@ -120,7 +135,7 @@ class Walker {
             }
         }
         above_.erase(identity(status));
-        if (path.empty() || found() != before || !filter_.takes_file(path)) return;
+        if (path.empty() || found() != before || !filter_.takes_directory(path)) return;
         options_.whole_tree ? walk_.tree_entries.push_back({path, ""}) : empty_.add(path);
     }
 
@@ -141,6 +156,11 @@ class Walker {
                bool listed = false) {
         struct stat status = status_of(on_disk, false);
         const bool is_link = S_ISLNK(status.st_mode);
+        std::erase_if(unmatched_, [&](const std::string& pattern) {
+            return glob_matches(pattern, path, S_ISDIR(status.st_mode));
+        });
+        if (name.starts_with(kPushRecordPrefix) && S_ISREG(status.st_mode) && is_working_directory(name))
+            return;
         const bool wanted =
             listed || (S_ISDIR(status.st_mode) ? filter_.enters_folder(path) : filter_.takes_file(path));
         if (!wanted) return;
@@ -213,6 +233,7 @@ class Walker {
     std::string root_;
     const WalkOptions& options_;
     PathFilter filter_;
+    std::vector<std::string> unmatched_ = patterns_to_check(options_);
     std::set<Identity> ignore_;
     std::set<Identity> above_;  // folders from the root down to here, against links in a circle
     bool outside_ = false;      // below a followed link, where the text of a link means something else
@@ -264,6 +285,7 @@ Walk walk_content(const std::filesystem::path& root, const WalkOptions& options)
     }
     Walk walk;
     walk.single_file = true;
+    warn_about_patterns(patterns_to_check(options), walk);
     walk.files.push_back(to_file(root.filename().string(), path, status));
     return walk;
 }

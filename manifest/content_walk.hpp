@@ -52,6 +52,8 @@ struct WalkOptions {
     bool whole_tree = false;
     /// Leaves out entries that vanish during the walk, and with a warning those that no manifest may hold.
     bool skip_unsendable = false;
+    /// Warns about each pattern that matches no path outside the excluded directories.
+    bool warn_unmatched = false;
 };
 
 /// Counts the paths that are left out for one reason.

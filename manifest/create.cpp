@@ -133,29 +133,6 @@ std::string index_chunks(const CreateOptions& options, const Walk& walk,
     return chunks::write_chunk_index(index);
 }
 
-/// What a second look at the folder finds different: the hashes would be of no moment's content.
-void check_unchanged(const CreateOptions& options, const Walk& before) {
-    const Walk after = walk_for(options);
-    const auto fail = [](const std::string& path, std::string_view what) {
-        throw Error(ExitCode::kFileSystem, printable(path), what,
-                    "run again when nothing writes to the content");
-    };
-    auto old_file = before.files.begin();
-    for (const WalkedFile& file : after.files) {
-        if (old_file == before.files.end() || path_less(file.path, old_file->path)) {
-            fail(file.on_disk, "the file appeared while the content was hashed");
-        }
-        if (file.path != old_file->path) break;
-        if (file != *old_file) fail(file.on_disk, "the file changed while it was hashed");
-        ++old_file;
-    }
-    if (old_file != before.files.end()) {
-        fail(old_file->on_disk, "the file disappeared while the content was hashed");
-    }
-    if (after.tree_entries != before.tree_entries)
-        fail(options.content.string(), "a directory or link changed while the content was hashed");
-}
-
 hashing::HashOptions hash_options(const CreateOptions& options, const CreatePlan& plan) {
     hashing::HashOptions out;
     out.piece_size = plan.piece_size;
@@ -216,7 +193,31 @@ WalkOptions walk_options(const CreateOptions& options) {
             options.symlinks,
             options.ignore,
             options.only,
-            options.whole_tree};
+            options.whole_tree,
+            false,
+            options.warn_unmatched};
+}
+
+void check_unchanged(const CreateOptions& options, const Walk& before) {
+    const Walk after = walk_for(options);
+    const auto fail = [](const std::string& path, std::string_view what) {
+        throw Error(ExitCode::kFileSystem, printable(path), what,
+                    "run again when nothing writes to the content");
+    };
+    auto old_file = before.files.begin();
+    for (const WalkedFile& file : after.files) {
+        if (old_file == before.files.end() || path_less(file.path, old_file->path)) {
+            fail(file.on_disk, "the file appeared while the content was hashed");
+        }
+        if (file.path != old_file->path) break;
+        if (file != *old_file) fail(file.on_disk, "the file changed while it was hashed");
+        ++old_file;
+    }
+    if (old_file != before.files.end()) {
+        fail(old_file->on_disk, "the file disappeared while the content was hashed");
+    }
+    if (after.tree_entries != before.tree_entries)
+        fail(options.content.string(), "a directory or link changed while the content was hashed");
 }
 
 CreatePlan plan_manifest(const CreateOptions& options) {

@@ -42,6 +42,7 @@ struct CreateOptions {
     Symlinks symlinks = Symlinks::kSkip;           ///< inside the content; `content` itself may be one
     bool executable = false;                       ///< record which files are executable (BEP 47)
     bool whole_tree = false;                       ///< see WalkOptions
+    bool warn_unmatched = false;                   ///< see WalkOptions
     std::vector<std::filesystem::path> ignore;     ///< files never taken: the manifest being written
     std::optional<std::vector<std::string>> only;  ///< paths below `content` to take instead of all
     std::vector<std::string> similar;              ///< info-hashes, 20 raw bytes each (BEP 38)
@@ -89,6 +90,9 @@ struct CreatePlan {
 
 /// Which files of `content` the manifest takes, with `ignore` and `only`.
 WalkOptions walk_options(const CreateOptions& options);
+
+/// Walks the content again. Throws Error (kFileSystem) with the first file that differs from `before`.
+void check_unchanged(const CreateOptions& options, const Walk& before);
 
 /// Throws as create_manifest does.
 CreatePlan plan_manifest(const CreateOptions& options);

@@ -14,11 +14,15 @@ struct PathFilter {
 
     /// A glob without '/' is matched against each element of the path, so that "*.o" and ".git" work at any
     /// depth; one with '/' against the whole path and against each folder above it. '*' matches '/' too.
+    /// A glob that starts with '/' has rsync's meaning, and one that starts with "**/" also matches at the
+    /// top.
     [[nodiscard]] bool takes_file(std::string_view path) const;
+    /// Checks whether the directory itself is selected, so that it is taken even if it is empty.
+    [[nodiscard]] bool takes_directory(std::string_view path) const;
     /// False where nothing below `path` can be taken, so that it need not be walked.
     [[nodiscard]] bool enters_folder(std::string_view path) const;
 };
 
-bool glob_matches(std::string_view pattern, std::string_view path);
+bool glob_matches(std::string_view pattern, std::string_view path, bool is_directory = false);
 
 }  // namespace shoal::manifest

@@ -77,7 +77,9 @@ bool is_working_directory(std::string_view name) {
     constexpr std::string_view kPrefix = ".shoal-";
     constexpr std::size_t kMinHashDigits = 16;
     if (!name.starts_with(kPrefix)) return false;
-    name.remove_prefix(kPrefix.size());
+    const bool of_push = name.starts_with(kPushRecordPrefix);
+    name.remove_prefix(of_push ? kPushRecordPrefix.size() : kPrefix.size());
+    if (of_push) name = name.substr(0, name.find(".work"));
     return name.starts_with("snapshot-") ||
            (name.size() >= kMinHashDigits && name.find_first_not_of("0123456789abcdef") == name.npos);
 }

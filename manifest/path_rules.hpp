@@ -36,7 +36,10 @@ std::string link_text(const std::filesystem::path& path, const std::filesystem::
 bool link_stays_inside(std::string_view path, std::string_view text,
                        const std::function<bool(const std::string&)>& is_directory);
 
-/// Recognises the names of the staging and snapshot directories that shoal creates beside content.
+inline constexpr std::string_view kPushRecordPrefix = ".shoal-push-";
+
+/// Recognises the names of the staging and snapshot directories that shoal creates beside content, and those
+/// of a push's record and work directory.
 bool is_working_directory(std::string_view name);
 
 bool is_utf8(std::string_view text);

@@ -66,8 +66,8 @@ class TreeComparison {
         : manifest_(manifest), root_(std::move(root)), match_(match) {
         // A manifest without any executable file may have been made without recording the bit.
         all_modes_count_ =
-            match == Match::kExact || std::any_of(manifest.files.begin(), manifest.files.end(),
-                                                  [](const FileEntry& file) { return file.executable; });
+            match >= Match::kListed || std::any_of(manifest.files.begin(), manifest.files.end(),
+                                                   [](const FileEntry& file) { return file.executable; });
     }
 
     std::vector<FileDifference> run() {
@@ -78,7 +78,7 @@ class TreeComparison {
             if (file.symlink.empty()) {
                 check_file(file);
             } else if (!exact_links.contains(file.path)) {
-                check_link(file.path, link_text(file.path, file.symlink), match_ == Match::kExact);
+                check_link(file.path, link_text(file.path, file.symlink), match_ >= Match::kListed);
             }
         }
         if (match_ == Match::kBytes) return std::move(found_);
@@ -94,7 +94,7 @@ class TreeComparison {
   private:
     void check_file(const FileEntry& file) {
         const fs::path on_disk = manifest_.single_file ? root_ : root_ / file.path;
-        const bool follow = match_ != Match::kExact || manifest_.single_file;
+        const bool follow = match_ < Match::kListed || manifest_.single_file;
         struct stat status {};
         if (auto difference = stat_file(file, on_disk, follow, status))
             return found_.push_back(std::move(*difference));

@@ -15,9 +15,10 @@ namespace shoal::manifest {
 
 /// How closely content on disk must match a manifest.
 enum class Match {
-    kBytes,  ///< Every file that has bytes is present. That is enough to serve the content.
-    kTree,   ///< Empty files, empty directories, symbolic links and executable bits match too.
-    kExact   ///< In addition, nothing else is present, and no symbolic link replaces a file.
+    kBytes,   ///< Every file that has bytes is present. That is enough to serve the content.
+    kTree,    ///< Empty files, empty directories, symbolic links and executable bits match too.
+    kListed,  ///< In addition, links have their exact text, and no symbolic link replaces a file.
+    kExact    ///< In addition, nothing else is present.
 };
 
 /// Neighbouring pieces, both ends included.

@@ -20,6 +20,7 @@ ReleaseContent::ReleaseContent(manifest::CreateOptions& create, Warn warn, FindD
     snapshot_ = ContentSnapshot::take(source_, manifest::walk_options(create), warn_, clone_file, earlier);
     path_ = create.content = snapshot_ ? snapshot_->content() : source_;
     if (snapshot_) create.only.reset();  // it has nothing else
+    if (snapshot_) create.warn_unmatched = false;
 }
 
 ReleaseContent::ReleaseContent(fs::path source, std::shared_ptr<ContentSnapshot> snapshot, Warn warn,

@@ -121,6 +121,7 @@ class DirectoryWatcher {
         const auto now = WatchClock::now();
         manifest::WalkOptions options = manifest::walk_options(create_);
         options.skip_unsendable = true;
+        options.warn_unmatched = false;  // the files may not exist yet
         manifest::Walk walk = manifest::walk_content(create_.content, options);
         if (walk.single_file) throw file_error(printable(create_.content.string()), ENOTDIR);
         for (const std::string& warning : walk.warnings) warn_(warning);
@@ -159,6 +160,7 @@ class DirectoryWatcher {
         require_selected(selection, *snapshot, true);
         manifest::CreateOptions create = create_;
         create.content = snapshot->content();
+        create.warn_unmatched = false;
         const manifest::CreatedManifest created = record_.hash(create, selection.stamps, job_.on_hashed());
         last_snapshot_ = snapshot;
         for (const std::string& warning : created.warnings) warn_(warning);

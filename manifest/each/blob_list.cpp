@@ -74,7 +74,7 @@ class Finder {
         }
         blob.path = entry.path().string();
         blob.single_file = !folder;
-        blob.whole = folder && !filter_.include.empty() && filter_.takes_file(name);
+        blob.whole = folder && !filter_.include.empty() && filter_.takes_directory(name);
         if (const auto problem = manifest::name_problem(name)) {
             blob.trouble =
                 Error(ExitCode::kFileSystem, blob.path, fmt::format("the name {}", *problem),

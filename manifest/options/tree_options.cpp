@@ -31,6 +31,19 @@ std::vector<std::string> read_list(const std::string& file, const std::filesyste
     return paths;
 }
 
+/// Without a trailing slash, rsync's patterns begin with the source's own name: "/app/private" for "app".
+/// That name is removed, unless the source has an entry of the same name.
+std::vector<std::string> relative_to_source(std::vector<std::string> patterns,
+                                            const std::filesystem::path& source) {
+    const std::string prefix = "/" + source.filename().string() + "/";
+    std::error_code missing;
+    for (std::string& pattern : patterns)
+        if (pattern.starts_with(prefix) && pattern != prefix &&
+            !std::filesystem::exists(source / source.filename(), missing))
+            pattern.erase(0, prefix.size() - 1);
+    return patterns;
+}
+
 }  // namespace
 
 void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default) {
@@ -45,7 +58,7 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
         ->allow_extra_args(false);
     command
         .add_option("--exclude", options.exclude,
-                    "Exclude matching paths; '*.o' matches a name at any depth, and 'a/b/*' matches a path; "
+                    "Exclude matching paths; '*.o' matches a name at any depth, and '/a/b' matches one path; "
                     "repeatable")
         ->type_name("GLOB")
         ->allow_extra_args(false);
@@ -84,8 +97,9 @@ void apply_tree_options(const TreeOptions& options, Selects selects, manifest::C
     create.hidden = options.hidden.value_or(create.whole_tree);
     create.executable = options.executable.value_or(create.whole_tree);
     create.symlinks = options.symlinks.value_or(create.whole_tree ? Symlinks::kKeep : Symlinks::kSkip);
-    create.include = options.include;
-    create.exclude = options.exclude;
+    create.include = relative_to_source(options.include, create.content);
+    create.exclude = relative_to_source(options.exclude, create.content);
+    create.warn_unmatched = selects == Selects::kTree;
     if (listed) create.only = read_list(options.from_list, create.content);
 }
 
