@@ -1,6 +1,7 @@
 #include "client/push/push.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <set>
@@ -9,7 +10,9 @@
 #include "client/commands/options.hpp"
 #include "client/push/agent.hpp"
 #include "client/push/host_list.hpp"
+#include "client/push/source_tree.hpp"
 #include "client/swarm/network_threads.hpp"
+#include "common/text/printable.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -22,7 +25,21 @@ struct PushCommand {
     torrentgen::TreeOptions tree;
     std::vector<std::string> hosts;
     std::string launcher;
+    std::vector<std::string> chmod;
+    bool delete_extra = false;
+    bool keep_extra = false;
 };
+
+void choose_file_rules(const PushCommand& command, push::PushOptions& options) {
+    if (command.delete_extra && command.keep_extra)
+        throw Error(ExitCode::kUsage, "--delete", "cannot be combined with --keep-extra",
+                    "choose one of them");
+    if (command.delete_extra) options.extra = ExtraFiles::kDelete;
+    if (command.keep_extra) options.extra = ExtraFiles::kKeep;
+    const mode_t mask = ::umask(0);
+    ::umask(mask);
+    for (const std::string& rules : command.chmod) options.chmod.add(rules, mask);
+}
 
 void choose_hosts(const PushCommand& command, push::PushOptions& options) {
     const std::vector<std::string> nodes = push::slurm_nodes();
@@ -59,6 +76,7 @@ void run_push_command(const PushCommand& command) {
             throw Error(ExitCode::kUsage, "the timeout is too short",
                         "--timeout must be at least 3s, and --connect-timeout at least 1s");
         choose_hosts(command, options);
+        choose_file_rules(command, options);
         options.network = push_network(command.common.profile, options.network.port);
         options.listen = command.common.profile.listen;
         if (const std::string& name = options.create.name; !name.empty())
@@ -68,9 +86,12 @@ void run_push_command(const PushCommand& command) {
         // The name is that of the path as it was typed, even if that is a symbolic link.
         const std::filesystem::path source = canonical_content(options.create.content);
         options.create.name = manifest::choose_name(options.create);
-        options.create.content = source;
         apply_tree_options(command.tree, torrentgen::Selects::kTree, options.create);
+        options.create.content = source;
         manifest::check_options(options.create);
+        job.facts.name = options.create.name;
+        for (const std::string& file : push::exclude_own_output(options.create))
+            job.warn()(printable(file) + " is left out, because it receives the output of this push");
         push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job);
     });
 }
@@ -127,7 +148,7 @@ void setup_push(CLI::App& app) {
         app, "push", "Copy a file or directory to many hosts over ssh or Slurm", run_push_command);
     command.add_option("SOURCE", options.push.create.content, "The file or directory to copy")->required();
     add_value(command, "--to", options.push.directory, "DIR",
-              "Directory on the hosts, in which DIR/NAME is replaced as a whole, including its extra files")
+              "Directory on the hosts, in which DIR/NAME becomes a copy of SOURCE")
         ->check(not_empty())
         ->required();
     add_value(command, "--hosts", options.hosts, "LIST",
@@ -137,6 +158,15 @@ void setup_push(CLI::App& app) {
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
+    command.add_flag("--delete", options.delete_extra,
+                     "Delete the hosts' own files in DIR/NAME instead of moving them to NAME.extra; excluded "
+                     "files always stay");
+    command.add_flag("--keep-extra", options.keep_extra,
+                     "Leave files that SOURCE does not have where they are");
+    add_value(command, "--chmod", options.chmod, "RULES",
+              "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
+              "of SOURCE")
+        ->check(not_empty());
     command.add_flag("--keep-old", options.push.keep_old, "Keep the replaced content as NAME.old");
     command.add_flag("--sync", options.push.sync, "Flush the content to disk before it gets its final name");
     add_duration(command, "--timeout", options.push.timeout,
@@ -146,7 +176,8 @@ void setup_push(CLI::App& app) {
              "Piece size; by default 128KiB to 5MiB, depending on the size of SOURCE");
     add_launch_options(command, options);
     add_push_network_options(command, options);
-    show_in_help(command, {"--to", "--hosts", "--dry-run", "--exclude", "--install", "--json"});
+    show_in_help(command, {"--to", "--hosts", "--dry-run", "--delete", "--keep-extra", "--exclude",
+                           "--install", "--json"});
     command.footer(
         "Examples:\n  shoal push llama-70b --to /srv/models --hosts 'gpu[01-64]' --install\n"
         "  shoal push dataset --to /tmp     # in a Slurm job, to all of its nodes");
@@ -155,7 +186,7 @@ void setup_push(CLI::App& app) {
 void setup_push_agent(CLI::App& app) {
     CLI::App* command = app.add_subcommand("push-agent", "The part of 'shoal push' that runs on each host");
     command->add_option("VERSION", "Version of the protocol on standard input and output")
-        ->check(CLI::IsMember({std::to_string(push::kProtocolVersion)}))
+        ->check(CLI::Range(push::kProtocolVersion, push::kAgentRevision))
         ->required();
     command->callback(push::run_agent);
 }

@@ -16,6 +16,7 @@ add_library(shoal_content STATIC
   link_check.cpp
   mount_points.cpp
   overlap.cpp
+  private_directory.cpp
   remove_content.cpp
   resume_record.cpp
   reuse.cpp

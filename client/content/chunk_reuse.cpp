@@ -30,9 +30,10 @@ std::optional<chunks::ChunkIndex> index_of(const std::string& manifest_bytes,
 }
 
 /// All files of the older version, in the order in which a manifest has them.
-hashing::Content older_content(const fs::path& from) {
+hashing::Content older_content(const fs::path& from, const KnownContent& known) {
     manifest::WalkOptions all;
     all.filter.hidden = true;
+    if (std::error_code missing; fs::is_directory(from, missing)) all.only = known.older_files;
     std::vector<hashing::ContentFile> files;
     try {
         for (const manifest::WalkedFile& file : manifest::walk_content(from, all).files)
@@ -55,15 +56,15 @@ struct OlderVersion {
 };
 
 /// Takes the chunks from its manifest if they are comparable, and otherwise reads all of it.
-OlderVersion older_version(const fs::path& from, const std::string& manifest_bytes,
-                           const std::vector<Chunk>& missing, const chunks::ChunkSizes& sizes,
+OlderVersion older_version(const fs::path& from, const KnownContent& known, const std::vector<Chunk>& missing,
+                           const chunks::ChunkSizes& sizes,
                            const manifest::CreateProgressFunction& progress) {
-    if (!manifest_bytes.empty()) {
+    if (const std::string& manifest_bytes = known.older_manifest; !manifest_bytes.empty()) {
         const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, "the older version");
         if (auto index = index_of(manifest_bytes, manifest); index && index->sizes == sizes)
             return {ChunkLayout(manifest, manifest, from).content(), std::move(index->chunks)};
     }
-    OlderVersion older{older_content(from), {}};
+    OlderVersion older{older_content(from, known), {}};
     std::unordered_set<std::uint64_t> lengths;
     for (const Chunk& chunk : missing) lengths.insert(chunk.size);
     chunks::CutOptions options;
@@ -164,7 +165,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
             missing.push_back(chunk);
     if (missing.empty()) return held;
 
-    const OlderVersion older = older_version(from, known.older_manifest, missing, index->sizes, progress);
+    const OlderVersion older = older_version(from, known, missing, index->sizes, progress);
     const std::vector<Copy> copies = find_copies(older.chunks, missing);
     for (const Copy& copy : copies) {
         if (!progress({copy.to, manifest.total_size}))

@@ -25,6 +25,8 @@ struct HeldContent {
 struct KnownContent {
     std::vector<bool> pieces;    ///< that are good; empty: none
     std::string older_manifest;  ///< which the older version matches; empty: none
+    /// The paths that belong to the older version, if its directory also holds other data.
+    std::optional<std::vector<std::string>> older_files = std::nullopt;
 };
 
 /// Does the manifest say how its content is cut into chunks? Without that reuse_chunks() finds only good

@@ -74,10 +74,11 @@ bool ContentWatch::is_unchanged(std::size_t file, const std::filesystem::path& p
     return file < marked_ && files_[file].stamp && files_[file].stamp == stamp(path, true);
 }
 
-std::string ContentWatch::changed(std::size_t most) {
+std::string ContentWatch::changed(std::size_t most, bool with_empty) {
     for (std::size_t looks = std::min(most, files_.size()); looks > 0; --looks) {
         const File& file = files_[next_];
         next_ = (next_ + 1) % files_.size();
+        if (!with_empty && file.stamp && file.stamp->size == 0) continue;
         const auto now = stamp(on_disk(file));
         if (now != file.stamp)
             return fmt::format("{} {}", on_disk(file).string(), what_happened(file.stamp, now));

@@ -32,7 +32,8 @@ class ContentWatch {
     /// The first file that is not as it was, and what is seen of that ("/srv/model.bin was written to");
     /// empty: none. Goes on where the last call ended.
     /// @param most  files to look at
-    std::string changed(std::size_t most);
+    /// @param with_empty  also report files that were empty, and so are in no piece
+    std::string changed(std::size_t most, bool with_empty = true);
     /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
     /// @param file  counts the manifest's files without padding and symbolic links
     [[nodiscard]] bool is_unchanged(std::size_t file, const std::filesystem::path& path) const;

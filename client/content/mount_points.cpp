@@ -13,7 +13,8 @@
 
 namespace shoal::client {
 
-void require_no_mount(const std::filesystem::path& path, bool below) {
+void require_no_mount(const std::filesystem::path& path, bool below,
+                      const std::function<bool(std::string_view)>& stays) {
     std::error_code error;
     const std::string real =
         (std::filesystem::canonical(path.parent_path(), error) / path.filename()).string();
@@ -27,10 +28,12 @@ void require_no_mount(const std::filesystem::path& path, bool below) {
         if (directory == real)
             throw Error(ExitCode::kFileSystem, path.string(), "is a mount point, which cannot be replaced",
                         "use it as the download directory, or mount its parent directory instead");
-        if (below && directory.starts_with(real + "/"))
-            throw Error(ExitCode::kFileSystem, path.string(),
-                        "cannot be replaced, because it contains the mount point " + directory,
-                        "unmount that, or choose another download directory");
+        if (below && directory.starts_with(real + "/") &&
+            !(stays && stays(directory.substr(real.size() + 1))))
+            throw Error(
+                ExitCode::kFileSystem, path.string(),
+                "cannot be replaced, because it contains the mount point " + directory,
+                stays ? "unmount or exclude that" : "unmount that, or choose another download directory");
     }
 }
 

@@ -20,6 +20,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/hard_links.hpp"
+#include "client/content/private_directory.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/rename.hpp"
@@ -69,9 +70,10 @@ std::uint64_t inode_of(const fs::path& path) {
 
 }  // namespace
 
-StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash)
+StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash, Access access)
     : target_(fs::absolute(target)),
-      folder_(target_ / fmt::format(".shoal-{}", info_hash.substr(0, kHashDigits))) {}
+      folder_(target_ / fmt::format(".shoal-{}", info_hash.substr(0, kHashDigits))),
+      access_(access) {}
 
 bool StagingFolder::try_lock() {
     if (lock_.descriptor() >= 0) return true;
@@ -79,8 +81,12 @@ bool StagingFolder::try_lock() {
     // The previous holder may delete the lock file and the directory at any point in here.
     constexpr int kMaxTries = 10;
     for (int tries = 1;; ++tries) {
-        plain_ = ::mkdir(folder_.c_str(), 0777) == 0;
-        if (!plain_ && errno != EEXIST) make_directories(folder_);
+        if (access_ == Access::kPrivate) {
+            plain_ = make_private_directory(folder_);
+        } else {
+            plain_ = ::mkdir(folder_.c_str(), 0777) == 0;
+            if (!plain_ && errno != EEXIST) make_directories(folder_);
+        }
         try {
             lock = FileLock(folder_ / kLock, 0666, O_NOFOLLOW);
         } catch (const Error& error) {
@@ -185,10 +191,13 @@ void StagingFolder::deliver_files(const std::string& name, const std::vector<std
     }
     // What is left is empty folders, or what was replaced.
     delete_recursively(from);
-    const fs::path link_target = fs::path("../..") / name;
-    if (::symlink(link_target.c_str(), from.c_str()) != 0) throw file_error(from.string(), errno);
+    if (const int reason = serve_from(name, name)) throw file_error(from.string(), reason);
     sync_folder(to);
     sync_folder(target_);
+}
+
+int StagingFolder::serve_from(const std::string& name, const std::string& final_name) const {
+    return ::symlink(("../../" + final_name).c_str(), content(name).c_str()) == 0 ? 0 : errno;
 }
 
 void StagingFolder::rename_into_place(const fs::path& from, const fs::path& to, OldContent old) const {
@@ -211,14 +220,7 @@ void StagingFolder::rename_into_place(const fs::path& from, const fs::path& to, 
 }
 
 fs::path StagingFolder::keep(const fs::path& replaced, const fs::path& place) const {
-    constexpr int kMostKept = 10'000;
-    fs::path name = place.string() + ".old";
-    for (int number = 2;; ++number) {
-        const int reason = move_to_free_name(replaced, name);
-        if (reason == 0) return name;
-        if (reason != EEXIST || number > kMostKept) throw file_error(name.string(), reason);
-        name = fmt::format("{}.old.{}", place.string(), number);
-    }
+    return move_to_numbered_name(replaced, place.string() + ".old");
 }
 
 /// "INODE OLD" of the content, then a line "INODE PATH" for each file that is delivered alone.

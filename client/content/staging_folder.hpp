@@ -40,7 +40,10 @@ enum class Durable {
 /// in which one of these files changes, because a killed run is finished by reading all of them together.
 class StagingFolder {
   public:
-    StagingFolder(const std::filesystem::path& target, std::string_view info_hash);
+    enum class Access { kByUmask, kPrivate };
+
+    StagingFolder(const std::filesystem::path& target, std::string_view info_hash,
+                  Access access = Access::kByUmask);
     StagingFolder(const StagingFolder&) = delete;
     StagingFolder& operator=(const StagingFolder&) = delete;
 
@@ -83,6 +86,8 @@ class StagingFolder {
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
     /// throws Error (kFileSystem) also where a link in it would lead them elsewhere.
     void deliver_files(const std::string& name, const std::vector<std::string>& files, OldContent old);
+    /// Lets the session find content/NAME after it has moved to TARGET/`final_name`. Returns 0 or errno.
+    [[nodiscard]] int serve_from(const std::string& name, const std::string& final_name) const;
     /// After a delivery whose process was killed: moves what the session keeps beside NAME into the target,
     /// where it looks for that from now on. It is what pieces hold of files that were not delivered.
     void deliver_rest(const std::string& name) const;
@@ -111,6 +116,7 @@ class StagingFolder {
 
     std::filesystem::path target_;
     std::filesystem::path folder_;
+    Access access_;
     FileLock lock_;
     // As far as this object knows: null, or one of the two places.
     const char* link_ = nullptr;  ///< where `at` leads

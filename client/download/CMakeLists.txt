@@ -9,5 +9,5 @@ add_library(shoal_download STATIC
   progress_sum.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
-  PUBLIC shoal_content shoal_session shoal_webseed shoal_source shoal_manifest shoal_common
+  PUBLIC shoal_content shoal_receive shoal_session shoal_webseed shoal_source shoal_manifest shoal_common
   PRIVATE shoal_hooks shoal_warnings)

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <exception>
 #include <utility>
 
@@ -238,6 +239,7 @@ void Download::use_what_is_in_place(TimePoint now) {
     TorrentSpec spec;
     spec.manifest = content_.manifest_bytes();
     spec.folder = content_.place().parent_path();
+    if (content_.place().filename() != content_.manifest().name) spec.name = content_.place().filename();
     spec.have.assign(content_.manifest().piece_count, true);
     spec.read_only = true;
     add_to_swarm(std::move(spec));
@@ -333,8 +335,11 @@ void Download::on_resume_data(const ResumeDataReady& data) {
 void Download::on_failed(const TorrentFailed& failure, TimePoint now) {
     if (phase_ == Phase::kDone) {
         if (failure.content_changed) return look_after_content(failure.path + " " + failure.why);
-        // A read that met the very moment of the delivery.
-        if (!std::exchange(retried_, true)) return swarm_.retry(*torrent_);
+        // Reads that met the very moment of the delivery. Each of them is reported.
+        const bool first = !first_retry_;
+        if (first) first_retry_ = now;
+        if (first || (failure.error_number == ENOENT && now - *first_retry_ < kReportEvery))
+            return swarm_.retry(*torrent_);
         listener_.on_warning(fmt::format("seeding stopped: {}: {}", failure.path, failure.why));
         finish();
         return;

@@ -117,7 +117,7 @@ class Download {
     TimePoint::duration inherited_stall_{};
     std::uint64_t reported_bytes_ = 0;  ///< downloaded when waiting processes last learned of progress
     std::uint32_t saved_pieces_ = 0;
-    bool retried_ = false;
+    std::optional<TimePoint> first_retry_;
     bool metadata_rejected_ = false;
 
     DownloadContent content_;

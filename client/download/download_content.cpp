@@ -15,6 +15,7 @@
 #include "client/content/resume_record.hpp"
 #include "client/content/reuse.hpp"
 #include "client/content/verified_note.hpp"
+#include "client/receive/replacement.hpp"
 #include "common/base/error.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -46,7 +47,9 @@ DownloadContent::DownloadContent(std::string label, const DownloadOptions& optio
 
 void DownloadContent::name_staging(const std::string& info_hash) {
     if (staging_) return;
-    staging_.emplace(options_.target, info_hash);
+    staging_.emplace(
+        options_.target, info_hash,
+        options_.replacement ? StagingFolder::Access::kPrivate : StagingFolder::Access::kByUmask);
     marker_.emplace(staging_->folder() / "progress");
 }
 
@@ -81,6 +84,7 @@ void DownloadContent::know(std::string manifest_bytes, const std::vector<Magnet:
 }
 
 fs::path DownloadContent::place() const {
+    if (options_.replacement) return options_.replacement->destination();
     return fs::absolute(options_.target).lexically_normal() / manifest_.name;
 }
 
@@ -150,10 +154,12 @@ std::string DownloadContent::difference_in_place(const manifest::Manifest& wante
 bool DownloadContent::has_all_in_place() {
     const manifest::Match match = options_.force ? manifest::Match::kExact : manifest::Match::kTree;
     const bool noted = (options_.believe_verified || contended_) && is_noted_verified(manifest_, place());
-    const std::string tree = tree_difference(manifest_, place(), match);
+    const std::string tree =
+        options_.replacement ? options_.replacement->inspect() : tree_difference(manifest_, place(), match);
     const std::string differs =
         noted || !tree.empty() ? tree : difference_in_place(manifest_, manifest::Match::kBytes);
     if (differs.empty()) {
+        if (options_.replacement) options_.replacement->accept_existing();
         const auto extra =
             options_.force ? std::vector<std::string>() : manifest::extra_paths(manifest_, place());
         if (!extra.empty())
@@ -188,6 +194,7 @@ bool DownloadContent::has_files_in_place() {
 }
 
 void DownloadContent::refuse_other_content(const std::string& differs) const {
+    if (options_.replacement) return options_.replacement->require_replaceable();
     require_no_mount(place(), selection_.all && options_.force);
     if (options_.force) return;
     throw Error(ExitCode::kMismatch, place().string(),
@@ -199,6 +206,7 @@ TorrentSpec DownloadContent::prepare() {
     if (is_there(place())) require_no_mount(place(), false);
     TorrentSpec spec;
     spec.folder = open();
+    if (options_.replacement) options_.replacement->prepare(*staging_);
     spec.file_choices = selection_.choices;
     staging_->save_manifest(manifest_bytes_);
     require_letter_case(manifest_, options_.target);
@@ -269,7 +277,9 @@ void DownloadContent::take_over(TorrentSpec& spec) {
         spec.have = record->have;
         spec.swarm_state = record->swarm_state;
     } else if (reuses) {
-        HeldContent held = reuse_chunks(manifest_bytes_, chosen, older_, staged(), checking());
+        KnownContent known;
+        if (options_.replacement) known.older_files = options_.replacement->reusable_files();
+        HeldContent held = reuse_chunks(manifest_bytes_, chosen, older_, staged(), checking(), known);
         spec.have = std::move(held.pieces);
         spec.blocks = blocks_ = std::move(held.blocks);
     } else {
@@ -300,8 +310,11 @@ void DownloadContent::deliver() {
                                                : OldContent::kRemove;
     finish_tree(selection_.restrict(manifest_), staged(),
                 selection_.all ? manifest::Match::kExact : manifest::Match::kTree);
+    if (options_.replacement) options_.replacement->set_staged_attributes(*staging_);
     if (options_.sync) staging_->sync();
-    if (selection_.all) {
+    if (options_.replacement) {
+        options_.replacement->deliver(*staging_);
+    } else if (selection_.all) {
         staging_->deliver(manifest_.name, old);
         note_verified(manifest_, place());
     } else {
@@ -319,7 +332,7 @@ void DownloadContent::watch() {
 
 std::string DownloadContent::changed() {
     constexpr std::size_t kLooksAtOnce = 200;
-    return watch_ ? watch_->changed(kLooksAtOnce) : "";
+    return watch_ ? watch_->changed(kLooksAtOnce, false) : "";
 }
 
 void DownloadContent::require_unchanged(const std::string& seen) {

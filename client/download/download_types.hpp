@@ -16,6 +16,8 @@
 
 namespace shoal::client {
 
+class Replacement;
+
 struct DownloadOptions {
     webseed::Rules web_seeds;            ///< where they may be asked
     std::filesystem::path target = ".";  ///< the folder that receives the content
@@ -30,6 +32,9 @@ struct DownloadOptions {
     std::vector<std::string> trackers;                 ///< beside the manifest's own
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
+    /// With `force` and all files: decides about existing files, and delivers the content. Its destination is
+    /// in `target`, and it outlives the download. Null: the old content is replaced as a whole.
+    Replacement* replacement = nullptr;
     /// Bytes of the free space that other downloads will still take; may count generously while that is no
     /// more than `spare`. Null: there are no others.
     std::function<std::uint64_t(std::uint64_t spare)> promised_space;

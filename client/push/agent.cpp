@@ -11,9 +11,11 @@
 #include "client/push/addresses.hpp"
 #include "client/push/agent_link.hpp"
 #include "client/push/dry_run.hpp"
+#include "client/receive/destination_checks.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/text.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -47,22 +49,28 @@ Failed failure_for_origin(const Error& error) {
 class Agent final : public DownloadListener {
   public:
     Agent(AgentLink& link, const StopSignal& stop, Setup setup)
-        : link_(link), stop_(stop), setup_(std::move(setup)), destination_(destination_of(setup_)) {}
+        : link_(link),
+          stop_(stop),
+          setup_(std::move(setup)),
+          path_(destination_of(setup_)),
+          destination_(follow_destination(path_)) {}
 
     void run() {
-        if (is_the_source(setup_.source, destination_))
-            return link_.send(Done{Outcome::kSource, destination_.string(), 0, {}});
+        if (is_the_source(setup_.source, destination_)) return send_done({Outcome::kSource, {}, 0, {}});
         // The session starts while the origin is still hashing.
         if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
         std::optional<Content> content = link_.await<Content>();
         if (!content) return;
+        origin_reports_changes_ = !content->attributes.empty();
+        replacement_.emplace(destination_, manifest::parse_manifest(content->manifest, setup_.name),
+                             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
         if (setup_.dry_run)
-            return link_.send(predict_outcome(content->manifest, destination_, [this](const auto& checked) {
+            return send_done(predict_outcome(content->manifest, *replacement_, [this](const auto& checked) {
                 return on_checking(checked.bytes_done, checked.bytes_total);
             }));
+        clean_up();
         replaces_ = is_there(destination_);
-        if (replaces_ &&
-            !is_noted_verified(manifest::parse_manifest(content->manifest, setup_.name), destination_)) {
+        if (replaces_ && !is_noted_verified(replacement_->manifest(), destination_)) {
             link_.send(NeedsIndex{});
             content = link_.await<Content>();
         }
@@ -96,16 +104,47 @@ class Agent final : public DownloadListener {
         const Outcome outcome = result.already_complete ? Outcome::kUnchanged
                                 : replaces_             ? Outcome::kReplaced
                                                         : Outcome::kCreated;
-        link_.send(Done{outcome, result.path.string(), result.downloaded, {}});
+        const TreeChanges& changes = replacement_->changes();
+        if (changes.moved > 0 && !origin_reports_changes_)
+            on_warning(count_of(changes.moved, "extra path") + " moved to " + changes.moved_to);
+        send_done({outcome, {}, result.downloaded, {}, changes});
     }
 
   private:
-    [[nodiscard]] DownloadOptions download_options() const {
+    void send_done(Done done) {
+        done.path = path_;
+        if (destination_ != path_) done.link_target = destination_;
+        link_.send(done);
+    }
+
+    Replacement::Listener replacement_listener() {
+        // Any number that changes tells the origin that the host makes progress.
+        return {[this] {
+                    constexpr std::uint64_t kStepsPerReport = 100;
+                    if (++steps_ % kStepsPerReport == 0) on_checking(steps_, 0);
+                },
+                [this] {
+                    on_waiting({});
+                    if (stop_.wait_for(std::chrono::milliseconds(100)))
+                        throw Error(ExitCode::kInterrupted, setup_.name, "interrupted");
+                },
+                [this](const std::string& message) { on_warning(message); }};
+    }
+
+    void clean_up() {
+        try {
+            replacement_->clean_up();
+        } catch (const Error& error) {
+            on_warning(std::string("cannot clean up after an interrupted push: ") + error.what());
+        }
+    }
+
+    [[nodiscard]] DownloadOptions download_options() {
         constexpr std::chrono::hours kUntilStopped{24 * 365};
         DownloadOptions options;
         options.target = destination_.parent_path();
         options.force = options.believe_verified = true;
-        options.keep_old = setup_.keep_old;
+        options.replacement = &*replacement_;
         options.sync = setup_.sync;
         if (replaces_) options.reuse = destination_;
         options.goals.seed_for = kUntilStopped;
@@ -126,6 +165,8 @@ class Agent final : public DownloadListener {
             if (stop_.requested()) download.interrupt(Clock::now());
             download.tick(Clock::now());
         }
+        // A failed delivery leaves its work directory, and an interrupted push may have ended only meanwhile.
+        clean_up();
         if (download.error()) throw Error(*download.error());
     }
 
@@ -162,7 +203,11 @@ class Agent final : public DownloadListener {
     AgentLink& link_;
     const StopSignal& stop_;
     const Setup setup_;
-    const std::filesystem::path destination_;
+    const std::filesystem::path path_;         ///< DIR/NAME
+    const std::filesystem::path destination_;  ///< the same, or its target if it is a link
+    std::optional<Replacement> replacement_;
+    bool origin_reports_changes_ = false;
+    std::uint64_t steps_ = 0;
     bool replaces_ = false;
     std::unique_ptr<Swarm> swarm_;
     TorrentId torrent_ = 0;
@@ -177,7 +222,7 @@ void run_agent() {
     StopSignal stop;
     allow_many_open_files(kManyOpenFiles);
     AgentLink link(stop);
-    link.send(Hello{});
+    link.send(Hello{kAgentRevision});
     try {
         if (auto setup = link.await<Setup>()) Agent(link, stop, std::move(*setup)).run();
     } catch (const Error& error) {

@@ -1,16 +1,15 @@
 #include "client/push/dry_run.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "client/content/existing_content.hpp"
 #include "client/content/free_space.hpp"
-#include "client/content/mount_points.hpp"
 #include "client/content/staging_folder.hpp"
 #include "client/content/verified_note.hpp"
-#include "common/text/units.hpp"
+#include "client/receive/abandoned_staging.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -21,8 +20,9 @@ void require_room(const manifest::Manifest& manifest, const std::filesystem::pat
     if (::access((existing / ".").c_str(), W_OK) != 0) throw file_error(existing.string(), errno);
     const auto free = FreeSpace::of(existing);
     if (!free) return;
-    const std::uint64_t needed =
+    std::uint64_t needed =
         missing_space(manifest, StagingFolder(directory, manifest.info_hash()).content(manifest.name));
+    needed -= std::min(needed, abandoned_staging_bytes(directory, manifest));
     if (const auto shortage = free->shortage(manifest.name, needed, 0,
                                              "free some space, or choose another directory with --to"))
         throw Error(*shortage);
@@ -30,23 +30,21 @@ void require_room(const manifest::Manifest& manifest, const std::filesystem::pat
 
 }  // namespace
 
-Done predict_outcome(const std::string& manifest_bytes, const std::filesystem::path& destination,
+Done predict_outcome(const std::string& manifest_bytes, Replacement& replacement,
                      const manifest::CreateProgressFunction& progress) {
-    const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, destination.string());
-    Done done{Outcome::kCreated, destination.string(), 0, {}};
+    const manifest::Manifest& manifest = replacement.manifest();
+    const std::filesystem::path& destination = replacement.destination();
+    Done done;
     if (is_there(destination)) {
-        const auto extra = manifest::extra_paths(manifest, destination);
-        done.difference =
-            is_noted_verified(manifest, destination)
-                ? tree_difference(manifest, destination, manifest::Match::kTree)
-                : difference(manifest_bytes, manifest, destination, manifest::Match::kTree, progress);
-        if (!extra.empty())
-            done.difference +=
-                fmt::format("{}{} would be deleted, first {}", done.difference.empty() ? "" : "; ",
-                            count_of(extra.size(), "extra path"), extra.front());
+        done.difference = replacement.inspect([&] {
+            return is_noted_verified(manifest, destination)
+                       ? ""
+                       : difference(manifest_bytes, manifest, destination, manifest::Match::kBytes, progress);
+        });
         done.outcome = done.difference.empty() ? Outcome::kUnchanged : Outcome::kReplaced;
+        done.changes = replacement.predict(done.outcome == Outcome::kUnchanged);
         if (done.outcome == Outcome::kUnchanged) return done;
-        require_no_mount(destination, true);
+        replacement.require_replaceable();
     }
     require_room(manifest, destination.parent_path());
     return done;

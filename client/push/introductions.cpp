@@ -34,6 +34,14 @@ void Introductions::left(std::size_t host) {
     members_.erase(host);
 }
 
+void Introductions::origin_restarted() {
+    without_origin_.merge(with_origin_);
+    for (auto& [host, member] : members_) {
+        member.attempts = 0;
+        member.next_help = {};
+    }
+}
+
 std::vector<Endpoint> Introductions::next_for_origin() {
     std::vector<Endpoint> peers;
     while (with_origin_.size() < kOriginNeighbours && !without_origin_.empty()) {

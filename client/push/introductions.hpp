@@ -37,6 +37,8 @@ class Introductions {
     /// The host has the content, and still serves it.
     void finished(std::size_t host);
     void left(std::size_t host);
+    /// The origin has closed its connections, and accepts peers again.
+    void origin_restarted();
 
     /// Returns more hosts for the origin, if it has too few neighbours that need the content.
     std::vector<Endpoint> next_for_origin();

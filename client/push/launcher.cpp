@@ -21,13 +21,13 @@ std::string shell_word(std::string_view text) {
     return word + "'";
 }
 
-/// Runs the program "$1" if it is a working agent, and otherwise a cached or newly unpacked copy. The origin
+/// Runs the program "$1" if it is a current agent, and otherwise a cached or newly unpacked copy. The origin
 /// sends nothing after the archive until the agent answers, so `head` cannot read too much. The script is one
 /// line because csh cannot quote a line break.
 std::string install_script() {
     const auto say = [](const Reply& reply) { return "echo " + shell_word(trimmed(encode_reply(reply))); };
     return fmt::format(
-        R"("$1" push-agent {0} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {0}; )"
+        R"("$1" push-agent {3} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {0}; )"
         R"({1}; read -r id || exit 1; )"
         R"(cache="${{XDG_CACHE_HOME:-$HOME/.cache}}/shoal"; )"
         R"([ -x "$cache/$id/bin/shoal" ] || {{ )"
@@ -37,7 +37,7 @@ std::string install_script() {
         R"(|| {{ rm -rf "$new"; exit 1; }}; )"
         R"(mv -T "$new" "$cache/$id" 2>/dev/null || rm -rf "$new"; }}; )"
         R"(exec "$cache/$id/bin/shoal" push-agent {0})",
-        kProtocolVersion, say(NeedsProgram{}), say(NeedsArchive{}));
+        kProtocolVersion, say(NeedsProgram{}), say(NeedsArchive{}), kAgentRevision);
 }
 
 std::string remote_command(const Launcher& launcher) {
@@ -70,9 +70,9 @@ std::vector<std::string> Launcher::command_for(const std::string& host) const {
     if (program != "ssh") return {program, host, remote};
     std::vector<std::string> options = ssh_options;  // ssh uses the first value of each option
     const auto seconds = std::max<std::int64_t>(1, connect_timeout / std::chrono::seconds(1));
-    options.insert(options.end(),
-                   {"BatchMode=yes", fmt::format("ConnectTimeout={}", seconds), "ServerAliveInterval=30",
-                    "ClearAllForwardings=yes", "RemoteCommand=none"});
+    options.insert(options.end(), {"BatchMode=yes", fmt::format("ConnectTimeout={}", seconds),
+                                   "ServerAliveInterval=30", "ClearAllForwardings=yes", "ForwardAgent=no",
+                                   "PermitLocalCommand=no", "RemoteCommand=none"});
     std::vector<std::string> command{program, "-T", "-x"};
     for (const std::string& option : options) command.insert(command.end(), {"-o", option});
     command.insert(command.end(), {"--", host, remote});

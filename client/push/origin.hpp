@@ -30,14 +30,21 @@ class Origin {
     ~Origin() { cancel(); }
 
     /// What every agent is told first.
-    [[nodiscard]] const SharedBytes& setup() const { return setup_; }
+    [[nodiscard]] const Setup& setup() const { return setup_; }
+    [[nodiscard]] const SharedBytes& setup_message() const { return setup_message_; }
     /// The Content message; null until the source is hashed and served.
     [[nodiscard]] const SharedBytes& content() const { return content_; }
-    /// The same with a chunk index. That needs further passes over the source, so only the first call starts
-    /// it.
+    /// The same with a chunk index, and without the attributes. That needs further passes over the source, so
+    /// only the first call starts it.
     const SharedBytes& indexed_content();
     [[nodiscard]] std::uint64_t bytes_hashed() const { return bytes_hashed_; }
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+    /// A path that not everyone may read on the hosts. Call it only once there is content().
+    [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
+    /// It has dropped its peers, and reads the source again because a file was touched.
+    [[nodiscard]] bool rechecking() const { return rechecking_.has_value(); }
+    /// Returns true once after each recheck.
+    bool take_resumed() { return std::exchange(resumed_, false); }
 
     /// Waits until `wake_fd` is readable, at most for `timeout`, and does what is due.
     /// @return warnings
@@ -49,11 +56,18 @@ class Origin {
 
   private:
     struct Hashed {
-        std::string manifest;
+        Seed seed;
+        manifest::Manifest manifest;
         SharedBytes message;
         std::vector<std::string> warnings;
     };
-    Hashed hash(bool with_index);
+    manifest::CreateProgressFunction hash_progress();
+    manifest::CreatedManifest hash(bool with_index);
+    Hashed hash_source();
+    SharedBytes index_source();
+    [[nodiscard]] Error source_changed(const std::string& how) const;
+    /// @param change  names the file; empty: there is nothing to check
+    void begin_recheck(std::string change);
     void serve(Hashed hashed);
     void handle(const Event& event);
 
@@ -62,7 +76,11 @@ class Origin {
     const WakeEvent& wake_;
     const std::vector<InterfaceAddress> interfaces_ = interface_addresses();
     SessionProfile profile_;
-    SharedBytes setup_;
+    Setup setup_;
+    SharedBytes setup_message_;
+    // hash_source() writes these two on its thread, and they are read only after it has ended.
+    manifest::Walk walk_;
+    std::optional<std::string> private_path_;
     SharedBytes hashed_content_;
     SharedBytes content_;
     SharedBytes indexed_content_;
@@ -71,11 +89,15 @@ class Origin {
     TorrentId torrent_ = 0;
     std::vector<Endpoint> listening_;
     Clock::time_point next_look_{};
+    std::string change_;  ///< the reason for the last recheck
+    int rechecks_ = 0;
+    bool resumed_ = false;
     std::atomic<bool> cancelled_ = false;
     std::atomic<std::uint64_t> bytes_hashed_ = 0;
     std::atomic<std::uint64_t> bytes_ = 0;
     BackgroundTask<Hashed> hashing_;
-    BackgroundTask<Hashed> indexing_;
+    BackgroundTask<SharedBytes> indexing_;
+    std::optional<BackgroundTask<ServedContent::Recheck>> rechecking_;
 };
 
 }  // namespace shoal::client::push

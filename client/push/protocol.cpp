@@ -2,6 +2,7 @@
 
 #include <array>
 #include <nlohmann/json.hpp>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -25,6 +26,9 @@ struct Binary {
     std::string& bytes;
 };
 
+/// Version 0.2.0 does not send an added field. Its member then keeps its default.
+enum class Presence { kRequired, kAdded };
+
 /// Calls `field(key, member)` for each member. Reading and writing share this one list.
 template <typename Message, typename Field>
 void for_each_field(Message& m, const Field& field) {
@@ -46,6 +50,22 @@ void for_each_field(Message& m, const Field& field) {
         field("port", m.port);
         field("first_extra_port", m.first_extra_port);
         field("peers_from", m.peers_from);
+    } else if constexpr (std::is_same_v<Message, ReplacementRules>) {
+        field("include", m.selection.filter.include);
+        field("exclude", m.selection.filter.exclude);
+        field("hidden", m.selection.filter.hidden);
+        field("only", m.selection.only);
+        field("links", m.selection.links);
+        field("whole_tree", m.selection.whole_tree);
+        field("extra", m.extra);
+        field("chosen_modes", m.chosen_modes);
+    } else if constexpr (std::is_same_v<Message, TreeChanges>) {
+        field("moved", m.moved);
+        field("moved_to", m.moved_to);
+        field("deleted", m.deleted);
+        field("attributes", m.attributes);
+    } else if constexpr (std::is_same_v<Message, Hello>) {
+        field("revision", m.revision, Presence::kAdded);
     } else if constexpr (std::is_same_v<Message, Setup>) {
         field("directory", Binary{m.directory});
         field("name", m.name);
@@ -57,8 +77,10 @@ void for_each_field(Message& m, const Field& field) {
         field("dry_run", m.dry_run);
         field("keep_old", m.keep_old);
         field("sync", m.sync);
+        field("rules", m.rules, Presence::kAdded);
     } else if constexpr (std::is_same_v<Message, Content>) {
         field("manifest", Binary{m.manifest});
+        field("attributes", Binary{m.attributes}, Presence::kAdded);
     } else if constexpr (std::is_same_v<Message, Peers>) {
         field("peers", m.peers);
     } else if constexpr (std::is_same_v<Message, Ready>) {
@@ -78,6 +100,8 @@ void for_each_field(Message& m, const Field& field) {
         field("path", m.path);
         field("downloaded", m.downloaded);
         field("difference", m.difference);
+        field("changes", m.changes, Presence::kAdded);
+        field("link_target", m.link_target, Presence::kAdded);
     } else if constexpr (std::is_same_v<Message, Failed>) {
         field("code", m.code);
         field("message", m.message);
@@ -100,6 +124,26 @@ Value required(std::optional<Value> value) {
 template <typename Value>
 constexpr bool kIsPlain = std::is_scalar_v<Value> || std::is_same_v<Value, std::string>;
 
+/// The strings in lists are paths and patterns, which need not be UTF-8.
+template <typename Value>
+decltype(auto) as_element(Value& value) {
+    if constexpr (std::is_same_v<Value, std::string>)
+        return Binary{value};
+    else
+        return (value);
+}
+
+template <typename Enum>
+Enum read_enum(const json& from) {
+    constexpr std::tuple kLast{Network::kInternet,           Encryption::kOff,       ExtraFiles::kKeep,
+                               Progress::Step::kDownloading, Outcome::kNotInstalled, ExitCode::kInterrupted};
+    constexpr std::int64_t kFirst = std::is_same_v<Enum, ExitCode> ? 1 : 0;  // a failure is no success
+    const auto number = from.get<std::int64_t>();
+    if (number < kFirst || number > static_cast<std::int64_t>(std::get<Enum>(kLast)))
+        throw damaged_message("a value is out of range");
+    return static_cast<Enum>(number);
+}
+
 template <typename Value>
 json write_value(Value& value) {
     if constexpr (kIsPlain<Value>) {
@@ -110,27 +154,38 @@ json write_value(Value& value) {
         return value.to_string();
     } else if constexpr (requires { value.begin(); }) {
         json list = json::array();
-        for (auto& element : value) list.push_back(write_value(element));
+        for (auto& element : value) {
+            auto&& member = as_element(element);
+            list.push_back(write_value(member));
+        }
         return list;
     } else {
         json object = json::object();
-        for_each_field(value, [&](const char* key, auto&& member) { object[key] = write_value(member); });
+        for_each_field(
+            value, [&](const char* key, auto&& member, Presence = {}) { object[key] = write_value(member); });
         return object;
     }
 }
 
 template <typename Value>
 void read_value(const json& from, Value& value) {
-    if constexpr (kIsPlain<Value>) {
+    if constexpr (std::is_enum_v<Value>) {
+        value = read_enum<Value>(from);
+    } else if constexpr (kIsPlain<Value>) {
         from.get_to(value);
     } else if constexpr (std::is_same_v<Value, Binary>) {
         value.bytes = required(decode_base64(from.get_ref<const std::string&>()));
     } else if constexpr (requires { value.to_string(); }) {
         value = required(Value::parse(from.get_ref<const std::string&>()));
     } else if constexpr (requires { value.begin(); }) {
-        for (const json& element : from) read_value(element, value.emplace_back());
+        for (const json& element : from) {
+            auto&& member = as_element(value.emplace_back());
+            read_value(element, member);
+        }
     } else {
-        for_each_field(value, [&](const char* key, auto&& member) { read_value(from.at(key), member); });
+        for_each_field(value, [&](const char* key, auto&& member, Presence presence = {}) {
+            if (presence == Presence::kRequired || from.contains(key)) read_value(from.at(key), member);
+        });
     }
 }
 

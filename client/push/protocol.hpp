@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "client/push/source_identity.hpp"
+#include "client/receive/replacement_rules.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "common/base/error.hpp"
 
@@ -22,6 +23,9 @@ using Clock = std::chrono::steady_clock;
 
 /// The agent's only argument. It changes when old and new programs would misunderstand each other.
 inline constexpr int kProtocolVersion = 1;
+/// What an agent can do within that version; revision 2 has ReplacementRules and attributes. An agent also
+/// accepts its revision as its argument, which is how the installation script asks for one.
+inline constexpr int kAgentRevision = 2;
 inline constexpr std::string_view kMarker = "@shoal ";
 
 /// Both sides send it regularly.
@@ -55,10 +59,12 @@ struct Setup {
     bool dry_run = false;
     bool keep_old = false;
     bool sync = false;
+    ReplacementRules rules{};
 };
 
 struct Content {
     std::string manifest;
+    std::string attributes{};  ///< see encode_attributes(); an origin of version 0.2.0 sends none
 };
 
 struct Peers {
@@ -75,7 +81,9 @@ struct NeedsProgram {};
 /// an archive of that size.
 struct NeedsArchive {};
 /// The agent's first message.
-struct Hello {};
+struct Hello {
+    int revision = 1;
+};
 /// The host has an older version, and asks for the Content again, with a chunk index.
 struct NeedsIndex {};
 
@@ -107,6 +115,8 @@ struct Done {
     std::string path;
     std::uint64_t downloaded = 0;
     std::string difference;  ///< in a dry run: why it would be replaced
+    TreeChanges changes{};
+    std::string link_target{};  ///< if `path` is a symbolic link
 };
 
 struct Failed {

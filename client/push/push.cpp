@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <memory>
 #include <random>
 #include <set>
@@ -12,6 +13,7 @@
 #include "client/push/host_list.hpp"
 #include "client/push/installer.hpp"
 #include "client/push/introductions.hpp"
+#include "client/push/old_agent.hpp"
 #include "client/push/origin.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/units.hpp"
@@ -56,7 +58,8 @@ class Push {
             end_agents(kStopGrace);
             throw;
         }
-        end_agents(options_.timeout);  // they delete the old version before they exit
+        end_agents(options_.timeout);  // they remove their staging directories before they exit
+        warn_about_old_agents();
         report_.summary(hosts_, Clock::now());
         throw_failures();
     }
@@ -80,22 +83,33 @@ class Push {
         for (const std::size_t host : poller_.ready())
             if (host != kNoHost) exchange(host);
         std::erase_if(waiting_, [this](const auto& entry) { return try_to_send(entry.first, entry.second); });
+        if (origin_.take_resumed()) introductions_.origin_restarted();
         origin_.dial(introductions_.next_for_origin());
         if (Clock::now() >= next_tick_) tick(Clock::now());
     }
 
     void launch_more() {
         auto launching = static_cast<std::size_t>(std::ranges::count_if(hosts_, &HostStatus::launching));
-        for (; launched_ < hosts_.size() && launching < options_.parallel; ++launched_, ++launching) {
-            HostStatus& host = hosts_[launched_];
-            try {
-                processes_[launched_] = std::make_unique<LauncherProcess>(
-                    options_.launcher.command_for(host.name), poller_, launched_);
-                host.enter(HostState::kConnecting, Clock::now());
-            } catch (const Error& error) {
-                if (launched_ == 0) throw;  // it would be the same for every host
-                fail(launched_, {error.code(), error.what()}, {});
-            }
+        for (auto& [host, agent] : old_agents_) {
+            if (launching >= options_.parallel || !agent.needs_restart() || !processes_[host]->exit_code() ||
+                hosts_[host].finished())
+                continue;
+            agent.restarted();
+            launch(host);
+            ++launching;
+        }
+        for (; launched_ < hosts_.size() && launching < options_.parallel; ++launched_, ++launching)
+            launch(launched_);
+    }
+
+    void launch(std::size_t host) {
+        try {
+            processes_[host] = std::make_unique<LauncherProcess>(
+                options_.launcher.command_for(hosts_[host].name), poller_, host);
+            hosts_[host].enter(HostState::kConnecting, Clock::now());
+        } catch (const Error& error) {
+            if (launched_ == 0) throw;  // it would be the same for every host
+            fail(host, {error.code(), error.what()}, {});
         }
     }
 
@@ -109,6 +123,12 @@ class Push {
         // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
         if (status.launching()) status.heard = Clock::now();
         if (!bytes) return false;
+        if (what == Awaited::kContent && old_agents_.contains(host)) {
+            if (const auto refusal = OldAgent::refusal(options_.extra, origin_.private_path())) {
+                fail(host, *refusal, kStopGrace);
+                return true;
+            }
+        }
         processes_[host]->send(bytes);
         if (!status.launching()) status.enter(HostState::kChecking, Clock::now());
         return true;
@@ -127,6 +147,7 @@ class Push {
             if (beat && status.state >= HostState::kConnected) process.send(heartbeat_);
             if (status.state == HostState::kInstalling)
                 status.heard = std::max(status.heard, process.last_write());
+            if (origin_.rechecking()) status.progressed = any_progressed_ = now;
             if (!process.exit_wakes_poller() || timed_out(status, now)) exchange(host);
             if (const auto failure = timed_out(status, now)) fail_by_timeout(host, *failure, now);
             process.enforce_deadline(now);
@@ -181,7 +202,7 @@ class Push {
         }
         if (!process.exit_code()) return;
         introductions_.left(host);
-        if (!status.finished())
+        if (!status.finished() && status.state != HostState::kQueued)
             fail(host,
                  options_.launcher.explain_exit(*process.exit_code(), !status.launching(),
                                                 process.last_errors()),
@@ -204,10 +225,12 @@ class Push {
         processes_[host]->end(Clock::now() + kStopGrace);
     }
 
-    void handle(std::size_t host, const Hello&) {
+    void handle(std::size_t host, const Hello& hello) {
         hosts_[host].enter(HostState::kConnected, Clock::now());
         processes_[host]->forget_errors();  // those of the login do not explain a later failure
-        processes_[host]->send(origin_.setup());
+        processes_[host]->send(hello.revision >= kAgentRevision
+                                   ? origin_.setup_message()
+                                   : shared_bytes(encode_request(old_agents_[host].start(origin_.setup()))));
         waiting_.emplace_back(host, Awaited::kContent);
     }
 
@@ -245,6 +268,10 @@ class Push {
 
     void handle(std::size_t host, const Done& done) {
         HostStatus& status = hosts_[host];
+        if (const auto old = old_agents_.find(host); old != old_agents_.end() && old->second.finish(done)) {
+            processes_[host]->end(Clock::now() + kStopGrace);
+            return status.enter(HostState::kQueued, Clock::now());
+        }
         status.done = done;
         any_progressed_ = Clock::now();
         status.enter(HostState::kDone, any_progressed_);
@@ -275,7 +302,7 @@ class Push {
                 LauncherProcess& process = *processes_[host];
                 const bool has_work = !process.exit_wakes_poller() || std::ranges::count(ready, host) > 0;
                 if (has_work && hosts_[host].finished())
-                    exchange(host);  // it may warn that it cannot delete the old version
+                    exchange(host);  // it may warn that it cannot remove its staging directory
                 else if (has_work)
                     process.exchange();
                 process.enforce_deadline(Clock::now());
@@ -285,6 +312,24 @@ class Push {
             wake_.take();
             wake_.wait_for(kTick, poller_.file_descriptor());
         }
+    }
+
+    void warn_about_old_agents() {
+        std::vector<std::string> all;
+        std::vector<std::string> keeping;
+        for (const auto& [host, agent] : old_agents_) {
+            if (hosts_[host].state != HostState::kDone) continue;
+            all.push_back(hosts_[host].name);
+            if (agent.keeps_old()) keeping.push_back(hosts_[host].name);
+        }
+        if (!all.empty())
+            report_.warning(compress_hosts(all) +
+                            ": shoal is too old to set permissions and times, or to leave files in place: "
+                            "upgrade it, or add --install");
+        if (!keeping.empty())
+            report_.warning(
+                fmt::format("{}: the old version may hold files of the host, so it was kept as {}.old",
+                            compress_hosts(keeping), job_.facts.name));
     }
 
     void throw_failures() const {
@@ -311,6 +356,7 @@ class Push {
     std::vector<HostStatus> hosts_;
     std::vector<std::unique_ptr<LauncherProcess>> processes_;  ///< null unless it was started
     std::size_t launched_ = 0;
+    std::map<std::size_t, OldAgent> old_agents_;
     std::vector<std::pair<std::size_t, Awaited>> waiting_;
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
     Installer installer_{wake_};
@@ -323,7 +369,6 @@ class Push {
 
 void run_push(const PushOptions& options, PushReport::Style style, Job& job) {
     require_open_files(options.hosts.size());
-    job.facts.name = options.create.name;
     Push(options, style, job).run();
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "client/push/chmod_rules.hpp"
 #include "client/push/launcher.hpp"
 #include "client/push/protocol.hpp"
 #include "manifest/create.hpp"
@@ -21,6 +22,8 @@ struct PushOptions {
     std::size_t parallel = 64;     ///< launches in progress
     /// A host fails after so long without a message or without progress.
     std::chrono::milliseconds timeout = std::chrono::minutes(1);
+    ExtraFiles extra = ExtraFiles::kMove;
+    ChmodRules chmod;
     bool dry_run = false;
     bool keep_old = false;
     bool sync = false;

@@ -62,6 +62,22 @@ std::uint64_t bytes_present(const HostStatus& host) {
     return host.state == HostState::kDownloading ? host.progress.bytes_done : 0;
 }
 
+std::string describe_result(const Done& done, bool dry_run) {
+    const OutcomeWords& words = words_for(done.outcome);
+    std::string text = done.path.empty() ? "" : done.path + " ";
+    if (!done.link_target.empty()) text += fmt::format("(a link to {}) ", done.link_target);
+    text += dry_run ? words.predicted : words.done;
+    const TreeChanges& changes = done.changes;
+    if (!done.difference.empty()) return text + " (" + done.difference + ")";
+    if (changes.attributes > 0)
+        text += fmt::format("; permissions or times of {} {}", count_of(changes.attributes, "path"),
+                            dry_run ? "would be updated" : "updated");
+    if (changes.deleted > 0) text += fmt::format("; {} deleted", count_of(changes.deleted, "path"));
+    if (changes.moved > 0)
+        text += fmt::format("; {} moved to {}", count_of(changes.moved, "extra path"), changes.moved_to);
+    return text;
+}
+
 struct Totals {
     std::size_t connected = 0;
     std::size_t done = 0;
@@ -179,7 +195,12 @@ void PushReport::host_finished(const HostStatus& host, Clock::time_point now) {
     else
         fields.update(EventFields{{"outcome", words_for(host.done.outcome).json},
                                   {"path", host.done.path},
-                                  {"downloaded", host.done.downloaded}});
+                                  {"downloaded", host.done.downloaded},
+                                  {"moved", host.done.changes.moved},
+                                  {"deleted", host.done.changes.deleted},
+                                  {"attributes_changed", host.done.changes.attributes}});
+    if (!host.done.changes.moved_to.empty()) fields["moved_to"] = host.done.changes.moved_to;
+    if (!host.done.link_target.empty()) fields["link_target"] = host.done.link_target;
     if (!host.done.difference.empty()) fields["difference"] = host.done.difference;
     print_event(failed ? "host_failed" : "host_done", content_, fields);
 }
@@ -202,18 +223,16 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point
                             {"downloaded", totals.downloaded},
                             {"elapsed", seconds_at(now)},
                             {"dry_run", style_.dry_run}});
-    if (style_.quiet || totals.done == 0) return;
     std::map<std::string, std::vector<std::string>> by_result;
-    for (const HostStatus& host : hosts) {
-        if (host.state != HostState::kDone) continue;
-        const OutcomeWords& words = words_for(host.done.outcome);
-        std::string result(style_.dry_run ? words.predicted : words.done);
-        if (!host.done.path.empty()) result = host.done.path + " " + result;
-        if (!host.done.difference.empty()) result += " (" + host.done.difference + ")";
-        by_result[result].push_back(host.name);
+    // Even a quiet push says where the host's own files went.
+    for (const HostStatus& host : hosts)
+        if (host.state == HostState::kDone && (!style_.quiet || !host.done.changes.moved_to.empty()))
+            by_result[describe_result(host.done, style_.dry_run)].push_back(host.name);
+    for (const auto& [result, names] : by_result) {
+        const std::string line = printable(compress_hosts(names) + ": " + result);
+        style_.quiet ? print_warning(line) : print_line(line);
     }
-    for (const auto& [result, names] : by_result)
-        print_line(printable(compress_hosts(names) + ": " + result));
+    if (style_.quiet || totals.done == 0) return;
     const std::string size = fmt::format("{}: {}", printable(content_.name), format_size(content_.bytes));
     if (style_.dry_run) return print_line(size + "; this was a dry run, and nothing was changed");
     const std::string all = count_of(hosts.size(), "host");

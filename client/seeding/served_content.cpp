@@ -67,31 +67,51 @@ TorrentId ServedContent::add_to(Swarm& swarm, const std::vector<std::string>& pe
 }
 
 void ServedContent::look(Swarm& swarm, TorrentId torrent) {
-    constexpr std::size_t kLooksAtOnce = 1000;
-    if (const std::string seen = watch_.changed(kLooksAtOnce); !seen.empty()) verify(swarm, torrent, seen);
+    verify(swarm, torrent, poll_change());
 }
 
 void ServedContent::failed(Swarm& swarm, const TorrentFailed& failure) {
+    verify(swarm, failure.torrent, change_behind(failure));
+}
+
+std::string ServedContent::poll_change() {
+    constexpr std::size_t kLooksAtOnce = 1000;
+    return watch_.changed(kLooksAtOnce, false);
+}
+
+std::string ServedContent::change_behind(const TorrentFailed& failure) {
     const std::string name = failure.path.empty() ? facts().name : failure.path;
-    if (failure.content_changed) return verify(swarm, failure.torrent, name + " " + failure.why);
+    // One change fails many reads, and some of them are reported only after the recheck.
+    if (failure.content_changed)
+        return rechecked_ ? watch_.changed(watch_.files(), false) : name + " " + failure.why;
     // A seed whose content went away is no seed.
     if (failure.error_number != 0) throw file_error(failure.path, failure.error_number);
     throw Error(ExitCode::kFailed, name, failure.why);
 }
 
-void ServedContent::verify(Swarm& swarm, TorrentId torrent, const std::string& seen) {
-    swarm.pause(torrent);
+ServedContent::Recheck ServedContent::recheck(const manifest::CreateProgressFunction& progress) const {
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes_, facts().name);
-    ContentWatch now(manifest, path_);  // from before it is read
-    const std::string differs =
-        difference(manifest_bytes_, manifest, path_, manifest::Match::kBytes, job_.on_hashed());
-    if (!differs.empty())
+    ContentWatch before(manifest, path_);
+    return {std::move(before),
+            difference(manifest_bytes_, manifest, path_, manifest::Match::kBytes, progress)};
+}
+
+void ServedContent::resume(Swarm& swarm, TorrentId torrent, Recheck passed) {
+    watch_ = std::move(passed.watch);
+    rechecked_ = true;
+    swarm.retry(torrent);
+}
+
+void ServedContent::verify(Swarm& swarm, TorrentId torrent, const std::string& seen) {
+    if (seen.empty()) return;
+    swarm.pause(torrent);
+    Recheck result = recheck(job_.on_hashed());
+    if (!result.difference.empty())
         throw Error(ExitCode::kMismatch, path_.string(),
-                    fmt::format("changed while it was being seeded: {}, {}", seen, differs),
+                    fmt::format("changed while it was being seeded: {}, {}", seen, result.difference),
                     "create a new torrent, or restore the original content");
     job_.report.warning(facts(), seen + ": it was rechecked and still matches the torrent");
-    watch_ = std::move(now);
-    swarm.retry(torrent);
+    resume(swarm, torrent, std::move(result));
 }
 
 }  // namespace shoal::client

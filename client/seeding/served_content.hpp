@@ -8,6 +8,7 @@
 #include "client/content/content_watch.hpp"
 #include "client/output/report.hpp"
 #include "client/swarm/swarm.hpp"
+#include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
@@ -46,14 +47,27 @@ class ServedContent {
     /// What the swarm failed with: throws it, unless all was read and is still the same.
     void failed(Swarm& swarm, const TorrentFailed& failure);
 
+    // The steps of those two, for a caller that must not block while the content is read.
+    /// These name a file that may have changed, or return an empty string. Other failures are thrown.
+    std::string poll_change();
+    std::string change_behind(const TorrentFailed& failure);
+    struct Recheck {
+        ContentWatch watch;      ///< from before the content was read
+        std::string difference;  ///< empty if the content still matches
+    };
+    /// Reads all of the content, while the torrent is paused. For any thread.
+    [[nodiscard]] Recheck recheck(const manifest::CreateProgressFunction& progress) const;
+    void resume(Swarm& swarm, TorrentId torrent, Recheck passed);
+
   private:
-    /// @param seen  what makes us doubt
+    /// @param seen  what makes us doubt; empty: nothing
     void verify(Swarm& swarm, TorrentId torrent, const std::string& seen);
 
     Job job_;
     std::string manifest_bytes_;
     std::filesystem::path path_;
     ContentWatch watch_;
+    bool rechecked_ = false;
 };
 
 }  // namespace shoal::client

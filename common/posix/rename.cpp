@@ -79,6 +79,17 @@ int move_to_free_name(const fs::path& from, const fs::path& to) {
     return ::rmdir(from.c_str()) == 0 ? 0 : errno;
 }
 
+fs::path move_to_numbered_name(const fs::path& from, const fs::path& name) {
+    constexpr int kMaxNumber = 10'000;
+    fs::path to = name;
+    for (int number = 2;; ++number) {
+        const int reason = move_to_free_name(from, to);
+        if (reason == 0) return to;
+        if (reason != EEXIST || number > kMaxNumber) throw file_error(to.string(), reason);
+        to = name.string() + "." + std::to_string(number);
+    }
+}
+
 int exchange_names(const fs::path& one, const fs::path& other) {
     if (::renameat2(AT_FDCWD, one.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE) == 0) return 0;
     const int reason = errno;

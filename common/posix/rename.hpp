@@ -5,7 +5,7 @@
 #include <filesystem>
 
 /// Renames that also work where renameat2(2) takes no flags (NFS, many FUSE file systems) or where a
-/// directory cannot be renamed (overlayfs). Each function returns 0 or errno.
+/// directory cannot be renamed (overlayfs). Each function that returns an int returns 0 or errno.
 namespace shoal {
 
 /// Renames without replacing anything; EEXIST where `to` exists. Without rename flags a file gets a hard link
@@ -18,6 +18,11 @@ int rename_to_free_name(const std::filesystem::path& from, const std::filesystem
 /// Like rename_to_free_name(), but a directory that cannot be renamed is moved entry by entry. After a
 /// failure each file is under one of the two names.
 int move_to_free_name(const std::filesystem::path& from, const std::filesystem::path& to);
+
+/// Moves `from` to the first free name of NAME, NAME.2, NAME.3 and so on, and returns that. Throws Error
+/// (kFileSystem).
+std::filesystem::path move_to_numbered_name(const std::filesystem::path& from,
+                                            const std::filesystem::path& name);
 
 /// Swaps two names atomically. ENOTSUP where the file system cannot; nothing has changed then.
 int exchange_names(const std::filesystem::path& one, const std::filesystem::path& other);

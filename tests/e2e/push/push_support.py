@@ -1,5 +1,6 @@
 """What the tests of `shoal push` share."""
 
+import hashlib
 import json
 import os
 import pathlib
@@ -7,6 +8,8 @@ import tempfile
 import unittest
 
 from client_support import MIB, random_file, tree
+from shoal_testing import namespaces
+from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program
 
@@ -19,6 +22,11 @@ def events(output, kind):
 
 def by_host(result, kind, field):
     return {event["host"]: event[field] for event in events(result.stdout, kind)}
+
+
+def record_name(name):
+    """The file beside a pushed directory that lists what pushes created."""
+    return ".shoal-push-" + hashlib.sha256(os.fsencode(name)).hexdigest()[:16]
 
 
 class PushCase(unittest.TestCase):
@@ -43,11 +51,11 @@ class PushCase(unittest.TestCase):
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result
 
-    def start_slow_push(self, hosts, *options, to="out"):
-        """Returns a push that takes minutes, once its hosts have a verified piece."""
+    def start_slow_push(self, hosts, *options, to="out", rate="200kB/s"):
+        """Returns a push that takes minutes at the default rate, once its hosts have a verified piece."""
         random_file(self.source / "large.bin", 24 * MIB, seed=3)
         self.size += 24 * MIB
-        push = self.enterContext(Background(self.command(hosts, to, ["--json", "--limit-up", "200kB/s", *options]),
+        push = self.enterContext(Background(self.command(hosts, to, ["--json", "--limit-up", rate, *options]),
                                             self.folder / "push.log", self.origin, env=self.environment))
         wait_until(lambda: push.process.poll() is not None or any(
             event["slowest"] and all(host["bytes_done"] > 400_000 for host in event["slowest"])
@@ -57,4 +65,26 @@ class PushCase(unittest.TestCase):
 
     def assert_delivered(self, directory, name="model"):
         self.assertEqual(tree(directory / name), tree(self.source))
-        self.assertEqual(os.listdir(directory), [name])
+        self.assertCountEqual(os.listdir(directory), [name, record_name(name)] if self.source.is_dir() else [name])
+
+
+class LauncherCase(PushCase):
+    def setUp(self):
+        super().setUp()
+        self.network = self.enterContext(Network(2))
+        self.origin, self.other = self.network.hosts
+        self.common = ["--launcher", self.folder / "launch"]
+        self.launcher()
+
+    def launcher(self, **special):
+        """`special` has shell code for some hosts, which runs before the command "$2"."""
+        cases = "".join(f"{host}) {code};;\n" for host, code in special.items())
+        script = self.folder / "launch"
+        script.write_text(f'#!/bin/sh\nmkdir -p {self.folder}/hosts/$1 && cd {self.folder}/hosts/$1\ncase $1 in\n{cases}esac\nexec sh -c "$2"\n')
+        script.chmod(0o755)
+
+    def out(self, host):
+        return self.folder / "hosts" / host / "out"
+
+    def processes(self):
+        return namespaces.processes([host.namespace for host in self.network.hosts])

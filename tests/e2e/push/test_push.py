@@ -8,36 +8,12 @@ import signal
 import subprocess
 
 from client_support import MIB, random_file, tree
-from push_support import PushCase, by_host, events
-from shoal_testing import namespaces
-from shoal_testing.network import Network
+from push_support import LauncherCase, by_host, events
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program, tool
 
 # Seconds after which a healthy host has answered, also on a busy machine.
 SHORT = "8s"
-
-
-class LauncherCase(PushCase):
-    def setUp(self):
-        super().setUp()
-        self.network = self.enterContext(Network(2))
-        self.origin, self.other = self.network.hosts
-        self.common = ["--launcher", self.folder / "launch"]
-        self.launcher()
-
-    def launcher(self, **special):
-        """`special` has shell code for some hosts, which runs before the command "$2"."""
-        cases = "".join(f"{host}) {code};;\n" for host, code in special.items())
-        script = self.folder / "launch"
-        script.write_text(f'#!/bin/sh\nmkdir -p {self.folder}/hosts/$1 && cd {self.folder}/hosts/$1\ncase $1 in\n{cases}esac\nexec sh -c "$2"\n')
-        script.chmod(0o755)
-
-    def out(self, host):
-        return self.folder / "hosts" / host / "out"
-
-    def processes(self):
-        return namespaces.processes([host.namespace for host in self.network.hosts])
 
 
 class Delivery(LauncherCase):
@@ -66,12 +42,12 @@ class Delivery(LauncherCase):
         (self.out("a") / "model" / "extra").touch()
         before = tree(self.folder / "hosts")
         dry = self.push("a,b,c", "--dry-run").stdout
-        self.assertRegex(dry, r"a: \S+/a/out/model would be replaced \(.*weights.bin.*; 1 extra path would be deleted, first extra\)")
+        self.assertRegex(dry, r"a: \S+/a/out/model would be replaced \(.*weights.bin.*; 1 extra path would be moved aside, first extra\)")
         self.assertRegex(dry, r"c: \S+/c/out/model would be created")
         self.assertEqual(tree(self.folder / "hosts"), before)
         self.assertFalse(self.out("c").exists())
 
-        changed = self.push("a,b,c", "--json")
+        changed = self.push("a,b,c", "--json", "--delete")
         self.assertEqual(by_host(changed, "host_done", "outcome"), {"a": "replaced", "b": "replaced", "c": "created"})
         for host in "abc":
             self.assert_delivered(self.out(host))

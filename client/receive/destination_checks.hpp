@@ -1,0 +1,15 @@
+#pragma once
+
+#include <filesystem>
+
+namespace shoal::client {
+
+/// Follows `path` while it is a symbolic link. Throws Error (kFileSystem) if the target is missing, as on a
+/// disk that is not mounted, or if a link is_untrusted().
+std::filesystem::path follow_destination(std::filesystem::path path);
+
+/// Throws Error (kFileSystem) for a replacement that is probably a mistake: that of a home directory or a
+/// directory above one, or that of a non-empty directory by a file.
+void refuse_likely_mistake(const std::filesystem::path& destination, bool source_is_file);
+
+}  // namespace shoal::client
