@@ -81,7 +81,7 @@ class Agent final : public DownloadListener {
     bool on_checking(std::uint64_t bytes_done, std::uint64_t) override {
         if (const auto now = Clock::now(); now >= next_check_report_) {
             next_check_report_ = now + std::chrono::milliseconds(500);
-            link_.send(Progress{Progress::Step::kChecking, bytes_done, 0, 0, 0, {}});
+            link_.send(Progress{Progress::Step::kChecking, bytes_done, 0, 0, 0, {}, verified_bytes_});
         }
         return !stop_.requested();
     }
@@ -174,6 +174,7 @@ class Agent final : public DownloadListener {
         if (const auto* listening = std::get_if<Listening>(&event)) listening_.push_back(listening->endpoint);
         if (const auto* failed = std::get_if<ListenFailed>(&event); failed && listen_failure_.empty())
             listen_failure_ = failed->address + ": " + failed->why;
+        if (std::holds_alternative<Finished>(event)) verified_bytes_ = replacement_->manifest().total_size;
         const auto* checked = std::get_if<ContentChecked>(&event);
         if (checked == nullptr) return;
         // A download that starts over is a new torrent without peers, so it says Ready again.
@@ -208,6 +209,7 @@ class Agent final : public DownloadListener {
     std::optional<Replacement> replacement_;
     bool origin_reports_changes_ = false;
     std::uint64_t steps_ = 0;
+    std::uint64_t verified_bytes_ = 0;  ///< 0 until the download is complete
     bool replaces_ = false;
     std::unique_ptr<Swarm> swarm_;
     TorrentId torrent_ = 0;

@@ -30,6 +30,7 @@ void HostStatus::update(Progress next, Clock::time_point now) {
     if (reported == HostState::kDownloading && state == reported)
         next.bytes_done = std::max(next.bytes_done, progress.bytes_done);
     if (reported != state || next.bytes_done != progress.bytes_done) enter(reported, now);
+    if (next.delivering > 0) next.downloaded = progress.downloaded;
     progress = std::move(next);
 }
 
@@ -62,7 +63,7 @@ std::string HostStatus::activity(Clock::time_point now) const {
         case HostState::kConnected:
             return "waiting for the source to be hashed";
         case HostState::kChecking:
-            return "checking existing files";
+            return progress.delivering > 0 ? "moving the files into place" : "checking existing files";
         case HostState::kWaiting:
             return "waiting for another download into the same directory";
         case HostState::kDownloading:

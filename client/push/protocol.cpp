@@ -93,6 +93,7 @@ void for_each_field(Message& m, const Field& field) {
         field("peers", m.peers);
         field("seeds", m.seeds);
         field("reason", m.reason);
+        field("delivering", m.delivering, Presence::kAdded);
     } else if constexpr (std::is_same_v<Message, Warning>) {
         field("message", m.message);
     } else if constexpr (std::is_same_v<Message, Done>) {
@@ -141,7 +142,12 @@ Enum read_enum(const json& from) {
     const auto number = from.get<std::int64_t>();
     if (number < kFirst || number > static_cast<std::int64_t>(std::get<Enum>(kLast)))
         throw damaged_message("a value is out of range");
-    return static_cast<Enum>(number);
+    const auto value = static_cast<Enum>(number);
+    // A code of a later version must not become this program's exit code.
+    if constexpr (std::is_same_v<Enum, ExitCode>)
+        if (value > ExitCode::kMismatch && value != ExitCode::kRefused && value != ExitCode::kInterrupted)
+            return ExitCode::kFailed;
+    return value;
 }
 
 template <typename Value>

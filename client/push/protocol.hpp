@@ -100,7 +100,8 @@ struct Progress {
     std::uint64_t downloaded = 0;
     int peers = 0;
     int seeds = 0;
-    std::string reason;  ///< what limits its rate; may be empty
+    std::string reason;            ///< what limits its rate; may be empty
+    std::uint64_t delivering = 0;  ///< with kChecking: the size of the content, once all of it is verified
 };
 
 struct Warning {

@@ -59,7 +59,7 @@ double fraction_of(std::uint64_t done, std::uint64_t total) {
 }
 
 std::uint64_t bytes_present(const HostStatus& host) {
-    return host.state == HostState::kDownloading ? host.progress.bytes_done : 0;
+    return host.state == HostState::kDownloading ? host.progress.bytes_done : host.progress.delivering;
 }
 
 std::string describe_result(const Done& done, bool dry_run) {

@@ -1,6 +1,7 @@
 #include "client/receive/destination_checks.hpp"
 
 #include <pwd.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -49,7 +50,7 @@ fs::path follow_destination(fs::path path) {
     return target;
 }
 
-void refuse_likely_mistake(const fs::path& destination, bool source_is_file) {
+void refuse_likely_mistake(const fs::path& destination, const TreeListing& source) {
     std::error_code error;
     if (!fs::is_directory(destination, error)) return;
     const auto refusal = [&](const std::string& why) {
@@ -63,9 +64,10 @@ void refuse_likely_mistake(const fs::path& destination, bool source_is_file) {
                 throw refusal(path == real ? "is a home directory"
                                            : "contains the home directory " + home.string());
     }
-    if (is_there(destination / ".ssh" / "authorized_keys"))
+    if (const std::string keys = ".ssh/authorized_keys";
+        is_there(destination / keys) && !source.contains(keys))
         throw refusal("has .ssh/authorized_keys, so it seems to be a home directory");
-    if (source_is_file && !fs::is_empty(destination, error))
+    if (source.at("").type == S_IFREG && !fs::is_empty(destination, error))
         throw refusal("is a directory that is not empty, and the source is a file");
 }
 

@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include "client/receive/tree_listing.hpp"
+
 namespace shoal::client {
 
 /// Follows `path` while it is a symbolic link. Throws Error (kFileSystem) if the target is missing, as on a
@@ -10,6 +12,6 @@ std::filesystem::path follow_destination(std::filesystem::path path);
 
 /// Throws Error (kFileSystem) for a replacement that is probably a mistake: that of a home directory or a
 /// directory above one, or that of a non-empty directory by a file.
-void refuse_likely_mistake(const std::filesystem::path& destination, bool source_is_file);
+void refuse_likely_mistake(const std::filesystem::path& destination, const TreeListing& source);
 
 }  // namespace shoal::client

@@ -1,7 +1,6 @@
 #include "client/receive/replacement.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <system_error>
 #include <utility>
@@ -30,7 +29,7 @@ Replacement::Replacement(fs::path destination, manifest::Manifest manifest, std:
       rules_(std::move(rules)),
       keep_old_(keep_old),
       listener_(std::move(listener)) {
-    if (rules_.extra != ExtraFiles::kDelete) refuse_likely_mistake(destination_, manifest_.single_file);
+    if (rules_.extra != ExtraFiles::kDelete) refuse_likely_mistake(destination_, listing_);
     if (!has_attributes_) return;
     decode_attributes(attributes, listing_);
     // The host has to read the content to serve it and to update it.
@@ -134,21 +133,22 @@ TreeChanges Replacement::predict(bool unchanged) {
 }
 
 void Replacement::accept_existing() {
-    const bool has_changes = predict(true).attributes > 0;
-    if (!has_changes && (manifest_.single_file || survey_.all_pushed)) return;
-    WorkDirectory work(destination_);
-    const bool can_record = !manifest_.single_file && ::access(destination_.parent_path().c_str(), W_OK) == 0;
-    if (has_changes) {
+    if (predict(true).attributes > 0) {
         const bool noted = is_noted_verified(manifest_, destination_);
         for_each_entry(destination_, 0, [this](const auto& path, const auto& status, const auto& entry) {
             if (apply(path_below(destination_, path), status, entry)) ++changes_.attributes;
         });
         if (noted) note_verified(manifest_, destination_);
     }
-    // A process that has the lock writes a record itself.
-    if (!can_record || !work.try_lock()) return;
-    survey_.pushed.add_all(versions_at(destination_));
-    work.save_record(survey_.pushed);
+    if (manifest_.single_file || (survey_.all_pushed && changes_.attributes == 0)) return;
+    try {
+        WorkDirectory work(destination_);
+        if (!work.try_lock()) return;  // the holder writes a record itself
+        survey_.pushed.add_all(versions_at(destination_));
+        work.save_record(survey_.pushed);
+    } catch (const Error& error) {
+        listener_.warn(std::string("cannot record which files were pushed: ") + error.what());
+    }
 }
 
 void Replacement::prepare(const StagingFolder& staging) const {

@@ -22,6 +22,18 @@ TEST(GlobMatches, WithASlashMatchesThePathOrAFolderAbove) {
     EXPECT_FALSE(glob_matches("src/*.c", "lib/src/a.c"));
 }
 
+TEST(GlobMatches, WithALeadingSlashMatchesFromTheTop) {
+    EXPECT_TRUE(glob_matches("/private", "private/key"));
+    EXPECT_FALSE(glob_matches("/private", "sub/private"));
+    EXPECT_FALSE(glob_matches("/src/*.c", "src/deep/a.c"));
+    EXPECT_TRUE(glob_matches("/src/**.c", "src/deep/a.c"));
+    EXPECT_TRUE(glob_matches("/build/", "build", true));
+    EXPECT_FALSE(glob_matches("/build/", "build"));
+    EXPECT_FALSE(glob_matches("/", "build", true));
+    EXPECT_TRUE(glob_matches("**/name", "name"));
+    EXPECT_FALSE(glob_matches("**/name", "surname"));
+}
+
 TEST(PathFilter, TakesEverythingVisibleByDefault) {
     const PathFilter filter;
     EXPECT_TRUE(filter.takes_file("a/b"));

@@ -11,10 +11,12 @@ TEST(PushProtocol, CarriesAnyBytesInOneLine) {
     setup.key = std::string("\0\1", 2);
     setup.source.root.inode = UINT64_MAX;
     setup.network.peers_from = {*IpNetwork::parse("10.0.0.0/8")};
+    setup.rules.selection.filter.exclude = {"\xff*"};
     const std::string line = encode_request(setup);
     EXPECT_EQ(line.find('\n'), line.size() - 1);
     const auto decoded = std::get<push::Setup>(decode_request(line).value());
     EXPECT_EQ(decoded.directory, setup.directory);
+    EXPECT_EQ(decoded.rules.selection.filter.exclude, setup.rules.selection.filter.exclude);
     EXPECT_EQ(decoded.key, setup.key);
     EXPECT_EQ(decoded.source.root.inode, UINT64_MAX);
     EXPECT_EQ(decoded.network.peers_from, setup.network.peers_from);
@@ -25,6 +27,8 @@ TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
     EXPECT_FALSE(decode_reply(R"(@shoal {"type":"new"})"));
     EXPECT_TRUE(std::holds_alternative<Hello>(decode_reply(R"(0: @shoal {"type":"hello","new":1})").value()));
     for (const char* line : {R"(@shoal {"type":)", R"(@shoal {"type":"failed"})",
+                             R"(@shoal {"type":"failed","code":0,"message":""})",
+                             R"(@shoal {"type":"done","outcome":5,"path":"","downloaded":0,"difference":""})",
                              R"(@shoal {"type":"ready","addresses":["x"],"ssh_client":[]})"})
         EXPECT_THROW(decode_reply(line), Error) << line;
 }

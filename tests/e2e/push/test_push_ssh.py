@@ -55,6 +55,15 @@ class OverSsh(PushCase):
         self.assert_no_processes()
         self.assert_resumes(host)
 
+    def test_the_ssh_agent_is_not_forwarded(self):
+        host, = self.start(1)
+        with open(self.origin.home / ".ssh" / "config", "a") as config:
+            config.write("ForwardAgent yes\n")
+        (host.home / ".ssh" / "rc").write_text('echo "agent: ${SSH_AUTH_SOCK:+forwarded}" >>logins\n')
+        for command in (["ssh", "node1", "true"], self.command("node1", DISK, [])):
+            self.origin.run(["ssh-agent", *command]).check_returncode()
+        self.assertEqual((host.home / "logins").read_text(), "agent: forwarded\nagent: \n")
+
     def test_names_never_reach_a_shell(self):
         host, = self.start(1)
         name = "a b'\"; $(touch marker) `touch marker` *!"
