@@ -28,6 +28,9 @@ class Transcripts(unittest.TestCase):
     def test_daemon(self):
         self.check("docs/daemon.md")
 
+    def test_push(self):
+        self.check("docs/push.md")
+
     def test_tasks(self):
         self.check("docs/tasks.md")
 
