@@ -113,12 +113,19 @@ void Replacement::limit_modes_of_merged_directories() {
 }
 
 bool Replacement::apply(const fs::path& path, const struct stat& status, const ListedEntry& wanted) {
-    if (!has_attributes_ || has_attributes(status, wanted)) return false;
+    if (!has_attributes_ || has_attributes(status, wanted)) return true;
     const int reason = set_attributes(path, status, wanted);
     if (reason != 0 && !std::exchange(warned_about_attributes_, true))
         listener_.warn(fmt::format("cannot set all permissions and times of {}: {}", destination_.string(),
                                    std::generic_category().message(reason)));
     return reason == 0;
+}
+
+void Replacement::restrict_access(mode_t type, const std::function<bool(const std::string&)>& chosen) {
+    for_each_entry(destination_, type, [&](const auto& path, const auto& status, ListedEntry entry) {
+        entry.mode = (entry.mode | S_IRWXU | S_ISVTX) & status.st_mode;
+        if (chosen(path)) apply(path_below(destination_, path), status, entry);
+    });
 }
 
 TreeChanges Replacement::predict(bool unchanged) {
@@ -133,10 +140,14 @@ TreeChanges Replacement::predict(bool unchanged) {
 }
 
 void Replacement::accept_existing() {
-    if (predict(true).attributes > 0) {
+    if (const std::uint64_t differing = predict(true).attributes; differing > 0) {
         const bool noted = is_noted_verified(manifest_, destination_);
+        // A file must be private before the directory that protected it is opened.
+        restrict_access(0, [](const std::string&) { return true; });
+        changes_.attributes = differing;
         for_each_entry(destination_, 0, [this](const auto& path, const auto& status, const auto& entry) {
-            if (apply(path_below(destination_, path), status, entry)) ++changes_.attributes;
+            if (!apply(path_below(destination_, path), status, entry) && changes_.attributes > 0)
+                --changes_.attributes;
         });
         if (noted) note_verified(manifest_, destination_);
     }
@@ -190,10 +201,7 @@ void Replacement::deliver(const StagingFolder& staging) {
     if (!keep_old_) incoming.add_all(survey_.disposable);
     const ExchangePaths paths = work.begin_delivery(incoming, keep_old_);
     // A private directory must be so before its files arrive.
-    for_each_entry(destination_, S_IFDIR, [this](const auto& path, const auto& status, ListedEntry entry) {
-        entry.mode = (entry.mode | S_IRWXU | S_ISVTX) & status.st_mode;
-        if (survey_.merged.contains(path)) apply(path_below(destination_, path), status, entry);
-    });
+    restrict_access(S_IFDIR, [this](const std::string& path) { return survey_.merged.contains(path); });
     exchange_trees(staged, destination_, paths, listing_, survey_);
     if (const int reason = staging.serve_from(manifest_.name, destination_.filename()))
         listener_.warn("cannot serve the content to other hosts: " + std::generic_category().message(reason));

@@ -62,7 +62,9 @@ class Replacement {
     [[nodiscard]] FileSet versions_at(const std::filesystem::path& root) const;
     void survey();
     void limit_modes_of_merged_directories();
-    /// Returns whether the entry was changed.
+    /// Removes the permissions of the group and of others that the new version lacks, and adds none.
+    void restrict_access(mode_t type, const std::function<bool(const std::string&)>& chosen);
+    /// Sets the mode and time. Returns false, after a warning, if this user or file system cannot.
     bool apply(const std::filesystem::path& path, const struct stat& status, const ListedEntry& wanted);
     void finish_earlier_deliveries(const WorkDirectory& work) const;
 

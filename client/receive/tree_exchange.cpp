@@ -1,5 +1,6 @@
 #include "client/receive/tree_exchange.hpp"
 
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -65,6 +66,8 @@ class Renames {
 void create_directory_like(const fs::path& original, const fs::path& path) {
     const auto status = link_status(original);
     if (!status || ::mkdir(path.c_str(), S_IRWXU) != 0) throw file_error(original.string(), errno);
+    // With an ACL, the group's bits are only a mask.
+    if (::lgetxattr(original.c_str(), "system.posix_acl_access", nullptr, 0) > 0) return;
     if (::chown(path.c_str(), status->st_uid, status->st_gid) == 0)
         change_mode(path, status->st_mode | S_IRWXU);
 }

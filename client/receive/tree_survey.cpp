@@ -1,5 +1,8 @@
 #include "client/receive/tree_survey.hpp"
 
+#include <unistd.h>
+
+#include <cerrno>
 #include <utility>
 
 #include "client/receive/directories.hpp"
@@ -72,6 +75,11 @@ class Surveyor {
         if (replaced && !pushed) survey_.all_pushed = false;
         if (type == S_IFREG) survey_.reusable.push_back(path);
         if (type == S_IFDIR) {
+            const bool may_hold_kept = !rules_.selection.is_everything() || rules_.extra == ExtraFiles::kKeep;
+            if (may_hold_kept && ::access(on_disk.c_str(), R_OK | X_OK) != 0 && errno != ENOENT) {
+                if (can_stay) return keep(path);
+                throw file_error(on_disk.string(), errno);
+            }
             if (const auto names = names_in(on_disk); !names.empty()) {
                 survey_.disposable.add(path, *status);
                 return visit_entries(path, names, can_stay, in_conflict || (listed && !replaced));

@@ -137,6 +137,9 @@ std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::fu
             const std::uint64_t remaining =
                 delete_disposable(tree, "", keeps_all ? nothing : disposable, step);
             if (remaining == 0) continue;
+            // Its directories may have the source's modes instead of those that protected the host's files.
+            if (tree == paths.transit && fs::is_directory(fs::symlink_status(tree)))
+                change_mode(tree, S_IRWXU);
             const WritableDirectory writable(tree);
             moved.push_back(
                 {move_to_numbered_name(tree, fs::path(destination_) += delivery.extension()), remaining});

@@ -88,6 +88,15 @@ class ExtraFiles(ExistingCase):
         self.assertEqual(push.wait(), 0, push.output())
         self.assertEqual([path.read_text() for path in self.out("a").rglob("late")], ["late"])
 
+    def test_an_unreadable_directory_may_hold_excluded_files(self):
+        self.launcher(a=f'exec {tool("setpriv")} --bounding-set=-dac_override,-dac_read_search sh -c "$2"')
+        checkpoint = self.own("closed/step.ckpt")
+        checkpoint.parent.chmod(0o300)
+        self.push("a", "--exclude", "*.ckpt", "--delete")
+        self.assertTrue(checkpoint.exists())
+        (self.model / "sub").chmod(0o300)
+        self.assert_refused("sub: Permission denied", "--exclude", "*.ckpt")
+
     def test_a_mount_point_must_be_excluded(self):
         disk = random_file(self.folder / "disk" / "data", 100).parent
         (self.model / "disk").mkdir(parents=True)
