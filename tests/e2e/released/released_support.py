@@ -20,6 +20,7 @@ from tracker_program import bdecode, peer_id
 RELEASED = pathlib.Path(__file__).resolve().parent
 # Stored state holds absolute paths. A temporary directory is mounted over this one, which every Debian has.
 ROOT = pathlib.Path("/var/local")
+BOOT_ID = "/proc/sys/kernel/random/boot_id"
 # Peers, heads and roots expire. The clock shows this time when a fixture with those is made.
 MADE_AT = 1_700_000_000
 MAKING_SECONDS = 300
@@ -32,6 +33,9 @@ PIECE = 16384
 CHANNEL = "camera/latest"
 # Of the unfinished downloads in the fixtures.
 PIECES, PIECES_DONE = 8, 5
+# `publish` keeps hashes only for content that is larger than its piece size.
+HASHED_SIZE = 6 << 20
+FLEET = {"SHOAL_FLEET": str(ROOT / "fleet/fleet.toml")}
 
 
 def content(name, size=PIECES * PIECE):
@@ -152,6 +156,12 @@ class Sandbox(contextlib.ExitStack):
         self.started = []
         return self
 
+    def replace_boot_id(self):
+        """Programs store and send the boot's identifier, and the tests must meet another one, as on any other machine."""
+        (self.scratch / "boot").write_text("00000000-0000-4000-8000-000000000000\n")
+        run([tool("mount"), "--bind", self.scratch / "boot", BOOT_ID], check=True)
+        self.callback(run, [tool("umount"), BOOT_ID], check=True)
+
     def path(self, name):
         return pathlib.Path(self.programs[name]) / name if name in self.programs else program(name)
 
@@ -198,6 +208,20 @@ class Sandbox(contextlib.ExitStack):
                                "--listen", "127.0.0.1:0", *LOCAL, *words)
         publisher.wait_for(f"published.*release {number}|\"published\"")
         return publisher
+
+    def publish_in_fleet(self, source):
+        """Publishes with the operator's key, and returns the manifest of the latest release."""
+        self.run("shoal", "publish", CHANNEL, source, "--seed-for", "0", "--listen", "127.0.0.1:0", *LOCAL)
+        manifest = self.scratch / "latest.torrent"
+        manifest.unlink(missing_ok=True)
+        self.run("shoal", "channel", "latest", CHANNEL, "-o", manifest)
+        return manifest.read_bytes()
+
+    def new_fleet(self):
+        """Creates a fleet, starts its tracker, and makes all later programs its members."""
+        self.run("shoal", "init", "--tracker", ANNOUNCE, "-o", "fleet")
+        self.environment.update(FLEET)
+        return self.tracker("--db", "tracker.db")
 
     def wait_for_release(self, number):
         def healthy():

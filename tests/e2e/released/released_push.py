@@ -1,0 +1,83 @@
+"""Runs `shoal push` in a Sandbox. The source is origin/model, and the host HOST receives it in hosts/HOST/out."""
+
+import json
+import os
+import signal
+
+from released_support import PIECE, RELEASED, ROOT, content, events, write
+
+MODEL = {"weights": content("weights", 20 * PIECE), "sub/config": b"first"}
+NEXT_MODEL = {**MODEL, "sub/config": b"second"}
+PUSH_PIECE = 8 * PIECE
+LARGE_MODEL = {"weights": content("weights", 24 * PUSH_PIECE)}
+PUSH = ("push", "origin/model", "--to", "out", "--launcher", RELEASED / "push_launcher.py", "--json")
+
+
+def write_source(files):
+    """Makes the files readable for everyone, whatever the umask is."""
+    source = write("origin/model", files)
+    for path in (source, *source.rglob("*")):
+        path.chmod(0o755 if path.is_dir() else 0o644)
+    return source
+
+
+def add_host(box, name, **settings):
+    """Returns the host's directory `out`. push_launcher.py describes the settings; by default the host has the origin's programs."""
+    write(f"hosts/{name}.json", json.dumps({"programs": os.path.dirname(box.path("shoal")), **settings}).encode())
+    (ROOT / "hosts" / name).mkdir(exist_ok=True)
+    return ROOT / "hosts" / name / "out"
+
+
+def start_push(box, hosts, *words):
+    for log in ROOT.glob("hosts/*.log"):
+        log.unlink()
+    return box.start("shoal", *PUSH, "--hosts", hosts, *words)
+
+
+def push(box, hosts, *words, code=0):
+    """Returns the finished process."""
+    process = start_push(box, hosts, *words)
+    assert process.wait() == code, f"push ended with {process.wait()}: {process.output()}"
+    return process
+
+
+def interrupt_push(box, hosts, *words):
+    """Pushes LARGE_MODEL slowly, and interrupts the push when a host has at least two pieces. Returns the finished process."""
+    write_source(LARGE_MODEL)
+    process = start_push(box, hosts, "--limit-up", "100kB/s", *words)
+    box.wait(lambda: any(one["bytes_done"] >= 2 * PUSH_PIECE for event in events(process, "progress") for one in event["slowest"]), "two pieces")
+    assert process.stop(signal.SIGINT) == 130, process.output()
+    return process
+
+
+def by_host(process, field, kind="host_done"):
+    return {event["host"]: event[field] for event in events(process, kind)}
+
+
+def launches(host):
+    """Returns the (sender, line) pairs of each launch of the last push."""
+    return [[tuple(row.split(" | ", 1)) for row in log.read_text().splitlines()] for log in sorted(ROOT.glob(f"hosts/{host}.*.log"))]
+
+
+def staging_directories(directory):
+    return sorted(directory.glob(".shoal-" + "[0-9a-f]" * 16))
+
+
+# What the host has in `out`, the options and the exit code of each recorded push of MODEL.
+SCENARIOS = {
+    "created": ({}, (), 0),
+    "unchanged": ({"model": MODEL}, (), 0),
+    "replaced": ({"model": NEXT_MODEL}, (), 0),
+    "options": ({"model": NEXT_MODEL}, ("--install", "--keep-old", "--sync", "--profile", "wan", "--encryption", "required", "--port", "7000",
+                                        "--peers-from", "127.0.0.0/8", "--limit-up", "50MB/s", "--limit-down", "60MB/s"), 0),
+    "failed": (b"not a directory", (), 5),
+    "dry-created": ({}, ("--dry-run",), 0),
+    "dry-unchanged": ({"model": MODEL}, ("--dry-run",), 0),
+    "dry-replaced": ({"model": NEXT_MODEL}, ("--dry-run",), 0),
+    "dry-extra": ({"model": {**MODEL, "notes": b"own"}}, ("--dry-run",), 0),
+    "dry-replaced-extra": ({"model": {**NEXT_MODEL, "notes": b"own", "sub/log": b"own"}}, ("--dry-run",), 0),
+    "dry-file": ({"model": b"own"}, ("--dry-run",), 0),
+    "dry-directory": ({"model": {"weights/notes": b"own", "sub/config": MODEL["sub/config"]}}, ("--dry-run",), 0),
+    "dry-replaced-directory": ({"model": {"weights/notes": b"own", "sub/config": NEXT_MODEL["sub/config"]}}, ("--dry-run",), 0),
+    "dry-failed": (b"not a directory", ("--dry-run",), 5),
+}
