@@ -15,17 +15,17 @@ import time
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from client_support import bencode
-from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT, TOKEN,
-                              TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
+from released_push import add_host, interrupt_push
+from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
+                              TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
 from shoal_testing.processes import run
 from shoal_testing.redis import Redis
 from tracker_program import bdecode
 
-# Supplies the programs that take part without writing the fixture.
-COMPANION = "5ac729d"
+# Supplies the programs that take part without writing the fixture. From SELF_CONTAINED on, a commit supplies its own.
+COMPANION, SELF_CONTAINED = "5ac729d", "df1f779"
 # Trackers that refuse the heads of that one, and a shoal that can publish to them.
 PUBLISHERS = {"7bb79b1": "7bb79b1", "4e48dfd": "7bb79b1", "dd93d13": "dd93d13", "6f0919f": "dd93d13"}
-BOOT_ID = "/proc/sys/kernel/random/boot_id"
 
 
 def contains(commit, earlier):
@@ -182,31 +182,55 @@ def chunk_index(box, _):
     return ["noise.torrent"]
 
 
+def fleet_files(box, _):
+    tracker = box.new_fleet()
+    box.run("shoal", "init", "-o", "fleet", "--add-secret")
+    box.run("shoal", "init", "-o", "fleet", "--admit", "nas=127.0.0.1")
+    box.publish_in_fleet(write("origin/today", content("release 1", 2 * PIECE)))
+    assert tracker.stop() == 0, tracker.output()
+    return ["fleet", "tracker.db*"]
+
+
+def source_hashes(box, _):
+    source = write("origin/clips", {"clip": content("clip", HASHED_SIZE)})
+    box.new_fleet()
+    time.sleep(2.1)  # the hashes of a file that has just changed are not kept
+    write("published.torrent", box.publish_in_fleet(source))
+    [record] = ROOT.glob("fleet/operator/*.hashes")
+    record.rename(ROOT / record.name)
+    return [record.name, "published.torrent"]
+
+
+def interrupted_push(box, _):
+    add_host(box, "a")
+    interrupt_push(box, "a")
+    return ["hosts/a/out"]
+
+
 # The function that fills ROOT and names what to keep, the program that writes it, and the time on the clock.
 KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redis_keys, "shoal-tracker", MADE_AT),
          "daemon": (daemon_state, "shoal", None), "get": (interrupted_get, "shoal", None), "channel": (channel_files, "shoal", MADE_AT),
-         "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None)}
+         "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None), "fleet": (fleet_files, "shoal", MADE_AT),
+         "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None)}
 
 
 def make(builds, name):
     kind, commit = name.split("-")
     fill, writer, now = KINDS[kind]
-    programs = {**{one: builds / COMPANION for one in ("shoal", "shoal-tracker", "torrentgen")}, writer: builds / commit}
+    companion = commit if contains(commit, SELF_CONTAINED) else COMPANION
+    programs = {**{one: builds / companion for one in ("shoal", "shoal-tracker", "torrentgen")}, writer: builds / commit}
     if kind == "tracker":
-        programs["shoal"] = builds / PUBLISHERS.get(commit, COMPANION)
+        programs["shoal"] = builds / PUBLISHERS.get(commit, companion)
     elif kind == "channel" and commit in PUBLISHERS:
         programs["shoal-tracker"] = builds / commit
     began = time.monotonic()
     with Sandbox(programs, now) as box:
-        # The daemon stores the boot's identifier, and the tests must meet another one, as on any other machine.
-        (box.scratch / "boot").write_text("00000000-0000-4000-8000-000000000000\n")
-        run(["mount", "--bind", box.scratch / "boot", BOOT_ID], check=True)
-        box.callback(run, ["umount", BOOT_ID], check=True)
+        box.replace_boot_id()
         kept = sorted(path for pattern in fill(box, commit) for path in ROOT.glob(pattern))
         assert time.monotonic() - began < MAKING_SECONDS, "the tests' clock would be behind the fixture"
         # The PAX format keeps modification times to the nanosecond.
         run(["tar", "--create", "--format=pax", "--pax-option=delete=atime,delete=ctime", "--sparse", "--numeric-owner", "--sort=name",
-             "--file", box.scratch / "tar", *(path.name for path in kept)], cwd=ROOT, check=True)
+             "--file", box.scratch / "tar", *(path.relative_to(ROOT) for path in kept)], cwd=ROOT, check=True)
         (RELEASED / f"{name}.tar.gz").write_bytes(gzip.compress((box.scratch / "tar").read_bytes(), mtime=0))
 
 

@@ -7,10 +7,14 @@ import re
 import shutil
 import sqlite3
 import struct
+import tomllib
 import unittest
 
-from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT, TOKEN,
-                              TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, read, rpc, scrape, torrents, write)
+from fleet_support import bearer, derived
+from released_push import LARGE_MODEL, MODEL, PUSH_PIECE, add_host, by_host, interrupt_push, push, staging_directories, write_source
+from released_support import (ADMIN, ANNOUNCE, CHANNEL, FLEET, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED,
+                              ROOT, TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, http, read, rpc, scrape, torrents,
+                              write)
 from shoal_testing.processes import run
 from shoal_testing.redis import Redis
 from shoal_testing.tools import program, tool
@@ -19,13 +23,13 @@ from tracker_program import bdecode, peers
 STOPPED, DOWNLOADING, SEEDING = 0, 4, 6
 REFUSED = 9
 INTERVAL = ("--interval", "30m")  # the stored peers have not expired yet
-FIRST_RELEASE, SECOND_RELEASE = "20926f6", "5ac729d"
+FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE = "20926f6", "5ac729d", "df1f779"
 WANTED = {name: data for name, data in TREE.items() if name != "b/unwanted"}
 
 
 @contextlib.contextmanager
 def unpacked(fixture):
-    expires = fixture.split("-")[0] in ("tracker", "redis", "channel")
+    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet")
     with Sandbox(now=MADE_AT + MAKING_SECONDS if expires else None) as box:
         run([tool("tar"), "--extract", "--file", RELEASED / f"{fixture}.tar.gz"], cwd=ROOT, check=True)
         yield box
@@ -40,6 +44,11 @@ def replace_in(path, old, new):
     data = read(path)
     assert data.count(old) == 1, (path, old, data)
     write(path, data.replace(old, new))
+
+
+def cbor_stamp(path):
+    stat = path.stat()
+    return b"".join(struct.pack(">BQ", 0x1b, number) for number in (stat.st_size, stat.st_ino, stat.st_mtime_ns, stat.st_ctime_ns))
 
 
 def hidden():
@@ -59,9 +68,9 @@ def get(box, name, *words):
 
 
 class FixtureCase(unittest.TestCase):
-    def for_each(self, kind, check):
+    def for_each(self, kind, check, since=SECOND_RELEASE):
         fixtures = sorted(path.name.removesuffix(".tar.gz") for path in RELEASED.glob(f"{kind}-*.tar.gz"))
-        self.assertIn(f"{kind}-{SECOND_RELEASE}", fixtures)
+        self.assertIn(f"{kind}-{since}", fixtures)
         for fixture in fixtures:
             with self.subTest(fixture), unpacked(fixture) as box:
                 check(box)
@@ -255,8 +264,7 @@ class InterruptedGet(FixtureCase):
         """Completes the staged file and updates its stamp in the resume record, which only a program that reads the record can tell from
         a complete download. The stamp has the inode, so no unpacked record is valid as it is."""
         staging = ROOT / "downloads" / hidden()[0]
-        stat = write(staging / "content/model", content("model")).stat()
-        stamp = b"".join(struct.pack(">BQ", 0x1b, number) for number in (stat.st_size, stat.st_ino, stat.st_mtime_ns, stat.st_ctime_ns))
+        stamp = cbor_stamp(write(staging / "content/model", content("model")))
         title, _, rest = read(staging / "resume").partition(b"\n")
         cbor, count = re.subn(rb"(?s)(?<=fstamps\x81\x84).*?(?=kswarm_state)", lambda _: stamp, rest[32:])
         self.assertEqual(count, 1)
@@ -337,6 +345,118 @@ class Channel(FixtureCase):
                 box.daemon().wait_for(message)
                 self.assertEqual(box.json("shoal", "follow"), [])
                 self.assertEqual(read("to/current/today"), content("release 2", 2 * PIECE))
+
+
+class FleetFile(FixtureCase):
+    def test_every_credential_keeps_its_role(self):
+        def status(method, token):
+            with http(TRACKER_PORT, f"/api/v1/channels/{CHANNEL}", None, bearer(token), method) as response:
+                return response.status
+
+        def may_announce(key):
+            fields = f"info_hash={'h' * 20}&peer_id={'p' * 20}&port=7001&uploaded=0&downloaded=0&left=1"
+            return "peers" in bdecode(fetch(TRACKER_PORT, f"/announce/{key}?{fields}"))
+
+        def check(box):
+            box.environment.update(FLEET)
+            box.tracker("--db", "tracker.db")
+            admin, reader, url = (read(f"fleet/operator/{name}").decode().strip() for name in ("admin.token", "read.token", "nas.url"))
+            host, keys = (derived(ROOT / "fleet/fleet.toml", purpose) for purpose in ("api", "announce"))
+            self.assertEqual([may_announce(key) for key in ("0" * 32, keys[:32], keys[32:], url.rpartition("/")[2])], [False, True, True, True])
+            self.assertEqual([status("GET", token) for token in ("0" * 32, host, reader, admin)], [401, 200, 200, 200])
+            self.assertEqual([status("DELETE", token) for token in (host, reader, admin)], [401, 401, 200])
+        self.for_each("fleet", check, THIRD_RELEASE)
+
+    def test_the_operator_publishes_and_a_host_follows(self):
+        def check(box):
+            box.environment.update(FLEET)
+            box.tracker("--db", "tracker.db")
+            source = write("origin/today", content("release 2", 2 * PIECE))
+            # A new channel needs the root key, and the existing one the publisher's key.
+            for channel, number in (("other/latest", 1), (CHANNEL, 2)):
+                box.start("shoal", "publish", channel, source, "--seed-for", "1h", "--listen", "127.0.0.1:0").wait_for(f"published.*release {number}")
+            box.environment["SHOAL_FLEET"] = shutil.copy(ROOT / "fleet/fleet.toml", box.scratch)
+            box.daemon()
+            box.run("shoal", "follow", CHANNEL, "--to", ROOT / "to")
+            box.wait_for_release(2)
+            self.assertEqual(read("to/current/today"), read(source))
+        self.for_each("fleet", check, THIRD_RELEASE)
+
+    def test_rewriting_keeps_the_other_settings(self):
+        def check(box):
+            before = tomllib.loads(read("fleet/fleet.toml").decode())
+            box.run("shoal", "init", "-o", "fleet", "--retire-secrets")
+            self.assertEqual(tomllib.loads(read("fleet/fleet.toml").decode()), {**before, "secrets": before["secrets"][1:]})
+        self.for_each("fleet", check, THIRD_RELEASE)
+
+    def test_newer_file_is_refused(self):
+        with unpacked(f"fleet-{THIRD_RELEASE}") as box:
+            replace_in("fleet/fleet.toml", b"format = 1\n", b"format = 2\n")
+            before = read("fleet")
+            for words in (("shoal", "init", "-o", "fleet", "--add-secret"), ("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:")):
+                self.assertIn("upgrade shoal", box.run(*words, code=2, environment=FLEET).stderr)
+            self.assertEqual(read("fleet"), before)
+
+
+class SourceHashes(FixtureCase):
+    def publishes_recorded_hashes(self, box, title=None, restamp=True):
+        """Publishes a file with other bytes than the recorded one, so that the old hashes can only come from the record.
+
+        @param restamp  gives the record the inode and times of this file, which no unpacked record has
+        """
+        box.new_fleet()
+        clip = write("origin/clips/clip", content("other", HASHED_SIZE))
+        recorded_title, _, rest = read("camera-latest.channel.hashes").partition(b"\n")
+        cbor = rest[64:]
+        if restamp:
+            integer = rb"(?:[\x00-\x17]|\x18.|\x19.{2}|\x1a.{4}|\x1b.{8})"
+            cbor, count = re.subn(rb"(?s)(?<=\x86dclip)%s{4}" % integer, lambda _: cbor_stamp(clip), cbor)
+            self.assertEqual(count, 1)
+        write("fleet/operator/camera-latest.channel.hashes", (title or recorded_title) + b"\n" + hashlib.sha256(cbor).hexdigest().encode() + cbor)
+        return bdecode(box.publish_in_fleet(clip.parent))["info"] == bdecode(read("published.torrent"))["info"]
+
+    def test_unchanged_file_is_not_hashed_again(self):
+        self.for_each("hashes", lambda box: self.assertTrue(self.publishes_recorded_hashes(box)), THIRD_RELEASE)
+
+    def test_changed_file_is_hashed_again(self):
+        self.for_each("hashes", lambda box: self.assertFalse(self.publishes_recorded_hashes(box, restamp=False)), THIRD_RELEASE)
+
+    def test_newer_record_is_ignored(self):
+        with unpacked(f"hashes-{THIRD_RELEASE}") as box:
+            self.assertFalse(self.publishes_recorded_hashes(box, title=b"shoal hashes 2"))
+
+
+class InterruptedPush(FixtureCase):
+    def test_the_same_content_is_resumed(self):
+        def check(box):
+            out = add_host(box, "a")
+            [directory] = staging_directories(out)
+            staged, whole = read(directory / "content/model/weights"), LARGE_MODEL["weights"]
+            missing = sum(PUSH_PIECE for at in range(0, len(whole), PUSH_PIECE) if staged[at:at + PUSH_PIECE] != whole[at:at + PUSH_PIECE])
+            self.assertTrue(0 < missing < len(whole), missing)
+            write_source(LARGE_MODEL)
+            self.assertLessEqual(by_host(push(box, "a"), "downloaded")["a"], missing)
+            self.assertEqual((read(out / "model"), staging_directories(out)), (LARGE_MODEL, []))
+        self.for_each("push", check, THIRD_RELEASE)
+
+    def test_resumed_staging_becomes_private(self):
+        def check(box):
+            out = add_host(box, "a")
+            interrupt_push(box, "a")
+            self.assertEqual([directory.stat().st_mode & 0o077 for directory in staging_directories(out)], [0])
+        self.for_each("push", check, THIRD_RELEASE)
+
+    def test_only_another_version_of_the_same_name_removes_it(self):
+        def check(box):
+            out = add_host(box, "a")
+            [directory] = staging_directories(out)
+            before = read(directory)
+            write_source(MODEL)
+            push(box, "a", "--name", "other")
+            self.assertEqual(read(directory), before)
+            push(box, "a")
+            self.assertEqual((read(out / "model"), staging_directories(out)), (MODEL, []))
+        self.for_each("push", check, THIRD_RELEASE)
 
 
 class Manifests(FixtureCase):
