@@ -6,6 +6,7 @@ import re
 import signal
 import time
 
+from released_push import LARGE_MODEL, MODEL, NEXT_MODEL, add_host, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, NOISE, RELEASED, ROOT, RPC_PORT, TOKEN, TRACKER_PORT, TREE, announce, api,
                               events, http, read, rpc_answer, scrape, torrents, write)
 from shoal_testing.processes import PATIENCE
@@ -198,6 +199,7 @@ class Observer:
     def daemon_changes(self):
         self.call("session-set", {"speed-limit-down-enabled": False})
         self.box.wait(lambda: (ROOT / "downloads/noise").exists() and torrents("status")["noise"]["status"] == 6, "the download")
+        self.document("shoal", "wait", "noise")
         for name, value in self.call("session-get").items():
             if rpc_answer("session-set", {name: value})["result"] == "success":
                 self.note("RPC session-set", {f"takes {name}"})
@@ -239,6 +241,7 @@ class Observer:
             channel(action)
         channel("export", "-o", "bundle")
         self.document("shoal", "follow")
+        self.document("shoal", "wait", CHANNEL, title="shoal wait for a channel")
         self.call("channel-get")
         self.call("channel-import", {"file": base64.b64encode(read("bundle")).decode()})
         self.call("channel-say", {"name": CHANNEL, "items": []})
@@ -252,6 +255,37 @@ class Observer:
         self.document("shoal", "rollback", CHANNEL, "--key", "camera.key")
         self.call("channel-unfollow", {"name": CHANNEL})
         self.route(TRACKER_PORT, "DELETE", f"/api/v1/channels/{CHANNEL}", None, ADMIN)
+
+    def fleet_file(self):
+        for words in (("--tracker", ANNOUNCE), ("--add-secret",), ("--retire-secrets",), ("--admit", "nas=127.0.0.2"), ("--revoke", "nas")):
+            self.document("shoal", "init", "-o", "fleet", *words, title=f"shoal init {words[0]}")
+
+    def push(self, title, hosts, *words):
+        process = start_push(self.box, hosts, *words)
+        source = f"shoal push {title}"
+        self.note(source, {f"exit code {process.wait()}", *(f"outcome {event['outcome']}" for event in events(process, "host_done"))})
+        return source, process
+
+    def pushes(self):
+        box = self.box
+        if "--hosts" not in box.run("shoal", "push", "--help", code=None).stdout:
+            return  # a release without push
+        add_host(box, "a")
+        write(add_host(box, "broken"), b"not a directory")
+        write_source(MODEL)
+        self.lines(*self.push("of new content", "a"), "host_ready", "host_done", "done")
+        self.push("of the same content", "a")
+        write_source(NEXT_MODEL)
+        self.lines(*self.push("--dry-run", "a", "--dry-run"), "host_done", "done")
+        self.push("--dry-run --install", "a", "--dry-run", "--install", "--remote-program", ROOT / "missing")
+        self.lines(*self.push("with a failing host", "a,broken"), "host_failed", "error")
+        add_host(box, "origin").symlink_to(ROOT / "origin")
+        self.push("to the source", "origin")
+        write_source(LARGE_MODEL)
+        slow = start_push(box, "a", "--limit-up", "10kB/s")
+        progress = box.wait(lambda: [event for event in events(slow, "progress") if event["downloaded"]], "the progress of a host")[0]
+        self.note("shoal push --json", shape(progress, "progress") | shape(progress["slowest"][0], "progress.slowest.[]"))
+        self.note("shoal push", {f"exit code {slow.stop(signal.SIGINT)} after SIGINT"})
 
 
 def outputs(box, expected=frozenset()):
@@ -267,4 +301,7 @@ def outputs(box, expected=frozenset()):
     observer.channels()
     observer.call("session-close")
     observer.note("RPC session-close", {f"exit code {daemon.wait()}"})
+    observer.fleet_file()
+    observer.pushes()
+    observer.document("shoal", "portable")
     return observer.facts
