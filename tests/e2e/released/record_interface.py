@@ -27,7 +27,9 @@ def settings(box):
             found.add(f"{command} | {setting}")
         else:
             print(f"no value found for {line}", file=sys.stderr)
-    return found
+    # The table of an alias such as `ls` is ignored as a whole, so it seems to accept every key.
+    ignored = {command for command in {fact.split(" | ")[0] for fact in found} if takes_setting(box, command, "no-such-key = true")}
+    return {fact for fact in found if fact.split(" | ")[0] not in ignored}
 
 
 def record(builds, commit):
