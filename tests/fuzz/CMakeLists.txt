@@ -1,8 +1,8 @@
-set(groups answer channel daemon file manifest peer torrent tracker)
+set(groups answer channel daemon file fleet manifest peer push torrent tracker)
 list(TRANSFORM groups APPEND _readers.cpp OUTPUT_VARIABLE readers)
 list(PREPEND readers reader.cpp require.cpp bencode_change.cpp)
 set(libraries shoal_session shoal_swarm shoal_swarm_engine shoal_client_channels shoal_channel shoal_daemon shoal_remote shoal_content shoal_session_plugins
-  shoal_policy shoal_magnet shoal_each shoal_manifest shoal_chunks shoal_hashing shoal_tracker_shared shoal_tracker_web
+  shoal_push shoal_receive shoal_fleet shoal_policy shoal_magnet shoal_each shoal_manifest shoal_chunks shoal_hashing shoal_tracker_shared shoal_tracker_web
   shoal_tracker_access shoal_tracker_protocol shoal_http shoal_cli CLI11::CLI11 LibtorrentRasterbar::torrent-rasterbar Boost::headers)
 
 shoal_unit_test(fuzz_tests LIBRARIES ${libraries} SOURCES ${readers} readers_test.cpp)

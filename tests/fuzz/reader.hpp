@@ -37,8 +37,10 @@ std::vector<Reader> answer_readers();
 std::vector<Reader> channel_readers();
 std::vector<Reader> daemon_readers();
 std::vector<Reader> file_readers();
+std::vector<Reader> fleet_readers();
 std::vector<Reader> manifest_readers();
 std::vector<Reader> peer_readers();
+std::vector<Reader> push_readers();
 std::vector<Reader> torrent_readers();
 std::vector<Reader> tracker_readers();
 /// Those above.
