@@ -42,8 +42,9 @@ void require_known_enums(const push::Reply& reply) {
                                        Outcome::kSource, Outcome::kNotInstalled});
     // The code of a failure becomes the origin's exit code, so it must not be kDone.
     if (const auto* const failed = std::get_if<push::Failed>(&reply))
-        require(failed->code >= ExitCode::kFailed && failed->code <= ExitCode::kInterrupted,
-                "a decoded exit code is out of range");
+        require_one_of(failed->code, {ExitCode::kFailed, ExitCode::kUsage, ExitCode::kBadTorrent,
+                                      ExitCode::kNoPeer, ExitCode::kFileSystem, ExitCode::kMismatch,
+                                      ExitCode::kRefused, ExitCode::kInterrupted});
 }
 
 template <auto kDecode, auto kEncode>
