@@ -138,6 +138,16 @@ class ReleasedAgent(PushCase):
         varying = dict.fromkeys(("key", "source", "origin_addresses"))
         self.assertEqual(as_released("origin", sent) | varying, recorded | varying)
 
+    def test_delete_skips_the_check(self):
+        self.recorded_host("a", "replaced")
+        push(self.box, "a", "--delete")
+        self.assertEqual((self.setups("a", "dry_run"), self.setups("a", "keep_old")), ([False], [False]))
+
+    def test_delete_with_a_selection_keeps_the_old_version(self):
+        self.recorded_host("a", "dry-replaced-extra", "replaced")
+        push(self.box, "a", "--delete", "--exclude", "notes")
+        self.assertEqual(self.setups("a", "keep_old"), [False, True])
+
     def test_a_dry_run_launches_once(self):
         expected = {"dry-created": "created", "dry-unchanged": "unchanged", "dry-extra": "replaced"}
         for name in expected:
