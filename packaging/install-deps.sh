@@ -16,9 +16,9 @@ build=(g++ cmake make ninja-build ccache
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
     git shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
-    minisign casync bindfs nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
+    minisign casync rsync bindfs python3-fusepy nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
 browser=(chromium)
-bench=(mktorrent udpcast wrk pssh rsync slurmctld slurmd slurm-client munge)
+bench=(mktorrent udpcast wrk pssh slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
