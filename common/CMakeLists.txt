@@ -11,6 +11,7 @@ add_library(shoal_common STATIC
   posix/empty_folders.cpp
   posix/file_io.cpp
   posix/file_lock.cpp
+  posix/lost_writes.cpp
   posix/move_file.cpp
   posix/open_files.cpp
   posix/portable_runtime.cpp
@@ -21,7 +22,6 @@ add_library(shoal_common STATIC
   posix/service_notifier.cpp
   posix/standard_error.cpp
   posix/stop_signal.cpp
-  posix/sync_file_systems.cpp
   posix/text_file.cpp
   posix/wake_event.cpp
   text/base64.cpp

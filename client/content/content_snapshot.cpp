@@ -18,6 +18,7 @@
 #include "client/content/source_check.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -65,11 +66,11 @@ void copy(const fs::path& from, const fs::path& to, const ContentSnapshot::Clone
     const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
     struct stat original {};
     if (source.get() < 0 || ::fstat(source.get(), &original) != 0) throw file_error(from.string(), errno);
-    const FileDescriptor target(
-        ::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));
+    FileDescriptor target(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));
     if (target.get() < 0) throw file_error(to.string(), errno);
     if (!clone(source.get(), target.get())) throw file_error(from.string(), errno);
     copy_access(original, target.get());
+    close_written(target, to);
 }
 
 void make_snapshot_link(const fs::path& path, const std::string& text) {

@@ -16,6 +16,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/empty_folders.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -49,8 +50,9 @@ class TreeBuilder {
     void empty_file(const fs::path& path) {
         directory(path.parent_path());
         const fs::path full = root_ / path;
-        const FileDescriptor file(::open(full.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
+        FileDescriptor file(::open(full.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
         if (file.get() < 0 && errno != EEXIST) throw file_error(full.string(), errno);
+        close_written(file, full);
     }
 
   private:

@@ -15,6 +15,7 @@
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 
 namespace shoal::client {
 
@@ -39,11 +40,12 @@ class Copier {
         if (::fstat(source.get(), &info) != 0) throw file_error(from.string(), errno);
         if (!S_ISREG(info.st_mode)) return;
         make_directories(to.parent_path());
-        const FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_TRUNC);
+        FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_TRUNC);
         if (target.get() < 0) throw file_error(to.string(), errno);
         if (!clone_file(source.get(), target.get()))
             copy_bytes(from, to, std::min(size, static_cast<std::uint64_t>(info.st_size)));
         if (::ftruncate(target.get(), static_cast<off_t>(size)) != 0) throw file_error(to.string(), errno);
+        close_written(target, to);
     }
 
   private:
@@ -95,9 +97,9 @@ bool clone_file(int from, int to) {
 
 bool reflink_file(const fs::path& from, const fs::path& to) {
     const FileDescriptor source = open_file(from, O_RDONLY);
-    const FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_EXCL);
+    FileDescriptor target = open_file(to, O_WRONLY | O_CREAT | O_EXCL);
     if (target.get() < 0) return false;
-    if (source.get() >= 0 && clone_file(source.get(), target.get())) return true;
+    if (source.get() >= 0 && clone_file(source.get(), target.get()) && target.close() == 0) return true;
     ::unlink(to.c_str());
     return false;
 }
@@ -112,7 +114,7 @@ void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, co
     make_directories(to.parent_path());
     const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
     if (source.get() < 0) throw file_error(from.string(), errno);
-    const FileDescriptor target(::open(to.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
+    FileDescriptor target(::open(to.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
     if (target.get() < 0) throw file_error(to.string(), errno);
     auto read_at = static_cast<off_t>(from_offset);
     auto write_at = static_cast<off_t>(to_offset);
@@ -126,10 +128,15 @@ void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, co
             by_system = false;
             continue;
         }
-        if (copied < 0) throw file_error(to.string(), errno);
-        if (copied == 0) return;  // it got shorter meanwhile
+        if (copied < 0) {
+            const int reason = errno;
+            if (target.close() != 0 || reports_errors_late(to)) discard_damaged(to);
+            throw file_error(to.string(), reason);
+        }
+        if (copied == 0) break;  // it got shorter meanwhile
         bytes -= static_cast<std::uint64_t>(copied);
     }
+    close_written(target, to);
 }
 
 }  // namespace shoal::client

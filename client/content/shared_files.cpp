@@ -18,6 +18,7 @@
 #include "client/content/source_check.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "manifest/tree.hpp"
 
 namespace shoal::client {
@@ -192,6 +193,7 @@ PreparedRelease prepare_release(const std::string& manifest_bytes, const Earlier
     FilePairs pairs(manifest_bytes, to, earlier);
     take_partial(partial, to);
     prune_staged(pairs, to);
+    drop_unconfirmed_cache(to);
     std::vector<bool> intact;
     for (std::size_t i = 0; i < pairs.older.size(); ++i)
         intact.push_back(earlier.verified->is_unchanged(i, pairs.older[i].on_disk));

@@ -23,6 +23,7 @@
 #include "client/content/private_directory.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 #include "manifest/manifest.hpp"
 
@@ -238,7 +239,10 @@ void StagingFolder::note_delivery(const std::string& name, const std::vector<std
         note += fmt::format("\n{} {}", inode_of(content(name) / file), file);
     if (durable == Durable::kNow) return write_file_atomically(folder_ / kDelivery, note, Overwrite::kYes);
     const fs::path next = folder_ / "delivery.next";
-    if (!(std::ofstream(next) << note << std::flush)) throw file_error(next.string(), errno);
+    std::ofstream file(next);
+    file << note;
+    file.close();
+    if (!file) throw file_error(next.string(), errno);
     if (::rename(next.c_str(), (folder_ / kDelivery).c_str()) != 0) throw file_error(next.string(), errno);
 }
 
@@ -328,8 +332,7 @@ void StagingFolder::deliver_rest(const std::string& name) const {
 }
 
 void StagingFolder::sync() const {
-    // One call for any number of files; what others wrote to the same disk goes with it.
-    if (::syncfs(lock_.descriptor()) != 0) throw file_error(target_.string(), errno);
+    FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
 }
 
 void StagingFolder::remove() {

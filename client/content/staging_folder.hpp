@@ -80,7 +80,7 @@ class StagingFolder {
     Delivery finish_delivery(const std::string& name);
     /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
     [[nodiscard]] std::vector<std::string> noted_files() const;
-    /// Waits until all that was written to the target's file system is on stable storage.
+    /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
     void sync() const;
     /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;

@@ -10,6 +10,7 @@
 #include "client/source/magnet.hpp"
 #include "client/source/resolve.hpp"
 #include "client/swarm/swarm.hpp"
+#include "common/posix/lost_writes.hpp"
 
 namespace shoal::client {
 
@@ -70,6 +71,10 @@ Download::Download(Swarm& swarm, TorrentSource source, DownloadOptions options, 
 void Download::guarded(TimePoint now, const std::function<void()>& step) {
     try {
         step();
+    } catch (const LostWriteError& error) {
+        // It takes precedence over an interruption, during which the files are closed too.
+        if (!std::exchange(writes_lost_, true) && phase_ == Phase::kStopping) stopping_with_ = error;
+        if (phase_ != Phase::kStopping) stop_with(error, now);
     } catch (const Error& error) {
         stop_with(error, now);
     } catch (const std::exception& failure) {
@@ -322,7 +327,7 @@ void Download::on_resume_data(const ResumeDataReady& data) {
     if (phase_ != Phase::kDownloading && phase_ != Phase::kStopping) return;
     const bool stopping = phase_ == Phase::kStopping;
     try {
-        content_.save(data, stopping);
+        content_.save(writes_lost_ ? ResumeDataReady{} : data, stopping);
     } catch (const Error& error) {
         // A full disk: the content itself tells the next run how far this one came.
         listener_.on_warning(error.what());
@@ -333,6 +338,7 @@ void Download::on_resume_data(const ResumeDataReady& data) {
 }
 
 void Download::on_failed(const TorrentFailed& failure, TimePoint now) {
+    if (failure.writes_lost) throw LostWriteError(failure.path, failure.error_number);
     if (phase_ == Phase::kDone) {
         if (failure.content_changed) return look_after_content(failure.path + " " + failure.why);
         // Reads that met the very moment of the delivery. Each of them is reported.

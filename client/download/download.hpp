@@ -118,6 +118,7 @@ class Download {
     std::uint64_t reported_bytes_ = 0;  ///< downloaded when waiting processes last learned of progress
     std::uint32_t saved_pieces_ = 0;
     std::optional<TimePoint> first_retry_;
+    bool writes_lost_ = false;  ///< the session may claim pieces that are not stored
     bool metadata_rejected_ = false;
 
     DownloadContent content_;

@@ -17,6 +17,7 @@
 #include "client/content/verified_note.hpp"
 #include "client/receive/replacement.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -268,6 +269,7 @@ void DownloadContent::take_over(TorrentSpec& spec) {
         spec.have.assign(manifest_.piece_count, false);
         return;
     }
+    drop_unconfirmed_cache(staged());
     const auto saved = staging_->load_resume();
     const auto record = saved ? decode_resume_record(*saved) : std::nullopt;
     if (reuses) start_from_older(chosen, record);

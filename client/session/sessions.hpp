@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/disk_times.hpp"
 #include "client/session/fanout/fan_out.hpp"
 #include "client/session/membership/member_keys.hpp"
@@ -35,6 +36,8 @@ class Sessions {
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
+    /// Includes those of stripes, which write through the files of the main session.
+    std::vector<disk::Disk::LostWrite> take_lost_writes() { return (*disk_)->take_lost_writes(); }
 
     [[nodiscard]] std::vector<StripeView> stripe_views() const {
         return stripes_ ? stripes_->views() : std::vector<StripeView>();

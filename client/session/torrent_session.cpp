@@ -16,6 +16,7 @@
 #include <libtorrent/torrent_status.hpp>
 #include <map>
 #include <set>
+#include <system_error>
 #include <utility>
 
 #include "client/session/alert_translation.hpp"
@@ -364,6 +365,15 @@ class TorrentSession final : public Swarm {
 
     void queue_events(const std::vector<lt::alert*>& alerts) {
         for (Event& event : torrents_.take_woken()) told_.push_back(std::move(event));
+        // These precede the alerts, which may include the end of the flush that found them.
+        for (const disk::Disk::LostWrite& lost : sessions_.take_lost_writes()) {
+            if (const auto id = torrents_.id_of(session_.find_torrent(lost.info_hash)))
+                told_.emplace_back(TorrentFailed{.torrent = *id,
+                                                 .path = lost.path,
+                                                 .error_number = lost.error_number,
+                                                 .why = std::generic_category().message(lost.error_number),
+                                                 .writes_lost = true});
+        }
         for (const lt::alert* alert : alerts) take(*alert, told_);
     }
 

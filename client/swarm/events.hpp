@@ -57,6 +57,9 @@ struct TorrentFailed {
     int error_number = 0;  ///< errno where it is the system's error, otherwise 0
     std::string why;
     bool content_changed = false;  ///< a file is not as it was when it was verified, or first read
+    /// The file lost accepted writes and was deleted. The torrent's pieces, and any later Flushed or
+    /// ResumeDataReady, are invalid: remove the torrent, and check its files when it is added again.
+    bool writes_lost = false;
 };
 
 struct TrackerAnswered {

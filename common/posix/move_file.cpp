@@ -32,8 +32,7 @@ int copy_file(const std::string& from, const std::string& to, mode_t mode,
     // A power failure may leave both files, and whoever finishes the move knows the copy by its equal bytes.
     // Where the source's disk fails, the copy is worth all the more.
     ::fsync(source.get());
-    const FileDescriptor copy(
-        ::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+    FileDescriptor copy(::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (copy.get() < 0 || ::fchmod(copy.get(), mode) != 0) return errno;
     constexpr std::size_t kBytesAtOnce = 1 << 20;
     std::vector<char> buffer(kBytesAtOnce);
@@ -42,7 +41,7 @@ int copy_file(const std::string& from, const std::string& to, mode_t mode,
         const ssize_t got = ::read(source.get(), buffer.data(), buffer.size());
         if (got < 0 && errno == EINTR) continue;
         if (got < 0) return errno;
-        if (got == 0) return ::fsync(copy.get()) == 0 ? 0 : errno;
+        if (got == 0) return ::fsync(copy.get()) == 0 && copy.close() == 0 ? 0 : errno;
         const int reason = write_all(copy.get(), {buffer.data(), static_cast<std::size_t>(got)});
         if (reason != 0) return reason;
     }

@@ -213,7 +213,12 @@ void ReleaseFetch::fetched(const channel::ReleaseName& name, TorrentNumber torre
 bool ReleaseFetch::written_out(const std::exception_ptr& failure) {
     const auto* const writing = std::get_if<WritingOut>(&state_);
     if (writing == nullptr) return false;
-    if (failure) std::rethrow_exception(failure);
+    if (failure) {
+        // A second fsync would succeed although data is missing.
+        if (const auto torrent = kept_.torrent_of(*record_.releases.find(writing->name)))
+            calls_.engine().verify(*torrent);
+        std::rethrow_exception(failure);
+    }
     record_.releases.find(writing->name)->complete = true;
     save_();
     log::info("release downloaded",

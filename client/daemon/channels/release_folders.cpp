@@ -15,6 +15,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 
 namespace shoal::daemon {
@@ -240,11 +241,7 @@ std::vector<fs::path> ReleaseFolders::hidden() const {
 }
 
 void write_out(const fs::path& path) {
-    for_all(path, [](const fs::path& one, const struct stat& info) {
-        if (S_ISDIR(info.st_mode)) return sync_folder(one);
-        const FileDescriptor file(::open(one.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-        if (file.get() < 0 || ::fsync(file.get()) != 0) throw file_error(one.string(), errno);
-    });
+    sync_each_file(path, DamagedFile::kDelete);
 }
 
 void delete_all(const fs::path& path) {

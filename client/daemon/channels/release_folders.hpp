@@ -74,7 +74,8 @@ class ReleaseFolders {
     Placement placement_;
 };
 
-/// Writes the files and folders below `path`, and itself, through to the disk.
+/// Writes the files and folders below `path`, and itself, through to the disk. Throws LostWriteError after
+/// deleting damaged files.
 void write_out(const std::filesystem::path& path);
 /// Deletes it with all that is below, also where that is read-only.
 void delete_all(const std::filesystem::path& path);

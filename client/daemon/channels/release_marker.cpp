@@ -16,6 +16,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
@@ -73,10 +74,11 @@ void write_marker(const fs::path& channel_folder, const channel::Root& root, con
     const std::string text = marker.dump() + "\n";
     const fs::path path = marker_path(channel_folder, release.folder);
     remove_marker(channel_folder, release.folder);
-    const FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
     const ssize_t written = file.get() < 0 ? -1 : ::write(file.get(), text.data(), text.size());
     if (written != static_cast<ssize_t>(text.size()))
         throw file_error(path.string(), written < 0 ? errno : ENOSPC);
+    close_written(file, path);
 }
 
 void remove_marker(const fs::path& channel_folder, std::string_view folder) {

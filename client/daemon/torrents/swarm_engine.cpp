@@ -206,6 +206,10 @@ void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
+    if (failed.writes_lost) {
+        starter_.forget_pieces(torrent);
+        traffic_.update(torrent);
+    }
     if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
         swarm_.retry(torrent.swarm_id);
         return verifier_.content_changed(torrent, failed.path + " " + failed.why);

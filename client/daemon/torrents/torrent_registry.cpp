@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <map>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
@@ -10,7 +11,7 @@
 #include "client/daemon/torrents/legacy_upgrade.hpp"
 #include "client/source/magnet.hpp"
 #include "common/posix/file_io.hpp"
-#include "common/posix/sync_file_systems.hpp"
+#include "common/posix/lost_writes.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -81,10 +82,30 @@ bool TorrentRegistry::may_have_lost(const TorrentRecord& record) const {
 }
 
 bool TorrentRegistry::sync_recent_content() {
-    std::vector<fs::path> folders;
-    for (const auto& [number, torrent] : torrents_)
-        if (may_have_lost(torrent->record)) folders.push_back(torrent->record.folder);
-    return sync_file_systems(folders);
+    std::map<dev_t, FileSystemSync> file_systems;
+    bool all = true;
+    for (const auto& [number, torrent] : torrents_) {
+        if (!may_have_lost(torrent->record)) continue;
+        const FileDescriptor folder = open_directory(torrent->record.folder);
+        struct stat info {};
+        if (folder.get() < 0 || ::fstat(folder.get(), &info) != 0) {
+            all = all && errno == ENOENT;
+            continue;
+        }
+        const FileSystemSync& sync = file_systems.try_emplace(info.st_dev, folder.get()).first->second;
+        try {
+            if (torrent->staging) sync.require_stored(torrent->staging->content(""), DamagedFile::kDelete);
+            // Delivered files may be in use, or may have been there before the torrent.
+            if (torrent->owns_place() && !torrent->is_source() && client::is_there(torrent->place()))
+                sync.require_stored(torrent->place(), DamagedFile::kKeep);
+        } catch (const LostWriteError& error) {
+            log::error("cannot flush content; the next start verifies it",
+                       {torrent->log_id(), torrent->log_name(), {"why", error.what()}});
+            starter_.forget_pieces(*torrent);
+            all = false;
+        }
+    }
+    return all;
 }
 
 void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
@@ -113,6 +134,10 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
             manifest_bytes.clear();
         }
         upgrade_legacy_torrent(inserted, manifest_bytes, store_);
+        // Pieces are saved while their files are open, and closing those may have failed afterwards.
+        if ((inserted.record.staged || inserted.awaits_files()) &&
+            drop_unconfirmed_cache(inserted.hidden_folder().content("")))
+            inserted.record.have.clear();
         starter_.join_in_turn(inserted, manifest_bytes);
     });
 }

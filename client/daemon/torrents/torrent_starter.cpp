@@ -303,6 +303,17 @@ void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
     torrent.web_seeds.reset();
 }
 
+void TorrentStarter::forget_pieces(Torrent& torrent) {
+    leave(torrent);
+    // The next join finishes an interrupted move, as it does after a restart.
+    if (!torrent.record.moving_to.empty()) torrent.staging.reset();
+    torrent.activity = {};
+    torrent.activity.state = State::kDownloading;
+    torrent.activity.paused = true;
+    torrent.activity.wanted = torrent.size;
+    saver_.write_without_pieces(torrent);
+}
+
 void TorrentStarter::begin_update(Torrent& torrent) {
     TorrentRecord& record = torrent.record;
     if (const auto link = places_.find_link(torrent)) throw client::link_error(*link);

@@ -31,6 +31,8 @@ class TorrentStarter {
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
     void leave(Torrent& torrent, bool delete_content = false);
+    /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
+    void forget_pieces(Torrent& torrent);
     /// Downloads the torrent beside the other content in its place, starting from a copy of that.
     void begin_update(Torrent& torrent);
     /// Joins again with whole pieces only, because blocks of the older version were wrong.

@@ -61,7 +61,12 @@ class DiskIo final : public Disk {
                                    const std::shared_ptr<void>& torrent) override {
         const bool is_stripe = next_stripe_ && next_stripe_->info_hash == params.info_hash;
         auto slot = is_stripe ? std::exchange(next_stripe_, nullptr) : std::make_shared<Slot>();
-        slot->storage = is_stripe ? slot->shared->storage() : std::make_shared<Storage>(params, open_files_);
+        const auto on_loss = [this, info_hash = params.info_hash](const std::string& path, int reason) {
+            const Lock lock(lost_mutex_);
+            lost_writes_.push_back({info_hash, path, reason});
+        };
+        slot->storage =
+            is_stripe ? slot->shared->storage() : std::make_shared<Storage>(params, open_files_, on_loss);
         slot->info_hash = params.info_hash;
         slot->torrent = torrent;
         if (unused_slots_.empty()) {
@@ -85,6 +90,10 @@ class DiskIo final : public Disk {
 
     void tick() override { cache_.expire(); }
     [[nodiscard]] Traffic traffic() const override { return {received_, sent_}; }
+    std::vector<LostWrite> take_lost_writes() override {
+        const Lock lock(lost_mutex_);
+        return std::exchange(lost_writes_, {});
+    }
     void share(const lt::torrent_handle& torrent,
                std::function<void(std::shared_ptr<SharedContent>)> opened) override;
     void expect_stripe(const lt::sha1_hash& info_hash, std::shared_ptr<SharedContent> content,
@@ -275,6 +284,8 @@ class DiskIo final : public Disk {
     std::atomic<std::uint64_t> received_ = 0;
     std::atomic<std::uint64_t> sent_ = 0;
     SlotPointer next_stripe_;
+    Mutex lost_mutex_;
+    std::vector<LostWrite> lost_writes_ SHOAL_GUARDED_BY(lost_mutex_);
     OpenFiles open_files_;
     std::vector<SlotPointer> slots_;
     std::vector<std::size_t> unused_slots_;

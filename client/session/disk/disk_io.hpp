@@ -7,6 +7,8 @@
 #include <libtorrent/io_context.hpp>
 #include <libtorrent/storage_defs.hpp>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "client/session/disk/disk_times.hpp"
 
@@ -34,6 +36,15 @@ class Disk : public lt::disk_interface {
     };
     /// Returns the blocks that were received from peers and read for them so far. For any thread.
     [[nodiscard]] virtual Traffic traffic() const = 0;
+
+    struct LostWrite {
+        lt::sha1_hash info_hash;
+        std::string path;
+        int error_number = 0;
+    };
+    /// Returns the files that have lost writes since the previous call, because libtorrent's interface cannot
+    /// report an error from closing a file. Each is listed before any later flush ends. For any thread.
+    virtual std::vector<LostWrite> take_lost_writes() = 0;
 
     /// Opens a torrent's files to stripes, once its pending jobs have ended. Pausing, checking or removing
     /// the torrent closes them again, and so does a new choice of files.

@@ -58,8 +58,8 @@ std::error_code create_parents(const std::string& path) {
     return error;
 }
 
-OpenFile::OpenFile(int descriptor, bool writable)
-    : descriptor_(descriptor), writable_(writable), opened_(stamp()) {}
+OpenFile::OpenFile(int descriptor, OnLoss on_loss)
+    : descriptor_(descriptor), on_loss_(std::move(on_loss)), opened_(stamp()) {}
 
 OpenFile::Stamp OpenFile::stamp() const {
     constexpr std::int64_t kNanoseconds = 1'000'000'000;
@@ -95,7 +95,7 @@ int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t by
 }
 
 OpenFile::~OpenFile() {
-    ::close(descriptor_);
+    if (::close(descriptor_) != 0 && on_loss_) on_loss_(errno);
 }
 
 void OpenFiles::limit(std::size_t count) {
@@ -114,17 +114,17 @@ OpenFiles::File OpenFiles::find(Owner owner, int index, bool for_writing) {
 }
 
 OpenFiles::File OpenFiles::open(Owner owner, int index, const std::string& path) {
-    return remember(owner, index, ::open(path.c_str(), O_RDONLY | O_CLOEXEC), false);
+    return remember(owner, index, ::open(path.c_str(), O_RDONLY | O_CLOEXEC), nullptr);
 }
 
 OpenFiles::File OpenFiles::create(Owner owner, int index, const std::string& path, std::int64_t size,
-                                  mode_t permissions) {
-    return remember(owner, index, open_for_writing(path, size, permissions), true);
+                                  mode_t permissions, OpenFile::OnLoss on_loss) {
+    return remember(owner, index, open_for_writing(path, size, permissions), std::move(on_loss));
 }
 
-OpenFiles::File OpenFiles::remember(Owner owner, int index, int descriptor, bool writable) {
+OpenFiles::File OpenFiles::remember(Owner owner, int index, int descriptor, OpenFile::OnLoss on_loss) {
     if (descriptor < 0) return nullptr;
-    auto file = std::make_shared<const OpenFile>(descriptor, writable);
+    auto file = std::make_shared<const OpenFile>(descriptor, std::move(on_loss));
     const Lock lock(mutex_);
     const Key key{owner, index};
     if (const auto found = by_key_.find(key); found != by_key_.end()) {

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -29,13 +30,18 @@ std::error_code create_parents(const std::string& path);
 /// A file descriptor that is closed with its last user.
 class OpenFile {
   public:
-    OpenFile(int descriptor, bool writable);
+    /// Receives errno if the file may have lost accepted writes. It runs on any thread, and must not use
+    /// OpenFiles.
+    using OnLoss = std::function<void(int)>;
+
+    /// @param on_loss  empty if the file is open only for reading
+    OpenFile(int descriptor, OnLoss on_loss);
     OpenFile(const OpenFile&) = delete;
     OpenFile& operator=(const OpenFile&) = delete;
     ~OpenFile();
 
     [[nodiscard]] int descriptor() const { return descriptor_; }
-    [[nodiscard]] bool writable() const { return writable_; }
+    [[nodiscard]] bool writable() const { return on_loss_ != nullptr; }
     /// Has it the size and the time of modification that it was opened with?
     [[nodiscard]] bool as_opened() const;
     /// Writes all of `parts`, which it may change. For any thread.
@@ -51,7 +57,7 @@ class OpenFile {
     [[nodiscard]] Stamp stamp() const;
 
     int descriptor_;
-    bool writable_;
+    OnLoss on_loss_;
     Stamp opened_;
     mutable std::atomic<int> writers_ = 0;  ///< threads in an ordinary write
     mutable std::once_flag map_once_;
@@ -75,7 +81,8 @@ class OpenFiles {
     /// The same for writing too. It is created, with the folders above it, and made `size` bytes long where
     /// it is shorter.
     /// @param permissions  of a new file, less the process's umask
-    File create(Owner owner, int index, const std::string& path, std::int64_t size, mode_t permissions);
+    File create(Owner owner, int index, const std::string& path, std::int64_t size, mode_t permissions,
+                OpenFile::OnLoss on_loss);
     void close_all(Owner owner);
 
   private:
@@ -85,7 +92,7 @@ class OpenFiles {
         File file;
     };
 
-    File remember(Owner owner, int index, int descriptor, bool writable);
+    File remember(Owner owner, int index, int descriptor, OpenFile::OnLoss on_loss);
     void forget_oldest() SHOAL_REQUIRES(mutex_);
 
     Mutex mutex_;

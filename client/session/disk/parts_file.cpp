@@ -19,7 +19,8 @@ constexpr std::size_t kCopyBytes = 256 << 10;
 int copy_data(int from, off_t begin, off_t end, int to, off_t shift) {
     while (true) {
         off_t in = ::lseek(from, begin, SEEK_DATA);
-        if (in < 0 || in >= end) return 0;
+        if (in < 0) return errno == ENXIO ? 0 : errno;
+        if (in >= end) return 0;
         const off_t hole = ::lseek(from, in, SEEK_HOLE);
         begin = hole < 0 ? end : std::min(hole, end);
         for (off_t out = in + shift; in < begin;) {
@@ -46,13 +47,14 @@ bool copy_out(const Storage& storage, lt::file_index_t file, int parts, lt::stor
         return false;
     };
     if (const auto reason = create_parents(path)) return failed(reason.value(), lt::operation_t::mkdir);
-    const FileDescriptor out(
+    FileDescriptor out(
         ::open(growing.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, storage.permissions(file)));
     const std::int64_t start = storage.files().file_offset(file);
     const std::int64_t bytes = storage.files().file_size(file);
     if (out.get() < 0 || ::ftruncate(out.get(), bytes) != 0) return failed(errno, lt::operation_t::file_open);
     if (const int reason = copy_data(parts, start, start + bytes, out.get(), -start))
         return failed(reason, lt::operation_t::file_write);
+    if (out.close() != 0) return failed(errno, lt::operation_t::file_write);
     if (::rename(growing.c_str(), path.c_str()) != 0) return failed(errno, lt::operation_t::file_rename);
     return true;
 }
@@ -105,11 +107,13 @@ bool put_into_parts(Storage& storage, lt::file_index_t file, lt::storage_error& 
         if (!parts) return false;
         const std::int64_t start = storage.files().file_offset(file);
         if (const int reason = copy_data(from->descriptor(), 0, bytes, parts->descriptor(), start)) {
+            storage.write_failed(storage.parts_path(), reason);
             fail(error, reason, file, lt::operation_t::partfile_write);
             return false;
         }
     }
     storage.close_files();
+    if (!storage.intact(error)) return false;
     if (::unlink(storage.path_of(file).c_str()) != 0) {
         fail(error, errno, file, lt::operation_t::file_remove);
         return false;

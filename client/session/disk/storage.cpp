@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "client/session/disk/disk_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
 
 namespace shoal::client::disk {
@@ -35,7 +36,7 @@ void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::opera
     error = lt::storage_error(lt::error_code(reason, lt::generic_category()), file, operation);
 }
 
-Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
+Storage::Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss)
     : files_(params.files),
       renamed_(params.mapped_files ? std::make_unique<lt::file_storage>(*params.mapped_files) : nullptr),
       open_files_(open_files),
@@ -44,7 +45,26 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files)
       read_only_(params.mode == kReadOnly),
       folder_(params.path),
       parts_name_(fmt::format(".{}.parts", hex(params.info_hash.to_string()))),
-      choices_(params.priorities) {}
+      choices_(params.priorities) {
+    losses_->report = std::move(on_loss);
+}
+
+void Storage::Losses::add(const std::string& path, int reason) {
+    discard_damaged(path);
+    // The report names the file, so it must precede the errors of later reads and writes.
+    if (report) report(path, reason);
+    error_number = reason;
+}
+
+bool Storage::intact(lt::storage_error& error) const {
+    const int reason = losses_->error_number;
+    if (reason != 0) fail(error, reason, lt::file_index_t(0), lt::operation_t::file_write);
+    return reason == 0;
+}
+
+void Storage::write_failed(const std::string& path, int reason) const {
+    if (reports_errors_late(path)) losses_->add(path, reason);
+}
 
 void Storage::exclusively(const std::function<void()>& job) {
     const Lock first(turnstile_);
@@ -62,6 +82,7 @@ std::shared_lock<std::shared_mutex> Storage::enter(Wait wait, lt::storage_error&
     } else if (exclusive_ || !lock.try_lock()) {
         return {};
     }
+    if (!intact(error)) return {};
     if (!retired_) return lock;
     fail(error, ECANCELED, lt::file_index_t(0), lt::operation_t::file_open);
     return {};
@@ -132,6 +153,11 @@ std::string Storage::parts_path() const {
     return folder_ + "/" + parts_name_;
 }
 
+OpenFiles::File Storage::create(int index, const std::string& path, std::int64_t size, mode_t mode) {
+    return open_files_.create(this, index, path, size, mode,
+                              [losses = losses_, path](int reason) { losses->add(path, reason); });
+}
+
 OpenFiles::File Storage::open(lt::file_index_t file, bool for_writing, lt::storage_error& error) {
     if (for_writing && read_only_) {
         fail(error, EROFS, file, lt::operation_t::file_open);
@@ -139,18 +165,17 @@ OpenFiles::File Storage::open(lt::file_index_t file, bool for_writing, lt::stora
     }
     const int index = static_cast<int>(file);
     if (OpenFiles::File known = open_files_.find(this, index, for_writing)) return known;
-    OpenFiles::File opened = for_writing ? open_files_.create(this, index, path_of(file),
-                                                              files_.file_size(file), permissions(file))
-                                         : open_files_.open(this, index, path_of(file));
+    OpenFiles::File opened = for_writing
+                                 ? create(index, path_of(file), files_.file_size(file), permissions(file))
+                                 : open_files_.open(this, index, path_of(file));
     if (!opened) fail(error, errno, file, lt::operation_t::file_open);
     return opened;
 }
 
 OpenFiles::File Storage::open_parts(lt::file_index_t file, bool for_writing, lt::storage_error& error) {
     if (OpenFiles::File known = open_files_.find(this, kPartsIndex, for_writing)) return known;
-    OpenFiles::File opened =
-        for_writing ? open_files_.create(this, kPartsIndex, parts_path(), files_.total_size(), 0666)
-                    : open_files_.open(this, kPartsIndex, parts_path());
+    OpenFiles::File opened = for_writing ? create(kPartsIndex, parts_path(), files_.total_size(), 0666)
+                                         : open_files_.open(this, kPartsIndex, parts_path());
     if (!opened) fail(error, errno, file, lt::operation_t::file_open);
     return opened;
 }
@@ -235,8 +260,10 @@ void Storage::write_extent(const Extent& extent, std::span<iovec> parts, lt::sto
     const std::int64_t at = to_parts ? extent.in_torrent : extent.in_file;
     std::vector<iovec> here(parts.size());
     here.resize(take(parts, extent.bytes, here.data(), here.size()));
-    if (const int reason = file->write(at, here, extent.bytes))
+    if (const int reason = file->write(at, here, extent.bytes)) {
+        write_failed(to_parts ? parts_path() : path_of(extent.file), reason);
         fail(error, reason, extent.file, lt::operation_t::file_write);
+    }
 }
 
 void Storage::will_read(std::int64_t offset, std::int64_t bytes) {

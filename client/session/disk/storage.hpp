@@ -34,7 +34,11 @@ class Storage {
     enum class Wait { kYes, kNo };
     enum class Done { kYes, kWouldWait, kFailed };
 
-    Storage(const lt::storage_params& params, OpenFiles& open_files);
+    /// Receives the path and errno of each file that lost writes and was deleted, on any thread. All later
+    /// reads and writes fail.
+    using OnLoss = std::function<void(const std::string&, int)>;
+
+    Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss = nullptr);
     Storage(const Storage&) = delete;
     Storage& operator=(const Storage&) = delete;
 
@@ -60,6 +64,10 @@ class Storage {
     void will_read(std::int64_t offset, std::int64_t bytes);
 
     void close_files();
+    /// Returns false and sets `error` if a file has lost writes.
+    bool intact(lt::storage_error& error) const;
+    /// Call this with the errno of a failed write, which may also concern earlier writes to that file.
+    void write_failed(const std::string& path, int reason) const;
     // For the jobs that concern whole files: storage_jobs.hpp and parts_file.hpp.
     [[nodiscard]] const std::string& folder() const { return folder_; }
     [[nodiscard]] const std::string& parts_name() const { return parts_name_; }
@@ -90,11 +98,19 @@ class Storage {
         std::int64_t bytes;
     };
 
+    /// Shared with the open files, which can outlive the storage.
+    struct Losses {
+        OnLoss report;
+        std::atomic<int> error_number = 0;
+        void add(const std::string& path, int reason);
+    };
+
+    OpenFiles::File create(int index, const std::string& path, std::int64_t size, mode_t mode);
     /// Calls `visit` for each file in the range until it returns false.
     void for_each_extent(std::int64_t offset, std::int64_t bytes,
                          const std::function<bool(const Extent&)>& visit) const;
     /// Keeps exclusive jobs out. Returns no lock if it would have to wait and may not, or with an error if
-    /// the storage is retired.
+    /// the storage is retired or has lost writes.
     std::shared_lock<std::shared_mutex> enter(Wait wait, lt::storage_error& error) const;
     Done read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error);
     void write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
@@ -102,6 +118,7 @@ class Storage {
     const lt::file_storage& files_;
     std::unique_ptr<lt::file_storage> renamed_;
     OpenFiles& open_files_;
+    const std::shared_ptr<Losses> losses_ = std::make_shared<Losses>();
     const int piece_length_;
     const std::int64_t total_size_;
     const bool read_only_;

@@ -171,6 +171,7 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         which.push_back(lt::torrent_status::error_file_partfile);
     }
     storage.close_files();
+    if (!storage.intact(error)) return lt::status_t::fatal_disk_error;
     std::error_code made;
     fs::create_directories(target, made);
     if (made) {

@@ -1,0 +1,123 @@
+#include "common/posix/lost_writes.hpp"
+
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
+#include <cstring>
+#include <functional>
+#include <initializer_list>
+#include <optional>
+#include <system_error>
+
+#include "common/posix/file_io.hpp"
+
+namespace shoal {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool has_type(const struct statfs& system, std::initializer_list<std::uint32_t> types) {
+    return std::ranges::find(types, static_cast<std::uint32_t>(system.f_type)) != types.end();
+}
+
+/// syncfs does not reach a FUSE server, and it reports no failed write before Linux 5.8.
+bool syncfs_is_sufficient(int descriptor) {
+    struct statfs system {};
+    utsname kernel{};
+    return ::uname(&kernel) == 0 && ::strverscmp(kernel.release, "5.8") >= 0 &&
+           ::fstatfs(descriptor, &system) == 0 &&
+           has_type(system,
+                    {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC, TMPFS_MAGIC});
+}
+
+/// Returns 0 or errno.
+using OpenVisitor = std::function<int(const fs::path& path, int descriptor, bool is_directory)>;
+
+/// Visits all regular files and directories, each directory after its entries. Returns the first failure.
+std::optional<LostWriteError> open_each_file(const fs::path& path, const OpenVisitor& visit) {
+    struct stat info {};
+    if (::lstat(path.c_str(), &info) != 0) return LostWriteError(path, errno);
+    std::optional<LostWriteError> first;
+    if (S_ISDIR(info.st_mode)) {
+        std::error_code error;
+        for (fs::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error))
+            if (const auto failure = open_each_file(entry->path(), visit); !first) first = failure;
+        if (error && !first) first.emplace(path, error.value());
+    } else if (!S_ISREG(info.st_mode)) {
+        return std::nullopt;
+    }
+    const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+    const int reason = file.get() < 0 ? errno : visit(path, file.get(), S_ISDIR(info.st_mode));
+    if (reason != 0 && !first) first.emplace(path, reason);
+    return first;
+}
+
+}  // namespace
+
+bool reports_errors_late(const fs::path& path) {
+    constexpr std::uint32_t kLustre = 0x0BD00BD0;
+    constexpr std::uint32_t kGpfs = 0x47504653;
+    constexpr std::uint32_t kBeeGfs = 0x19830326;
+    struct statfs system {};
+    if (::statfs(path.c_str(), &system) != 0) return errno != ENOENT;  // its server may be unreachable
+    return has_type(system,
+                    {NFS_SUPER_MAGIC, FUSE_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC, CEPH_SUPER_MAGIC,
+                     V9FS_MAGIC, AFS_SUPER_MAGIC, AFS_FS_MAGIC, kLustre, kGpfs, kBeeGfs});
+}
+
+void discard_damaged(const fs::path& file) {
+    if (::unlink(file.c_str()) == 0) return;
+    struct stat parent {};
+    if (errno == EACCES && ::stat(file.parent_path().c_str(), &parent) == 0 &&
+        change_mode(file.parent_path(), parent.st_mode | S_IWUSR) == 0)
+        ::unlink(file.c_str());
+    drop_unconfirmed_cache(file);
+}
+
+void close_written(FileDescriptor& file, const fs::path& path) {
+    if (file.close() == 0) return;
+    const int reason = errno;
+    discard_damaged(path);
+    throw LostWriteError(path, reason);
+}
+
+bool drop_unconfirmed_cache(const fs::path& root) {
+    if (!reports_errors_late(root)) return false;
+    // A file that cannot be opened here cannot be hashed either.
+    open_each_file(root, [](const fs::path&, int descriptor, bool) {
+        return ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
+    });
+    return true;
+}
+
+void sync_each_file(const fs::path& root, DamagedFile damaged) {
+    const auto failure =
+        open_each_file(root, [damaged](const fs::path& path, int descriptor, bool is_directory) {
+            if (::fsync(descriptor) == 0) return 0;
+            const int reason = errno;
+            // EINVAL means that fsync is not supported, which is common for directories.
+            if (is_directory) return reason == EINVAL ? 0 : reason;
+            ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
+            if (damaged == DamagedFile::kDelete && reason != EINVAL) discard_damaged(path);
+            return reason;
+        });
+    if (failure) throw LostWriteError(*failure);
+}
+
+FileSystemSync::FileSystemSync(int descriptor)
+    : error_number_(::syncfs(descriptor) == 0 ? 0 : errno), sufficient_(syncfs_is_sufficient(descriptor)) {}
+
+void FileSystemSync::require_stored(const fs::path& root, DamagedFile damaged) const {
+    // After a failure, only fsync can tell which files are damaged.
+    if (error_number_ != 0 || !sufficient_) sync_each_file(root, damaged);
+    if (error_number_ != 0) throw LostWriteError(root, error_number_);
+}
+
+}  // namespace shoal
