@@ -131,6 +131,9 @@ void TorrentStarter::start(Torrent& torrent) {
     }
     torrent.activity.paused = false;
     swarm_.retry(torrent.swarm_id);
+    // The session reverts a selection for which it could not copy data to or from the parts file.
+    if (was_failed && !torrent.record.file_choices.empty())
+        swarm_.choose_files(torrent.swarm_id, torrent.record.file_choices);
     web_seeds_.begin(torrent);
     if (torrent.record.foreign) swarm_.hold(torrent.swarm_id);
     if (undelivered && !torrent.record.foreign) request_flush(swarm_, torrent);

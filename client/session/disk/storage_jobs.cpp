@@ -183,6 +183,7 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         if (reason == 0) continue;
         fail(error, reason, which[i], lt::operation_t::file_rename);
         for (std::size_t back = i; back-- > 0;) move_file(moves[back].second, moves[back].first);
+        remove_empty_folders(storage.files(), target.string());
         return lt::status_t::fatal_disk_error;
     }
     remove_empty_folders(storage.files(), storage.folder());
