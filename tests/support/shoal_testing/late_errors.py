@@ -57,13 +57,15 @@ class LateErrors:
         self._server.wait()
         self._temporary.cleanup()
 
-    def lose(self, beyond: int = 0, names: str = "*", at_close: bool = True, at_fsync: bool = True, error: int = errno.EDQUOT) -> None:
+    def lose(self, beyond: int = 0, names: str = "*", at_close: bool = True, at_fsync: bool = True, error: int = errno.EDQUOT,
+             at_write: bool = False) -> None:
         """From now on, loses what is written at offsets from `beyond` to files whose name matches the pattern `names`.
 
         The files still grow, so their size does not reveal the loss. With `at_close`, closing the descriptor that wrote fails. With
-        `at_fsync`, the next fsync of the file fails through any descriptor. As on Linux, a second fsync succeeds.
+        `at_fsync`, the next fsync of the file fails through any descriptor. As on Linux, a second fsync succeeds. With `at_write`, the next
+        write through the same descriptor fails.
         """
-        self._set({"beyond": beyond, "names": names, "at_close": at_close, "at_fsync": at_fsync, "error": error})
+        self._set({"beyond": beyond, "names": names, "at_close": at_close, "at_fsync": at_fsync, "at_write": at_write, "error": error})
 
     def heal(self) -> None:
         """Stores all further writes. Bytes that were lost stay lost."""
@@ -88,6 +90,7 @@ class _Operations:
     def __init__(self, stored: str, control: pathlib.Path) -> None:
         self._stored = stored
         self._control = control
+        self._write_errors: dict[int, int] = {}  # by descriptor
         self._close_errors: dict[int, int] = {}  # by descriptor
         self._fsync_errors: dict[int, int] = {}  # by inode
 
@@ -133,6 +136,8 @@ class _Operations:
         return os.pread(descriptor, size, offset)
 
     def write(self, path: str, data: bytes, offset: int, descriptor: int) -> int:
+        if descriptor in self._write_errors:
+            return -self._write_errors.pop(descriptor)
         fault = json.loads((self._control / "fault").read_text())
         end = offset + len(data)
         if not fault or end <= fault["beyond"] or not fnmatch.fnmatchcase(os.path.basename(path), fault["names"]):
@@ -140,6 +145,8 @@ class _Operations:
         os.pwrite(descriptor, data[:max(0, fault["beyond"] - offset)], offset)
         info = os.fstat(descriptor)
         os.ftruncate(descriptor, max(info.st_size, end))
+        if fault["at_write"]:
+            self._write_errors[descriptor] = fault["error"]
         if fault["at_close"]:
             self._close_errors[descriptor] = fault["error"]
         if fault["at_fsync"]:
@@ -150,6 +157,7 @@ class _Operations:
         return -self._close_errors.get(descriptor, 0)
 
     def release(self, path: str, descriptor: int) -> None:
+        self._write_errors.pop(descriptor, None)
         self._close_errors.pop(descriptor, None)
         os.close(descriptor)
 
