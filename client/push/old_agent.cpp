@@ -17,6 +17,7 @@ Setup OldAgent::start(Setup setup) {
 bool OldAgent::finish(const Done& done) {
     if (stage_ != Stage::kChecking || done.outcome == Outcome::kSource) return false;
     stage_ = Stage::kChecked;
+    destination_ = done.path;
     // That version's words for extra paths and for entries of another type. It names only the first
     // difference, so any of the "more" may be a directory where the source has a file.
     for (const std::string_view words :
@@ -25,7 +26,14 @@ bool OldAgent::finish(const Done& done) {
     return true;
 }
 
-std::optional<Failed> OldAgent::refusal(ExtraFiles extra, const std::optional<std::string>& private_path) {
+std::optional<Failed> OldAgent::refusal(ExtraFiles extra,
+                                        const std::optional<std::string>& private_path) const {
+    const bool usual_home =
+        destination_ == "/root" || destination_ == "/home" || destination_.parent_path() == "/home";
+    if (keeps_old_ && usual_home && extra == ExtraFiles::kMove)
+        return Failed{ExitCode::kFileSystem, destination_.string() +
+                                                 " may be a home directory, and shoal on the host is too old "
+                                                 "to check: upgrade it, or add --install"};
     if (extra == ExtraFiles::kKeep)
         return Failed{ExitCode::kFailed,
                       "its shoal is too old for --keep-extra: upgrade it, or add --install"};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 
@@ -23,12 +24,14 @@ class OldAgent {
 
     /// Returns the failure if such an agent cannot do this push.
     /// @param private_path  a path of the source that not everyone may read
-    static std::optional<Failed> refusal(ExtraFiles extra, const std::optional<std::string>& private_path);
+    [[nodiscard]] std::optional<Failed> refusal(ExtraFiles extra,
+                                                const std::optional<std::string>& private_path) const;
 
   private:
     enum class Stage { kNew, kChecking, kChecked, kFinal };
     Stage stage_ = Stage::kNew;
     bool keeps_old_ = false;
+    std::filesystem::path destination_;  ///< as the dry run reported it
 };
 
 }  // namespace shoal::client::push

@@ -124,7 +124,7 @@ class Push {
         if (status.launching()) status.heard = Clock::now();
         if (!bytes) return false;
         if (what == Awaited::kContent && old_agents_.contains(host)) {
-            if (const auto refusal = OldAgent::refusal(options_.extra, origin_.private_path())) {
+            if (const auto refusal = old_agents_.at(host).refusal(options_.extra, origin_.private_path())) {
                 fail(host, *refusal, kStopGrace);
                 return true;
             }

@@ -168,5 +168,6 @@ shoal_unit_test(push_tests
     push/host_list_test.cpp
     push/host_status_test.cpp
     push/introductions_test.cpp
+    push/old_agent_test.cpp
     push/protocol_test.cpp
     receive/work_directory_test.cpp)
