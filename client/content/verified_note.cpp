@@ -3,17 +3,17 @@
 #include <fmt/format.h>
 #include <sys/xattr.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "client/content/content_watch.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/content/resume_record.hpp"
 #include "common/base/error.hpp"
-#include "common/base/time_of_day.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client {
@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kAttribute = "user.shoal.verified";
-// Setting the attribute changes the file's own time too.
+// A note allows ctimes up to this long after the time that it holds.
 constexpr std::int64_t kNoting = 1'000'000'000;  // nanoseconds
 
 /// What the note says, apart from when it was made.
@@ -31,13 +31,21 @@ std::string facts_of(const manifest::Manifest& manifest, const fs::path& content
                        boot_of_machine());
 }
 
-bool written_since(std::int64_t noted_ns, const manifest::Manifest& manifest, const fs::path& content) {
+/// Returns the latest ctime of the files, or nothing if one is missing.
+std::optional<std::int64_t> last_change(const manifest::Manifest& manifest, const fs::path& content) {
+    std::int64_t last = 0;
     for (const manifest::FileEntry& file : manifest.files) {
         if (file.pad) continue;
         const auto stamp = stamp_of(file_path(manifest, file, content));
-        if (!stamp || stamp->changed_ns > noted_ns + kNoting) return true;
+        if (!stamp) return std::nullopt;
+        last = std::max(last, stamp->changed_ns);
     }
-    return false;
+    return last;
+}
+
+bool written_since(std::int64_t noted_ns, const manifest::Manifest& manifest, const fs::path& content) {
+    const auto last = last_change(manifest, content);
+    return !last || *last - kNoting > noted_ns;
 }
 
 }  // namespace
@@ -52,10 +60,17 @@ std::string boot_of_machine() {
 }
 
 void note_verified(const manifest::Manifest& manifest, const fs::path& content) {
-    const auto now = std::chrono::duration_cast<std::chrono::nanoseconds>(time_of_day().time_since_epoch());
-    const std::string note = fmt::format("{} {}", now.count(), facts_of(manifest, content));
-    // Without the note the content is read again, and nothing else.
-    static_cast<void>(::lsetxattr(content.c_str(), kAttribute, note.data(), note.size(), 0));
+    // Setting the attribute changes the ctime of a single file, so the note has to predict that time.
+    const std::int64_t margin_ns = manifest.single_file ? 10'000'000 : 0;
+    constexpr int kMaxTries = 5;
+    const std::string facts = facts_of(manifest, content);
+    for (int tries = 0; tries < kMaxTries; ++tries) {
+        const std::int64_t noted_ns = last_change(manifest, content).value_or(0) + margin_ns - kNoting;
+        const std::string note = fmt::format("{} {}", noted_ns, facts);
+        // Without the note the content is read again, and nothing else.
+        if (::lsetxattr(content.c_str(), kAttribute, note.data(), note.size(), 0) != 0) return;
+        if (!manifest.single_file || !written_since(noted_ns, manifest, content)) return;
+    }
 }
 
 bool is_noted_verified(const manifest::Manifest& manifest, const fs::path& content) {

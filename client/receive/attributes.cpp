@@ -52,7 +52,8 @@ int set_attributes(const std::filesystem::path& path, const struct stat& status,
     int reason = has_mode(status, wanted) ? 0 : change_mode(path, wanted.mode | inherited);
     if (reason != 0 && (!is_refusal(reason) || exposes(status.st_mode, wanted)))
         throw file_error("cannot set the permissions of " + path.string(), reason);
-    const std::array<timespec, 2> times{{{0, UTIME_OMIT}, timespec_of(wanted.modified_ns)}};
+    // libfuse 2 ignores a call with UTIME_OMIT.
+    const std::array<timespec, 2> times{{status.st_atim, timespec_of(wanted.modified_ns)}};
     if (!has_time(status, wanted) &&
         ::utimensat(AT_FDCWD, path.c_str(), times.data(), AT_SYMLINK_NOFOLLOW) != 0 &&
         wanted.type != S_IFLNK) {

@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import subprocess
+import time
 
 from client_support import MIB, random_file, tree
 from push_support import LauncherCase, events, record_name
@@ -105,6 +106,18 @@ class ExtraFiles(ExistingCase):
         self.push("a", "--delete", "--exclude", "/disk")
         self.assertEqual(os.listdir(disk), ["data"])
         self.assertCountEqual(os.listdir(self.model), ["disk", "sub", "weights.bin"])
+
+    def test_an_edit_that_keeps_the_size_and_time_is_replaced(self):
+        for self.source, host in ((self.source, "a"), (self.source / "weights.bin", "b")):
+            self.push(host)
+            [copy] = self.out(host).rglob("weights.bin")
+            before = copy.stat()
+            wait_until(lambda: time.time() > before.st_ctime + 0.05, "the file system's clock advances")
+            right = copy.read_bytes()
+            copy.write_bytes(right[::-1])
+            os.utime(copy, ns=(before.st_atime_ns, before.st_mtime_ns))
+            self.assertIn(" replaced\n", self.push(host).stdout)
+            self.assertEqual(copy.read_bytes(), right)
 
     def test_a_missing_record_deletes_nothing_and_is_written_again(self):
         for name in ("first", "second"):
