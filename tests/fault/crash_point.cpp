@@ -7,6 +7,8 @@
 // CRASH_AT       which change is the last moment, from 1; 0 or missing: none, they are only counted
 // CRASH_BEGIN    a file: changes count once it is there; missing: from the start
 // CRASH_TEAR     with 1, a write at that moment is made with the first half of its bytes
+// CRASH_PAUSE    a file: the thread creates it at that moment, and continues once it is removed, instead of
+//                the kill; may be missing
 // CRASH_LOG      a file that gets a line "N CALL PATH" for each change, before it is made; may be missing
 // CRASH_RECORD   a file that gets each change with its data as it is made, for a replay as after a power cut
 //                (crash/power_loss.py); may be missing
@@ -45,6 +47,7 @@ struct Plan {
     int count = 0;
     long at = 0;
     const char* begin = nullptr;
+    const char* pause = nullptr;
     const char* failing = nullptr;
     const char* failing_reads = nullptr;
     bool tear = false;
@@ -73,6 +76,7 @@ __attribute__((constructor)) void read_plan() {
     const char* const at = ::getenv("CRASH_AT");
     plan.at = at == nullptr ? 0 : ::atol(at);
     plan.begin = ::getenv("CRASH_BEGIN");
+    plan.pause = ::getenv("CRASH_PAUSE");
     plan.failing = ::getenv("CRASH_FAIL");
     plan.failing_reads = ::getenv("CRASH_FAIL_READS");
     const char* const tear = ::getenv("CRASH_TEAR");
@@ -128,6 +132,11 @@ bool is_there(const char* path) {
     return path != nullptr && ::syscall(SYS_faccessat, AT_FDCWD, path, F_OK) == 0;
 }
 
+void pause_until_removed(const char* path) {
+    ::syscall(SYS_mknodat, AT_FDCWD, path, S_IFREG | 0644, 0);
+    while (is_there(path)) ::usleep(2000);
+}
+
 /// True where it is the last moment, and the caller is to tear a write.
 bool change(const char* call, const char* path, bool may_tear = false) {
     if (!armed || !counts(path) || (plan.begin != nullptr && !is_there(plan.begin))) return false;
@@ -139,6 +148,10 @@ bool change(const char* call, const char* path, bool may_tear = false) {
                   std::min<std::size_t>(static_cast<std::size_t>(length), sizeof line - 1));
     }
     if (plan.at == 0 || n != plan.at) return false;
+    if (plan.pause != nullptr) {
+        pause_until_removed(plan.pause);
+        return false;
+    }
     if (plan.tear && may_tear) return true;
     crash();
 }
@@ -474,6 +487,27 @@ int symlink(const char* to, const char* path) noexcept {
     change_at("symlink", AT_FDCWD, path);
     record_symlink(to, path);
     return real(to, path);
+}
+// Permissions and times are not recorded, because the replay does not model them.
+int chmod(const char* path, mode_t mode) noexcept {
+    static const auto real = next<int(const char*, mode_t)>("chmod");
+    change_at("chmod", AT_FDCWD, path);
+    return real(path, mode);
+}
+int fchmod(int fd, mode_t mode) noexcept {
+    static const auto real = next<int(int, mode_t)>("fchmod");
+    change_of("chmod", fd);
+    return real(fd, mode);
+}
+int fchmodat(int folder, const char* path, mode_t mode, int flags) noexcept {
+    static const auto real = next<int(int, const char*, mode_t, int)>("fchmodat");
+    change_at("chmod", folder, path);
+    return real(folder, path, mode, flags);
+}
+int utimensat(int folder, const char* path, const timespec times[2], int flags) noexcept {
+    static const auto real = next<int(int, const char*, const timespec*, int)>("utimensat");
+    change_at("utimens", folder, path);
+    return real(folder, path, times, flags);
 }
 int open(const char* path, int flags, ...) {
     static const auto real = next<int(const char*, int, ...)>("open");
