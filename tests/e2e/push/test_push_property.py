@@ -75,6 +75,7 @@ class Round:
     def __init__(self, seed, site):
         self.random, self.site = random.Random(seed), site
         self.pushed = {}  # the entries that pushes delivered and that are unmodified
+        self.directories = set()  # all that were ever pushed
         self.history = []
 
     def run(self):
@@ -125,6 +126,7 @@ class Round:
         for field in ("outcome", "moved", "deleted", "attributes_changed"):
             require(predicted.get(field) == done.get(field), f"the dry run predicted another value of {field}")
         self.pushed = {path: entry for path, entry in new.items() if path in expected.sent or path in self.pushed}
+        self.directories |= {path for path in expected.sent if new[path].kind == DIRECTORY}
 
     def run_shoal(self, options, expected):
         result = self.site.push(*options)
@@ -152,7 +154,9 @@ class Round:
         for path in moved:
             require(not readers(saved, path) & ~readers(expected.old, path), f"more users can read {place / path}")
         own = set() if "--delete" in options else expected.removed - set(self.pushed)
-        require(own <= moved, f"the host's own files are lost: {own - moved}")
+        # The record knows a directory by its path alone, so an empty one that the host created again may count as pushed.
+        lost = {path for path in own - moved if expected.old[path].kind != DIRECTORY or path not in self.directories}
+        require(not lost, f"the host's own files are lost: {lost}")
         if "--keep-old" in options:
             new = subtree(after, NAME)
             replaced = expected.removed | {path for path in leaves(expected.old) & set(new) if new[path].data != expected.old[path].data}
