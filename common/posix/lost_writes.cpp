@@ -116,7 +116,7 @@ FileSystemSync::FileSystemSync(int descriptor)
 
 void FileSystemSync::require_stored(const fs::path& root, DamagedFile damaged) const {
     // After a failure, only fsync can tell which files are damaged.
-    if (error_number_ != 0 || !sufficient_) sync_each_file(root, damaged);
+    if (!stored_all()) sync_each_file(root, damaged);
     if (error_number_ != 0) throw LostWriteError(root, error_number_);
 }
 

@@ -46,6 +46,8 @@ class FileSystemSync {
     /// @param descriptor  of any file there; all errors since it was opened are reported
     explicit FileSystemSync(int descriptor);
 
+    /// Returns whether that call alone has put everything on stable storage.
+    [[nodiscard]] bool stored_all() const { return error_number_ == 0 && sufficient_; }
     /// Ensures that a file or tree on this file system is on stable storage, with sync_each_file() where
     /// syncfs does not guarantee that. Throws LostWriteError.
     void require_stored(const std::filesystem::path& root, DamagedFile damaged) const;
