@@ -45,6 +45,9 @@ fs::path follow_destination(fs::path path) {
         throw Error(ExitCode::kFileSystem, path.string(),
                     "is a symbolic link whose target cannot be reached (" + error.message() + ")",
                     "create or mount the target, or remove the link");
+    if (!target.has_filename())
+        throw Error(ExitCode::kFileSystem, path.string(), "is a symbolic link to the root directory",
+                    "remove the link");
     for (; fs::is_symlink(path, error); path = path.parent_path() / fs::read_symlink(path))
         require_trusted(path);
     return target;

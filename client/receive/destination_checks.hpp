@@ -7,7 +7,7 @@
 namespace shoal::client {
 
 /// Follows `path` while it is a symbolic link. Throws Error (kFileSystem) if the target is missing, as on a
-/// disk that is not mounted, or if a link is_untrusted().
+/// disk that is not mounted, if it is the root directory, or if a link is_untrusted().
 std::filesystem::path follow_destination(std::filesystem::path path);
 
 /// Throws Error (kFileSystem) for a replacement that is probably a mistake: that of a home directory or a

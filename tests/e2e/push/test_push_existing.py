@@ -176,6 +176,11 @@ class Destinations(ExistingCase):
         self.assertEqual(self.model.readlink(), target)
         self.assert_delivered(target.parent, "v1")
 
+    def test_a_link_to_the_root_directory_is_refused(self):
+        self.out("a").mkdir(parents=True)
+        self.model.symlink_to("/")
+        self.assertIn("is a symbolic link to the root directory", self.push("a", "--dry-run", code=5).stderr)
+
     def test_the_link_of_another_user_in_a_public_directory_is_refused(self):
         target = random_file(self.folder / "other" / "file", 100).parent
         self.out("a").mkdir(parents=True)
