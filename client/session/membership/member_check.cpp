@@ -1,11 +1,13 @@
 #include "client/session/membership/member_check.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <chrono>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
 #include <libtorrent/extensions.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
+#include <libtorrent/session_handle.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,11 +24,13 @@ namespace {
 
 constexpr const char* kProofKey = "shoal_member";
 constexpr int kProofTimeoutSeconds = 10;
+constexpr auto kRefusal = lt::errors::banned_by_ip_filter;
 
 /// The plugin of all torrents of a session. Belongs to its network thread.
 class MemberCheck : public lt::torrent_plugin, public std::enable_shared_from_this<MemberCheck> {
   public:
-    explicit MemberCheck(std::shared_ptr<const MemberKeys> keys) : keys_(std::move(keys)) {}
+    MemberCheck(std::shared_ptr<const MemberKeys> keys, lt::io_context& context)
+        : keys_(std::move(keys)), context_(context) {}
 
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override;
 
@@ -40,8 +44,14 @@ class MemberCheck : public lt::torrent_plugin, public std::enable_shared_from_th
         log::warning("refused a peer that is not a member", {{"peer", peer.to_string()}, {"why", why}});
     }
 
+    /// Closes the connection after the current read, at whose end libtorrent sends what it has queued.
+    void close_after_read(const lt::peer_connection_handle& connection) {
+        boost::asio::post(context_, [connection] { hang_up(connection, kRefusal); });
+    }
+
   private:
     std::shared_ptr<const MemberKeys> keys_;
+    lt::io_context& context_;
     MemberKeys::Clock::time_point next_line_;
 };
 
@@ -64,7 +74,7 @@ class CheckedPeer : public lt::peer_plugin {
 
     bool on_extension_handshake(const lt::bdecode_node& handshake) override {
         const auto proof = handshake.dict_find_string_value(kProofKey);
-        if (!proof.empty() && proven_.empty() && seconds_left_ > 0) {
+        if (!proof.empty() && proven_.empty() && !closing_ && seconds_left_ > 0) {
             const Prover other = connection_.is_outgoing() ? Prover::kListener : Prover::kCaller;
             proven_ =
                 proven_keys({proof.data(), proof.size()}, check_->keys().current()->peer_keys, ends(), other);
@@ -72,18 +82,20 @@ class CheckedPeer : public lt::peer_plugin {
             review();
         }
         if (accepted_) return true;
-        // The connection is closed with the next message or tick. Closed now, it would still be passed to the
-        // remaining plugins.
+        // If it were closed now, it would still be passed to the remaining plugins. A caller's own proof
+        // would also be discarded unsent, so the listener could not log that the secrets differ.
         internals::erase_extended_handshake(handshake);
-        seconds_left_ = 0;
+        if (std::exchange(closing_, true)) return true;
+        check_->log_refusal(remote(), why_);
+        check_->close_after_read(connection_);
         return true;
     }
 
     void tick() override {
         if (accepted_ && version_ != check_->keys().version()) {
             review();
-            why_ = "its secret was retired, or its address is no longer admitted";
-            seconds_left_ = 0;
+            // The peer may have received the new secret since. If not, its next connection is logged.
+            if (!accepted_) return hang_up(connection_, kRefusal);
         }
         if (!accepted_ && seconds_left_ >= 0 && seconds_left_-- == 0) refuse();
     }
@@ -130,8 +142,9 @@ class CheckedPeer : public lt::peer_plugin {
     /// @return whether it did so, in which case libtorrent drops the message
     bool refuse() {
         if (accepted_) return false;
+        if (closing_) return true;
         check_->log_refusal(remote(), why_);
-        hang_up(connection_, lt::errors::banned_by_ip_filter);
+        hang_up(connection_, kRefusal);
         return true;
     }
 
@@ -139,6 +152,7 @@ class CheckedPeer : public lt::peer_plugin {
     std::shared_ptr<MemberCheck> check_;
     std::vector<std::string> proven_;
     bool accepted_ = false;
+    bool closing_ = false;   ///< its extended handshake was refused
     int version_ = 0;        ///< of the membership that decided `accepted_`
     int seconds_left_ = -1;  ///< for the proof; negative before the handshake, which libtorrent times itself
     const char* why_ = "it sent no proof of membership";
@@ -151,14 +165,18 @@ std::shared_ptr<lt::peer_plugin> MemberCheck::new_connection(const lt::peer_conn
 
 class MemberCheckPlugin : public lt::plugin {
   public:
-    explicit MemberCheckPlugin(std::shared_ptr<const MemberKeys> keys)
-        : check_(std::make_shared<MemberCheck>(std::move(keys))) {}
+    explicit MemberCheckPlugin(std::shared_ptr<const MemberKeys> keys) : keys_(std::move(keys)) {}
+
+    void added(const lt::session_handle& session) override {
+        check_ = std::make_shared<MemberCheck>(keys_, lt::session_handle(session).get_context());
+    }
 
     std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle&, lt::client_data_t) override {
         return check_;
     }
 
   private:
+    std::shared_ptr<const MemberKeys> keys_;
     std::shared_ptr<MemberCheck> check_;
 };
 

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import shutil
 import signal
 import unittest
@@ -147,9 +148,12 @@ class Changes(FleetCase):
             wait_until(lambda: self.running[name].output().count("fleet file reloaded") > before, f"the {name} has read the file")
 
     def try_to_download(self, fleet):
-        self.shoal(self.outsider, "get", "weights.torrent", "--peer", f"{self.origin.address}:6881", "-o", "loot", "--timeout", "2s",
-                   fleet=fleet, code=TIMED_OUT)
-        self.running["origin"].wait_for(REFUSED_PEER)
+        def refused():  # On a busy machine, an attempt can time out before it connects.
+            self.shoal(self.outsider, "get", "weights.torrent", "--peer", f"{self.origin.address}:6881", "-o", "loot", "--timeout", "2s",
+                       fleet=fleet, code=TIMED_OUT)
+            return REFUSED_PEER in self.running["origin"].output()
+        wait_until(refused, "the origin has refused a peer")
+        self.assertEqual(set(re.findall(rf"{REFUSED_PEER} peer=(\S+):\d+", self.running["origin"].output())), {self.outsider.address})
 
     def test_rotation_during_a_transfer(self):
         old = self.distribute("old")

@@ -81,7 +81,8 @@ TEST(MemberCheck, AHostWithAnotherKeyGetsNothingAndReachesNoPlugin) {
     ASSERT_TRUE(eventually([&] { return origin.later->closed > 0; }));
     EXPECT_EQ(origin.host.uploaded(), 0);
     EXPECT_EQ(origin.later->handshakes + outsider.later->handshakes, 0);
-    EXPECT_GT(origin.later->erased + outsider.later->erased, 0);
+    EXPECT_GT(origin.later->erased, 0);
+    EXPECT_TRUE(eventually([&] { return outsider.later->closed > 0; }));
 }
 
 TEST(MemberCheck, AStandardClientGetsMetadataAndPiecesOnlyWhenItsAddressIsAdmitted) {
