@@ -4,7 +4,9 @@
 import base64
 import contextlib
 import gzip
+import itertools
 import pathlib
+import shutil
 import signal
 import socketserver
 import struct
@@ -15,11 +17,12 @@ import time
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from client_support import bencode
-from released_push import add_host, interrupt_push
+from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
 from shoal_testing.processes import run
 from shoal_testing.redis import Redis
+from shoal_testing.tools import program
 from tracker_program import bdecode
 
 # Supplies the programs that take part without writing the fixture. From SELF_CONTAINED on, a commit supplies its own.
@@ -207,11 +210,30 @@ def interrupted_push(box, _):
     return ["hosts/a/out"]
 
 
+def interrupted_update(box, _):
+    """Kills a host at the first step at which the previous version, with a file of the host, is in the work directory."""
+    for step in itertools.count(1):
+        out = add_host(box, "a")
+        write_source({**MODEL, "dropped": b"pushed once"})
+        push(box, "a")
+        write(out / "model/notes", b"own")
+        (ROOT / "origin/model/dropped").unlink()
+        killed = write("killed/shoal", f"""#!/bin/sh
+LD_PRELOAD={program("libcrash_point.so")} CRASH_UNDER={out} CRASH_AT={step} exec {box.path("shoal")} "$@"
+""".encode())
+        killed.chmod(0o755)
+        add_host(box, "a", programs=str(killed.parent))
+        assert start_push(box, "a").wait() != 0, "the update finished"
+        if list(out.glob("*.work/*/old/notes")):
+            return ["hosts/a/out"]
+        shutil.rmtree(out)
+
+
 # The function that fills ROOT and names what to keep, the program that writes it, and the time on the clock.
 KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redis_keys, "shoal-tracker", MADE_AT),
          "daemon": (daemon_state, "shoal", None), "get": (interrupted_get, "shoal", None), "channel": (channel_files, "shoal", MADE_AT),
          "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None), "fleet": (fleet_files, "shoal", MADE_AT),
-         "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None)}
+         "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None), "update": (interrupted_update, "shoal", None)}
 
 
 def make(builds, name):
