@@ -9,6 +9,7 @@
 
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 
 namespace shoal::client {
@@ -55,7 +56,7 @@ void ArrivingFile::deliver() {
         throw reason == EEXIST ? is_taken(place_) : file_error(place_.string(), reason);
     }
     delivered_ = true;
-    sync_folder(place_.parent_path());
+    require_stored_renames(place_.parent_path());
 }
 
 }  // namespace shoal::client

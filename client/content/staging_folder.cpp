@@ -174,7 +174,7 @@ void StagingFolder::deliver(const std::string& name, OldContent old, Durable dur
     if (durable == Durable::kNow || old != OldContent::kRefuse) note_delivery(name, {}, old, durable);
     rename_into_place(content(name), target_ / name, old);
     point_session_folder(kDelivered);
-    if (durable == Durable::kNow) sync_folder(target_);
+    if (durable == Durable::kNow) require_stored_renames(target_);
 }
 
 void StagingFolder::deliver_files(const std::string& name, const std::vector<std::string>& files,
@@ -193,8 +193,8 @@ void StagingFolder::deliver_files(const std::string& name, const std::vector<std
     // What is left is empty folders, or what was replaced.
     delete_recursively(from);
     if (const int reason = serve_from(name, name)) throw file_error(from.string(), reason);
-    sync_folder(to);
-    sync_folder(target_);
+    require_stored_renames(to);
+    require_stored_renames(target_);
 }
 
 int StagingFolder::serve_from(const std::string& name, const std::string& final_name) const {

@@ -14,6 +14,7 @@
 #include "client/receive/destination_checks.hpp"
 #include "client/receive/directories.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal::client {
@@ -209,8 +210,8 @@ void Replacement::deliver(const StagingFolder& staging) {
     for_each_entry(destination_, S_IFDIR, [this](const auto& path, const auto& status, const auto& entry) {
         apply(path_below(destination_, path), status, entry);
     });
-    for (const std::string& path : survey_.merged) sync_folder(path_below(destination_, path));
-    sync_folder(destination_.parent_path());
+    for (const std::string& path : survey_.merged) require_stored_renames(path_below(destination_, path));
+    require_stored_renames(destination_.parent_path());
 
     for (const WorkDirectory::Moved& moved : work.finish_deliveries(listener_.step)) {
         if (keep_old_) continue;

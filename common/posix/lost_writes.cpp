@@ -111,6 +111,13 @@ void sync_each_file(const fs::path& root, DamagedFile damaged) {
     if (failure) throw LostWriteError(*failure);
 }
 
+void require_stored_renames(const fs::path& directory) {
+    const FileDescriptor opened = open_directory(directory);  // fails without read permission
+    if (opened.get() < 0 || ::fsync(opened.get()) == 0) return;
+    const int reason = errno;
+    if (reason == EIO || reason == ENOSPC || reason == EDQUOT) throw file_error(directory.string(), reason);
+}
+
 FileSystemSync::FileSystemSync(int descriptor)
     : error_number_(::syncfs(descriptor) == 0 ? 0 : errno), sufficient_(syncfs_is_sufficient(descriptor)) {}
 

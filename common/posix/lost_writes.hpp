@@ -40,6 +40,10 @@ enum class DamagedFile { kDelete, kKeep };
 /// only be readable. Tries all of them, and then throws LostWriteError for the first failure.
 void sync_each_file(const std::filesystem::path& root, DamagedFile damaged);
 
+/// Stores the renames that delivered content to `directory`. Unlike sync_folder(), it throws Error if the
+/// file system supports that and fails. The content is intact, so nothing is deleted.
+void require_stored_renames(const std::filesystem::path& directory);
+
 /// One call of syncfs(2), which is much faster than an fsync for each of many files.
 class FileSystemSync {
   public:

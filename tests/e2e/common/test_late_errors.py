@@ -18,6 +18,7 @@ from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
 QUOTA = "Disk quota exceeded"
+IO_ERROR = "Input/output error"
 PIECES = ("--piece-size", "256KiB")
 SLOWLY = ("--limit-up", "50kB/s")
 
@@ -125,6 +126,14 @@ class Get(ClientTest):
         self.start_seed()
         self.recovers()
 
+    def test_a_rename_that_is_not_stored(self):
+        self.start_seed()
+        random_file(self.target / "set/a.bin", 1000)
+        self.disk.fail_directory_sync()
+        self.assert_failed(self.get(self.torrent, self.target, *self.peer, "--force", "--sync"), 5, f"target: {IO_ERROR}")
+        self.assertEqual(self.recovers("--force")["downloaded"], 0)
+        self.assertEqual(list(self.disk.stored.glob(".shoal-*")), [])
+
     def test_sync_reaches_everything_and_a_failure_is_not_forgotten(self):
         self.start_seed()
         self.disk.lose(MIB, "*.bin", at_close=False)
@@ -137,23 +146,39 @@ class Get(ClientTest):
 
 
 class Push(ClientTest):
-    def fails_and_recovers(self, *options, **fault):
-        disk = mount(self, self.folder / "target")
-        content = make_set(self.folder)
-        origin = self.enterContext(Network(1)).hosts[0]
+    def setUp(self):
+        super().setUp()
+        self.disk = mount(self, self.folder / "target")
+        self.content = make_set(self.folder)
+        self.origin = self.enterContext(Network(1)).hosts[0]
         launcher = self.folder / "launch"
         launcher.write_text(f'#!/bin/sh\nPATH=$(dirname {program("shoal")}):$PATH exec sh -c "$2"\n')
         launcher.chmod(0o755)
-        command = [program("shoal"), "push", content, "--to", disk.mount_point, "--hosts", "a", "--launcher", launcher, *options]
-        disk.lose(MIB, "b.bin", **fault)
-        failed = run(command, origin)
+        self.command = [program("shoal"), "push", self.content, "--to", self.disk.mount_point, "--hosts", "a", "--launcher", launcher]
+
+    def fails(self, message, *options):
+        failed = run([*self.command, *options], self.origin)
         self.assertNotEqual(failed.returncode, 0)
-        self.assertIn(f"b.bin: {QUOTA}", failed.stdout + failed.stderr)
-        self.assertFalse((disk.stored / "set").exists())
-        disk.heal()
-        done = run(command, origin)
+        self.assertIn(message, failed.stdout + failed.stderr)
+
+    def recovers(self, *options):
+        self.disk.heal()
+        done = run([*self.command, *options], self.origin)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertEqual(tree(disk.stored / "set"), tree(content))
+        self.assertEqual(tree(self.disk.stored / "set"), tree(self.content))
+
+    def fails_and_recovers(self, *options, **fault):
+        self.disk.lose(MIB, "b.bin", **fault)
+        self.fails(f"b.bin: {QUOTA}", *options)
+        self.assertFalse((self.disk.stored / "set").exists())
+        self.recovers(*options)
+
+    def test_a_rename_that_is_not_stored_keeps_the_files_of_the_host(self):
+        notes = random_file(self.disk.mount_point / "set/notes", 1000).read_bytes()
+        self.disk.fail_directory_sync()
+        self.fails(f"target: {IO_ERROR}")
+        self.recovers()
+        self.assertEqual((self.disk.stored / "set.extra/notes").read_bytes(), notes)
 
     def test_an_error_at_close(self):
         self.fails_and_recovers()
@@ -230,6 +255,17 @@ class Daemon(DaemonTest):
         self.wait_for_error("different content")
         self.resume()
         wait_until(lambda: self.rows(self.running)[0]["state"] == "seeding" and not self.saved(1)["staged"], "the repair")
+        self.assert_delivered(self.disk.stored)
+
+    def test_a_replacement_that_is_not_stored_is_finished_without_a_seed(self):
+        random_file(self.downloads / "set/a.bin", 1000)
+        self.disk.fail_directory_sync()
+        self.add("--force")
+        self.wait_for_error(IO_ERROR)
+        self.origin.stop()
+        self.disk.heal()
+        self.resume()
+        wait_until(lambda: self.rows(self.running)[0]["state"] == "seeding", "the delivery is finished")
         self.assert_delivered(self.disk.stored)
 
     def select_more(self, names):

@@ -67,9 +67,14 @@ class LateErrors:
         """
         self._set({"beyond": beyond, "names": names, "at_close": at_close, "at_fsync": at_fsync, "at_write": at_write, "error": error})
 
+    def fail_directory_sync(self) -> None:
+        """From now on, an fsync of the mount point fails with EIO. No data is lost."""
+        (self._control / "directory-fails").touch()
+
     def heal(self) -> None:
         """Stores all further writes. Bytes that were lost stay lost."""
         self._set(None)
+        (self._control / "directory-fails").unlink(missing_ok=True)
 
     def synced(self) -> list[str]:
         """The files and directories that received an fsync, in order, as paths from the mount point such as "/a/b"."""
@@ -164,6 +169,8 @@ class _Operations:
     def fsync(self, path: str, data_only: int, descriptor: int) -> int:
         with (self._control / "synced").open("a") as log:
             print(json.dumps(path.removeprefix(self._stored)), file=log)
+        if path == self._stored + "/" and (self._control / "directory-fails").exists():
+            return -errno.EIO
         return -self._fsync_errors.pop(os.lstat(path).st_ino, 0) if os.path.isfile(path) else 0
 
     fsyncdir = fsync
