@@ -83,6 +83,9 @@ class ByGet(MagnetTest):
                 self.assertEqual(tree(second), self.wanted)
 
     def test_a_v2_magnet_goes_on_after_a_kill(self):
+        # The layer of a file with few pieces can arrive at the very end, when it is too late to kill the download.
+        for seed, name in enumerate(("a.bin", "sub/b.bin")):
+            random_file(self.content / name, 16 * MIB + 1, seed)
         _, address, shown = self.torrent("v2")
         target = self.folder / "target"
         args = self.get_args(shown["magnet"], target, "--peer", address)
@@ -92,7 +95,7 @@ class ByGet(MagnetTest):
         first.process.kill()
         first.process.wait()
         self.assert_got(self.get(shown["magnet"], target, "--peer", address, "--seed-for", "0"))
-        self.assertEqual(tree(target), self.wanted)
+        self.assertEqual(tree(target), {f"dir/{path}": of for path, of in tree(self.content).items()})
 
     def test_links_as_people_write_them(self):
         _, address, shown = self.torrent("v1")
