@@ -310,7 +310,13 @@ class Trust(StripesTest):
 
     def test_required_encryption(self):
         self.striped_seed("--encryption", "required")
-        self.transfer("--encryption", "required")
+        # libtorrent 2.0.8 can fail an encrypted handshake whose shared secret begins with a zero byte, which is one in 256.
+        # The download then ends before that stripe connects again.
+        for attempt in range(3):
+            self.download("--encryption", "required", target=self.folder / f"target{attempt}")
+            if all(self.ports.sent()):
+                break
+        self.assert_striped()
         self.assertFalse(self.answers_plain_handshake())
 
     def certificate(self, name, authority=None):
