@@ -61,6 +61,7 @@ add_library(shoal_session STATIC
   dormant/udp_trackers.cpp
   internals/certificate_lookup.cpp
   items/dht_items.cpp
+  complete_activity.cpp
   layer_waits.cpp
   session_settings.cpp
   session_torrents.cpp

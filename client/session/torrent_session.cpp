@@ -20,6 +20,7 @@
 #include <utility>
 
 #include "client/session/alert_translation.hpp"
+#include "client/session/complete_activity.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
@@ -108,11 +109,15 @@ class TorrentSession final : public Swarm {
     void retry(TorrentId id) override {
         if (torrents_.pause_dormant(id, false)) return;
         const bool unverified = has_unverified_piece(at(id));
+        // Resuming resets the totals. Periodic reports could miss both their last value and the decrease.
+        const bool paused = static_cast<bool>(at(id).flags() & lt::torrent_flags::paused);
+        if (paused) report_activity(id);
         at(id).clear_error();
         // A full disk turns it on, and nothing but this turns it off again.
         if (unapproved_.count(id) == 0) at(id).unset_flags(lt::torrent_flags::upload_mode);
         at(id).resume();
         if (unverified) at(id).force_recheck();
+        if (paused) report_activity(id);
     }
 
     void remove(TorrentId id, bool delete_content) override {
@@ -168,7 +173,7 @@ class TorrentSession final : public Swarm {
         if (torrents_.dormant(torrent)) return dormant_status();
         const lt::torrent_handle& handle = torrents_.at(torrent);
         TorrentStatus status = on_network_thread(session_, [&] { return status_of(handle); });
-        status.rationing_origins = rationing_origins(torrent);
+        status.rationing_origins = sessions_.fan_out().rationing_origins(handle.info_hashes());
         status.seeds += status.rationing_origins;
         if (status.rationing_origins > 0)
             status.origins_at_work = sessions_.fan_out().origins_at_work(handle.info_hashes());
@@ -257,9 +262,7 @@ class TorrentSession final : public Swarm {
     void recheck(TorrentId torrent) override {
         const lt::torrent_handle& handle = at(torrent);
         // The report of an earlier check, such as the one that waking causes, would pass for this one's.
-        std::vector<lt::alert*> alerts;
-        session_.pop_alerts(&alerts);
-        queue_events(alerts);
+        queue_pending_alerts();
         std::erase_if(told_, [torrent](const Event& event) {
             const auto* const checked = std::get_if<ContentChecked>(&event);
             return checked != nullptr && checked->torrent == torrent;
@@ -346,10 +349,6 @@ class TorrentSession final : public Swarm {
 
     /// Brings it back where it is dormant.
     [[nodiscard]] const lt::torrent_handle& at(TorrentId id) { return torrents_.wake(id); }
-    /// libtorrent does not count those among the seeds.
-    [[nodiscard]] int rationing_origins(TorrentId id) const {
-        return sessions_.fan_out().rationing_origins(torrents_.at(id).info_hashes());
-    }
 
     /// As many peers a second as there are torrents, where nobody minds. What a new torrent dials at once
     /// counts too: thousands of small ones would leave nothing for those whose first peer did not answer.
@@ -384,8 +383,7 @@ class TorrentSession final : public Swarm {
             auto event = translate(alert, find, tracker_urls_);
             if (!event) return;
             if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
-                add_rationing_origins(*changed);
-                add_stripes(changed->torrents);
+                complete_activity(changed->torrents, sessions_, torrents_);
                 for (const TorrentActivity& activity : changed->torrents) torrents_.update(activity);
             }
             if (const auto* const checked = std::get_if<ContentChecked>(&*event);
@@ -410,30 +408,18 @@ class TorrentSession final : public Swarm {
         }
     }
 
-    void add_rationing_origins(ActivityChanged& changed) const {
-        for (TorrentActivity& torrent : changed.torrents) {
-            if (torrent.peers == 0) continue;  // thousands whose rates only fade out
-            try {
-                torrent.seeds += rationing_origins(torrent.torrent);
-            } catch (const lt::system_error&) {
-                continue;  // it is gone from the session: there is nothing to count
-            }
-        }
+    /// Reports the torrent's activity of this moment, after all earlier events.
+    void report_activity(TorrentId id) {
+        ActivityChanged changed{{activity_of(id, at(id).status({}))}};
+        queue_pending_alerts();
+        complete_activity(changed.torrents, sessions_, torrents_);
+        told_.emplace_back(std::move(changed));
     }
 
-    /// The main session reports no change of a torrent whose stripes do all the work.
-    void add_stripes(std::vector<TorrentActivity>& changed) const {
-        for (const StripeView& view : sessions_.stripe_views()) {
-            const auto id = torrents_.id_of(view.whole);
-            auto found = std::ranges::find(changed, id.value_or(0), &TorrentActivity::torrent);
-            if (!id || (found == changed.end() && view.stripes.empty())) continue;
-            const TorrentActivity now = activity_of(*id, view.whole.status({}));
-            if (found == changed.end()) found = changed.insert(found, now);
-            // Both parts of a total must be of the same moment, or it could seem to decrease.
-            found->downloaded = now.downloaded;
-            found->uploaded = now.uploaded;
-            view.add_to(*found);
-        }
+    void queue_pending_alerts() {
+        std::vector<lt::alert*> alerts;
+        session_.pop_alerts(&alerts);
+        queue_events(alerts);
     }
 
     void record_limits(TorrentId id, RateLimits limits) {

@@ -48,8 +48,9 @@ class Downloads(StripesTest):
 
     def assert_totals(self):
         """All three totals agree, and count each byte once. A few pieces may arrive twice."""
+        # The state changes at the delivery, and the totals follow with the next sample.
+        wait_until(lambda: self.field("downloadedEver") >= SIZE, "all bytes are counted")
         total = self.field("downloadedEver")
-        self.assertGreaterEqual(total, SIZE)
         self.assertLess(total, 1.3 * SIZE)
         self.assertEqual(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], total)
         self.assertEqual(self.metric("shoal_downloaded_bytes_total"), total)
@@ -69,6 +70,12 @@ class Downloads(StripesTest):
         wait_until(lambda: self.field("status", "peersConnected", "rateDownload") == [0, 0, 0], "a torrent at rest")
         self.shoal(self.running, "resume", "1")
         self.ports.wait_for_transfer()
+        self.finish()
+        self.assert_totals()
+
+    def test_an_immediate_resume_keeps_the_totals(self):
+        self.call(self.running, "torrent-stop", ids=1)
+        self.call(self.running, "torrent-start", ids=1)
         self.finish()
         self.assert_totals()
 
