@@ -13,6 +13,8 @@ from shoal_testing.tools import program
 
 MIB = 1 << 20
 SIZE = 16 * MIB  # enough for four stripes
+# Stripes share a rate limit unevenly at first. None of them may be complete when the slowest has begun.
+DOWNLOAD_SIZE = 48 * MIB
 THREADS = ("--network-threads", "4")
 
 
@@ -29,7 +31,7 @@ class Downloads(StripesTest):
 
     def setUp(self):
         super().setUp()
-        self.content, self.manifest = self.torrent(SIZE)
+        self.content, self.manifest = self.torrent(DOWNLOAD_SIZE)
         self.ports = ExtraPorts(self, 4)
         self.seed(self.manifest, self.content, *self.ports.options).wait_for("listening on")
         self.running = self.daemon(*THREADS)
@@ -49,9 +51,9 @@ class Downloads(StripesTest):
     def assert_totals(self):
         """All three totals agree, and count each byte once. A few pieces may arrive twice."""
         # The state changes at the delivery, and the totals follow with the next sample.
-        wait_until(lambda: self.field("downloadedEver") >= SIZE, "all bytes are counted")
+        wait_until(lambda: self.field("downloadedEver") >= DOWNLOAD_SIZE, "all bytes are counted")
         total = self.field("downloadedEver")
-        self.assertLess(total, 1.3 * SIZE)
+        self.assertLess(total, DOWNLOAD_SIZE + 4.8 * MIB)
         self.assertEqual(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], total)
         self.assertEqual(self.metric("shoal_downloaded_bytes_total"), total)
 
@@ -80,9 +82,9 @@ class Downloads(StripesTest):
         self.assert_totals()
 
     def test_a_limit_of_the_torrent_holds_for_the_sum(self):
-        rate = 3_000_000
+        rate = 6_000_000
         self.shoal(self.running, "limit", "1", "--down", f"{rate}B/s")
-        start, left = time.monotonic(), SIZE - sum(self.ports.sent())
+        start, left = time.monotonic(), DOWNLOAD_SIZE - sum(self.ports.sent())
         self.finish()
         # Sockets hold some bytes, and a limit lets through up to a second's worth at the start.
         self.assertGreater(time.monotonic() - start, left / rate - 1.5)
@@ -104,7 +106,7 @@ class Downloads(StripesTest):
     def test_verify_finds_damage(self):
         wait_until(lambda: self.field("haveValid") > MIB, "some pieces")
         with open(next(self.downloads.glob(".shoal-*/**/content.bin")), "r+b") as file:
-            file.write(bytes(SIZE))
+            file.write(bytes(DOWNLOAD_SIZE))
         self.shoal(self.running, "verify", "1")
         self.finish()
 
@@ -129,7 +131,7 @@ class Downloads(StripesTest):
         self.running = self.daemon(*THREADS, log="again.log")
         self.ports.wait_for_transfer()
         self.finish()
-        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], SIZE)
+        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], DOWNLOAD_SIZE)
 
 
 class Uploads(StripesTest):
