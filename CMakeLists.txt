@@ -5,7 +5,7 @@ cmake_minimum_required(VERSION 3.25)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Flags of a release build")
 
 project(shoal
-  VERSION 0.2.0
+  VERSION 0.3.0
   DESCRIPTION "Put a large file on a thousand machines in about the time of one copy"
   LANGUAGES CXX)
 
@@ -47,6 +47,7 @@ include(SharedHeaders)
 add_subdirectory(common)
 add_subdirectory(hashing)
 add_subdirectory(manifest)
+add_subdirectory(sources)
 add_subdirectory(channel)
 add_subdirectory(torrentgen)
 add_subdirectory(tracker)

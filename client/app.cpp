@@ -35,7 +35,7 @@ void setup_program(CLI::App& app) {
     add_group(app, "Transfer files", {setup_push, setup_get, setup_share, setup_seed});
     add_group(app, "Run and control daemons",
               {setup_daemon, setup_add, setup_wait, setup_list, setup_status, setup_top, setup_pause,
-               setup_resume, setup_remove, setup_verify, setup_limit, setup_fleet});
+               setup_resume, setup_remove, setup_verify, setup_limit, setup_fleet, setup_mirror});
     add_group(app, "Publish and follow releases",
               {setup_publish, setup_follow, setup_unfollow, setup_rollout, setup_rollback, setup_channel,
                setup_key});

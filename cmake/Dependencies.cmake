@@ -73,6 +73,9 @@ endif()
 # Earlier versions ignore the header x-amz-content-sha256 when they sign a request for S3.
 shoal_require(CURL libcurl4-openssl-dev MIN 7.87 VERSION CURL_VERSION_STRING)
 
+shoal_require(ZLIB zlib1g-dev)
+shoal_require(EXPAT libexpat1-dev)
+
 if(SHOAL_BUILD_TESTS)
   shoal_require(GTest "libgtest-dev libgmock-dev" MIN 1.11)
 endif()

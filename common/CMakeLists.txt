@@ -5,17 +5,21 @@ add_library(shoal_common STATIC
   base/log.cpp
   base/rate_meter.cpp
   net/host_and_port.cpp
+  net/host_list.cpp
+  net/interface_addresses.cpp
   net/ip_address.cpp
   net/ip_network.cpp
   net/socket_address.cpp
+  posix/child_process.cpp
   posix/empty_folders.cpp
   posix/file_io.cpp
   posix/file_lock.cpp
+  posix/live_lines.cpp
   posix/lost_writes.cpp
   posix/move_file.cpp
   posix/open_files.cpp
+  posix/poller.cpp
   posix/portable_runtime.cpp
-  posix/progress_line.cpp
   posix/reload_signal.cpp
   posix/rename.cpp
   posix/secret_file.cpp
@@ -23,6 +27,7 @@ add_library(shoal_common STATIC
   posix/standard_error.cpp
   posix/stop_signal.cpp
   posix/text_file.cpp
+  posix/usable_cores.cpp
   posix/wake_event.cpp
   text/base64.cpp
   text/bencode_writer.cpp
@@ -40,6 +45,10 @@ target_include_directories(shoal_common PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
   PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)
+
+# Separate from shoal_common, because the tracker does not link libcurl.
+add_library(shoal_url STATIC net/url.cpp)
+target_link_libraries(shoal_url PUBLIC shoal_common PRIVATE CURL::libcurl shoal_warnings)
 
 add_subdirectory(cli)
 add_subdirectory(fetch)

@@ -37,10 +37,11 @@ HashJob::HashJob(const Content& content, const HashOptions& options, unsigned th
     result_.unreadable.resize(piece_count_);
 }
 
-std::optional<Group> HashJob::take(const std::function<std::size_t(std::size_t)>& wanted) {
+std::optional<Group> HashJob::take(const std::function<std::size_t(std::size_t)>& wanted, std::uint64_t end) {
     const Lock lock(mutex_);
     if (stopping() || next_ == piece_count_) return std::nullopt;
-    const auto full = static_cast<std::size_t>(content_.size() / options_.piece_size);
+    const auto full = static_cast<std::size_t>(end / options_.piece_size);
+    if (next_ >= full && end < content_.size()) return std::nullopt;
     const std::size_t left = next_ < full ? full - next_ : 1;
     const std::size_t fair = (left + threads_ - 1) / threads_;
     const Group group{next_, static_cast<unsigned>(std::clamp<std::size_t>(wanted(fair), 1, fair))};

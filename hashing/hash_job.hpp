@@ -29,7 +29,7 @@ class HashJob {
     /// The next pieces. The last one goes alone where it is shorter. Nothing once all are taken or the job
     /// stops.
     /// @param wanted  how many to take of so many: near the end fewer, so that every thread gets some
-    std::optional<Group> take(const std::function<std::size_t(std::size_t)>& wanted);
+    std::optional<Group> take(const std::function<std::size_t(std::size_t)>& wanted, std::uint64_t end);
 
     [[nodiscard]] std::uint64_t piece_start(std::size_t piece) const;
     [[nodiscard]] std::size_t piece_bytes(std::size_t piece) const;

@@ -23,8 +23,8 @@ const LaneKernel& HashWorker::best_kernel(Algorithm algorithm, std::size_t messa
     return (given ? *given : KernelChoice::measured(algorithm)).best(messages);
 }
 
-void HashWorker::run() {
-    while (const auto group = job_.take([this](std::size_t available) { return wanted(available); })) {
+void HashWorker::run(std::uint64_t end) {
+    while (const auto group = job_.take([this](std::size_t available) { return wanted(available); }, end)) {
         hash_group(*group);
         if (job_.stopping()) return;
     }

@@ -18,7 +18,8 @@ namespace shoal::hashing {
 class HashWorker {
   public:
     explicit HashWorker(HashJob& job);
-    void run();
+    /// @param end  an offset in the content; pieces that reach beyond it are left for a later call
+    void run(std::uint64_t end);
 
   private:
     using Pointers = std::array<const std::byte*, kMaxLanes>;

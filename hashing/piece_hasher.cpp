@@ -15,7 +15,7 @@ namespace {
 
 void run_worker(HashJob& job) {
     try {
-        HashWorker(job).run();
+        HashWorker(job).run(job.content().size());
     } catch (...) {
         job.fail(std::current_exception());
     }

@@ -4,78 +4,17 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cerrno>
-#include <exception>
-#include <optional>
-#include <thread>
 
+#include <future>
 #include "common/base/error.hpp"
-#include "common/base/mutex.hpp"
-#include "hashing/aligned_buffer.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
 #include "hashing/merkle.hpp"
 
 namespace shoal::hashing {
 namespace {
-
-constexpr std::size_t kChunkBytes =
-    2u << 20;  // a multiple of a block, so that only the last one has a short block
-constexpr std::size_t kChunks = 4;
-
-struct Chunk {
-    AlignedBuffer memory = make_aligned_buffer(kChunkBytes);
-    std::size_t bytes = 0;
-};
-
-/// A ring of chunks between the reader and the hasher.
-class Ring {
-  public:
-    /// For the reader: a chunk to fill; null where the hasher has failed.
-    Chunk* wait_for_free() {
-        Lock lock(mutex_);
-        while (filled_ - used_ == kChunks && !failed_) changed_.wait(lock);
-        return failed_ ? nullptr : &chunks_[filled_ % kChunks];
-    }
-    void push() {
-        const Lock lock(mutex_);
-        ++filled_;
-        changed_.notify_all();
-    }
-    void close() {
-        const Lock lock(mutex_);
-        closed_ = true;
-        changed_.notify_all();
-    }
-
-    /// For the hasher: the next chunk; null after the last.
-    const Chunk* wait_for_filled() {
-        Lock lock(mutex_);
-        while (filled_ == used_ && !closed_) changed_.wait(lock);
-        return filled_ == used_ ? nullptr : &chunks_[used_ % kChunks];
-    }
-    void pop() {
-        const Lock lock(mutex_);
-        ++used_;
-        changed_.notify_all();
-    }
-    void fail() {
-        const Lock lock(mutex_);
-        failed_ = true;
-        changed_.notify_all();
-    }
-
-  private:
-    std::array<Chunk, kChunks> chunks_;
-    Mutex mutex_;
-    Condition changed_;
-    std::size_t filled_ SHOAL_GUARDED_BY(mutex_) = 0;
-    std::size_t used_ SHOAL_GUARDED_BY(mutex_) = 0;
-    bool closed_ SHOAL_GUARDED_BY(mutex_) = false;
-    bool failed_ SHOAL_GUARDED_BY(mutex_) = false;
-};
 
 /// Cuts what arrives into pieces and blocks.
 class StreamHasher {
@@ -150,61 +89,54 @@ class StreamHasher {
     PieceHashes result_;
 };
 
-/// Fills the chunk, or what is left of the stream.
-/// @return false at the end
-bool fill(Chunk& chunk, int fd, const std::string& name, const std::function<bool()>& go_on) {
-    constexpr int kReportEvery = 100;  // milliseconds
-    chunk.bytes = 0;
-    while (chunk.bytes < kChunkBytes) {
-        pollfd entry{fd, POLLIN, 0};
-        const int ready = ::poll(&entry, 1, kReportEvery);
-        if (!go_on()) throw Error(ExitCode::kInterrupted, "hashing", "interrupted", "nothing was written");
-        if (ready == 0 || (ready < 0 && errno == EINTR)) continue;
-        const ssize_t n = ::read(fd, chunk.memory.get() + chunk.bytes, kChunkBytes - chunk.bytes);
-        if (n < 0 && errno == EINTR) continue;
-        if (n < 0) throw file_error(name, errno);
-        if (n == 0) return false;
-        chunk.bytes += static_cast<std::size_t>(n);
-    }
-    return true;
-}
-
 }  // namespace
 
-StreamHashes hash_stream(int file_descriptor, const std::string& name, const HashOptions& options,
-                         const HashProgress& progress) {
-    Ring ring;
+StreamHashes hash_stream(const ByteStream& stream, const HashOptions& options) {
+    constexpr std::size_t kBatchBytes = 256 * kBlockBytes;
     StreamHasher hasher(options);
-    StreamHashes out;
-    std::exception_ptr error;
-    {
-        std::jthread hashing([&] {
-            try {
-                while (const Chunk* chunk = ring.wait_for_filled()) {
-                    hasher.add(chunk->memory.get(), chunk->bytes);
-                    ring.pop();
-                }
-            } catch (...) {
-                error = std::current_exception();
-                ring.fail();
-            }
+    std::uint64_t size = 0;
+    std::string filling;
+    std::string full;
+    std::future<void> hashing;
+    const auto hash_batch = [&] {
+        if (hashing.valid()) hashing.get();
+        full.swap(filling);
+        filling.clear();
+        hashing = std::async(std::launch::async, [&] {
+            hasher.add(reinterpret_cast<const std::byte*>(full.data()), full.size());
         });
-        struct Closer {
-            Ring& ring;
-            ~Closer() { ring.close(); }  // also where reading throws, or the thread would never end
-        } closer{ring};
-        bool more = true;
-        while (more) {
-            Chunk* chunk = ring.wait_for_free();
-            if (chunk == nullptr) break;
-            more = fill(*chunk, file_descriptor, name, [&] { return !progress || progress(out.size); });
-            out.size += chunk->bytes;
-            ring.push();
+    };
+    stream([&](std::string_view bytes) {
+        size += bytes.size();
+        while (!bytes.empty()) {
+            const std::string_view part = bytes.substr(0, kBatchBytes - filling.size());
+            filling += part;
+            bytes.remove_prefix(part.size());
+            if (filling.size() == kBatchBytes) hash_batch();
         }
+    });
+    hash_batch();
+    hashing.get();
+    return {hasher.finish(), size};
+}
+
+void read_stream(int descriptor, const std::string& name, const ByteSink& sink,
+                 const HashProgress& progress) {
+    constexpr int kReportEvery = 100;  // milliseconds
+    std::string buffer(256u << 10, '\0');
+    for (std::uint64_t done = 0;;) {
+        pollfd entry{descriptor, POLLIN, 0};
+        const int ready = ::poll(&entry, 1, kReportEvery);
+        if (progress && !progress(done))
+            throw Error(ExitCode::kInterrupted, "hashing", "interrupted", "nothing was written");
+        if (ready == 0 || (ready < 0 && errno == EINTR)) continue;
+        const ssize_t n = ::read(descriptor, buffer.data(), buffer.size());
+        if (n < 0 && errno == EINTR) continue;
+        if (n < 0) throw file_error(name, errno);
+        if (n == 0) return;
+        sink({buffer.data(), static_cast<std::size_t>(n)});
+        done += static_cast<std::uint64_t>(n);
     }
-    if (error) std::rethrow_exception(error);
-    out.hashes = hasher.finish();
-    return out;
 }
 
 }  // namespace shoal::hashing

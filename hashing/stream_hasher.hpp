@@ -12,11 +12,15 @@ struct StreamHashes {
     std::uint64_t size = 0;  ///< bytes read
 };
 
-/// Reads `file_descriptor` to its end, as the content of a single file, and hashes it on the way: one thread
-/// reads, another one hashes. Memory: 8 MiB, and the result.
-/// @param name  of what is read, for messages
+using ByteSink = std::function<void(std::string_view)>;
+/// Passes all bytes of a file to the sink, in order.
+using ByteStream = std::function<void(const ByteSink&)>;
+
+/// Runs the stream on this thread and hashes it on another. Memory: 8 MiB, and the result.
 /// @param options  threads and on_unreadable do not apply
-StreamHashes hash_stream(int file_descriptor, const std::string& name, const HashOptions& options,
-                         const HashProgress& progress);
+StreamHashes hash_stream(const ByteStream& stream, const HashOptions& options);
+
+/// Reads a descriptor to its end. Throws Error (kFileSystem) with `name`.
+void read_stream(int descriptor, const std::string& name, const ByteSink& sink, const HashProgress& progress);
 
 }  // namespace shoal::hashing

@@ -3,6 +3,7 @@ add_library(shoal_manifest STATIC
   create.cpp
   create_options.cpp
   decode.cpp
+  draft.cpp
   edit.cpp
   file_groups.cpp
   find_content.cpp
@@ -22,4 +23,3 @@ target_link_libraries(shoal_manifest
 
 add_subdirectory(each)
 add_subdirectory(options)
-add_subdirectory(origin)

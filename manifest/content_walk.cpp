@@ -1,6 +1,7 @@
 #include "manifest/content_walk.hpp"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 
@@ -45,12 +46,29 @@ WalkedFile to_file(std::string path, std::string on_disk, const struct stat& sta
     file.on_disk = std::move(on_disk);
     file.size = static_cast<std::uint64_t>(status.st_size);
     file.modified = nanoseconds_of(status.st_mtim);
+    file.changed = nanoseconds_of(status.st_ctim);
     file.inode = status.st_ino;
+    file.device = status.st_dev;
+    file.mode = status.st_mode;
     file.executable = (status.st_mode & S_IXUSR) != 0;
     return file;
 }
 
-std::vector<std::string> entries_of(const std::string& folder) {
+/// Allocates once and exactly, because the walk keeps the result.
+std::string joined(const std::string& directory, const std::string& name) {
+    std::string path(directory.size() + 1 + name.size(), '/');
+    std::ranges::copy(name, std::ranges::copy(directory, path.begin()).out + 1);
+    return path;
+}
+
+struct DirectoryEntry {
+    std::string name;
+    /// Of a regular file. It is found faster while the directory is open.
+    std::optional<struct stat> status;
+};
+
+/// Returns the entries in order.
+std::vector<DirectoryEntry> entries_of(const std::string& folder) {
     const auto close = [](DIR* dir) { ::closedir(dir); };
     const std::unique_ptr<DIR, decltype(close)> dir(::opendir(folder.c_str()), close);
     if (!dir) throw file_error(printable(folder), errno);
@@ -59,10 +77,20 @@ std::vector<std::string> entries_of(const std::string& folder) {
         errno = 0;
         const dirent* entry = ::readdir(dir.get());  // NOLINT(concurrency-mt-unsafe): a stream of our own
         if (entry == nullptr && errno != 0) throw file_error(printable(folder), errno);
-        if (entry == nullptr) return names;
+        if (entry == nullptr) break;
         const std::string_view name = entry->d_name;
         if (name != "." && name != "..") names.emplace_back(name);
     }
+    std::ranges::sort(names);
+    std::vector<DirectoryEntry> entries;
+    entries.reserve(names.size());
+    for (std::string& name : names) {
+        struct stat status {};
+        const bool regular = ::fstatat(::dirfd(dir.get()), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 &&
+                             S_ISREG(status.st_mode);
+        entries.push_back({std::move(name), regular ? std::optional(status) : std::nullopt});
+    }
+    return entries;
 }
 
 /// Is that above the root, or the root itself? `path` is relative, and without needless dots.
@@ -109,8 +137,8 @@ class Walker {
   private:
     template <typename Entry>
     static void sort_by_path(std::vector<Entry>& entries) {
-        std::sort(entries.begin(), entries.end(),
-                  [](const Entry& a, const Entry& b) { return path_less(a.path, b.path); });
+        if (!std::ranges::is_sorted(entries, path_less, &Entry::path))
+            std::ranges::sort(entries, path_less, &Entry::path);
         entries.erase(std::unique(entries.begin(), entries.end()), entries.end());
     }
 
@@ -119,16 +147,23 @@ class Walker {
     }
 
     void walk_folder(const std::string& path, const std::string& on_disk, const struct stat& status) {
+        const std::vector<DirectoryEntry> entries = entries_of(on_disk);
         if (!above_.insert(identity(status)).second) {
             throw Error(ExitCode::kFileSystem, printable(on_disk),
                         "a symbolic link points to one of its parent directories",
                         "remove it, or leave links out");
         }
         const std::size_t before = found();
-        for (const std::string& name : entries_of(on_disk)) {
+        for (const auto& [name, known] : entries) {
             try {
-                visit(path.empty() ? name : path + "/" + name, on_disk + "/" + name, name);
+                visit(path.empty() ? name : joined(path, name), joined(on_disk, name), name, known);
             } catch (const Error& failure) {
+                if (options_.skip_unsendable && failure.error_number() == EACCES) {
+                    walk_.warnings.push_back(printable(on_disk + "/" + name) +
+                                             " cannot be read, so its changes are not published: allow "
+                                             "access, or leave it out with --exclude");
+                    continue;
+                }
                 const bool refused = failure.error_number() == 0;
                 if (!options_.skip_unsendable || (!refused && failure.error_number() != ENOENT)) throw;
                 if (refused) walk_.warnings.emplace_back(failure.what());
@@ -149,12 +184,12 @@ class Walker {
         }
         const auto elements = split_path(trimmed);
         for (const std::string_view name : elements) check_name(std::string(name), root_ + "/" + trimmed);
-        visit(trimmed, root_ + "/" + trimmed, std::string(elements.back()), true);
+        visit(trimmed, root_ + "/" + trimmed, std::string(elements.back()), std::nullopt, true);
     }
 
-    void visit(const std::string& path, const std::string& on_disk, const std::string& name,
-               bool listed = false) {
-        struct stat status = status_of(on_disk, false);
+    void visit(std::string path, std::string on_disk, const std::string& name,
+               const std::optional<struct stat>& known, bool listed = false) {
+        struct stat status = known ? *known : status_of(on_disk, false);
         const bool is_link = S_ISLNK(status.st_mode);
         std::erase_if(unmatched_, [&](const std::string& pattern) {
             return glob_matches(pattern, path, S_ISDIR(status.st_mode));
@@ -183,7 +218,7 @@ class Walker {
         }
         if (ignore_.contains(identity(status))) return;
         check_name(name, on_disk);
-        walk_.files.push_back(to_file(path, on_disk, status));
+        walk_.files.emplace_back(to_file(std::move(path), std::move(on_disk), status)).followed = is_link;
     }
 
     /// Records the link, or returns false if it is to be followed.

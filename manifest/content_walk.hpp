@@ -23,14 +23,26 @@ enum class Symlinks {
 
 struct WalkedFile {
     std::string path;     ///< below the root, '/'-separated; the file's own name for a single file
-    std::string on_disk;  ///< where to open it
+    std::string on_disk;  ///< where to open it; empty for a file on a server
     std::uint64_t size = 0;
     std::int64_t modified = 0;  ///< nanoseconds since 1970: a change while hashing shows here
     std::uint64_t inode = 0;    ///< another file in its place shows here
     bool executable = false;
-    std::string symlink;  ///< with kKeep: the target, below the root
+    std::string symlink;       ///< with kKeep: the target, below the root
+    std::int64_t changed = 0;  ///< the ctime, in nanoseconds since 1970
+    /// Differs whenever the bytes may differ. The hashes of a file without a version are not cached.
+    std::string version;
+    std::string web_seed;  ///< a URL from which every host can read it (BEP 19); may be empty
+    std::uint64_t device = 0;
+    std::uint32_t mode = 0;  ///< st_mode
+    bool followed = false;   ///< `on_disk` is a symbolic link to the file
+    bool cached = false;     ///< see mark_cached()
 
-    bool operator==(const WalkedFile&) const = default;
+    /// Ignores the ctime and the version, which a new hard link changes too.
+    bool operator==(const WalkedFile& other) const {
+        return path == other.path && size == other.size && modified == other.modified &&
+               inode == other.inode && executable == other.executable && symlink == other.symlink;
+    }
 };
 
 struct Walk {
@@ -50,7 +62,8 @@ struct WalkOptions {
     /// Records empty directories and the exact text of links, and refuses special files instead of skipping
     /// them.
     bool whole_tree = false;
-    /// Leaves out entries that vanish during the walk, and with a warning those that no manifest may hold.
+    /// Leaves out entries that vanish during the walk, and with a warning unreadable directories and entries
+    /// that no manifest may hold.
     bool skip_unsendable = false;
     /// Warns about each pattern that matches no path outside the excluded directories.
     bool warn_unmatched = false;

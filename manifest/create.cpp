@@ -1,17 +1,17 @@
 #include "manifest/create.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <bit>
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
-#include "hashing/chunks/cut_content.hpp"
 #include "hashing/piece_hasher.hpp"
-#include "hashing/stream_hasher.hpp"
 #include "manifest/file_groups.hpp"
 #include "manifest/lint.hpp"
 #include "manifest/manifest_writer.hpp"
@@ -47,23 +47,8 @@ std::vector<FileEntry> lay_out(const Walk& walk, const CreateOptions& options, s
     return entries;
 }
 
-hashing::Content to_content(const Walk& walk, const std::vector<FileEntry>& entries) {
-    std::vector<hashing::ContentFile> files;
-    files.reserve(entries.size());
-    auto walked = walk.files.begin();
-    for (const FileEntry& entry : entries) {
-        if (entry.pad) {
-            files.push_back({"", entry.size, true});
-        } else {
-            files.push_back({walked->on_disk, entry.size, false});
-            ++walked;
-        }
-    }
-    return hashing::Content(std::move(files));
-}
-
-void check_limits(const CreatePlan& plan) {
-    if (plan.total_size == 0) {
+void check_limits(const CreatePlan& plan, EmptyContent empty) {
+    if (plan.total_size == 0 && empty == EmptyContent::kRefuse) {
         throw Error(ExitCode::kFileSystem, plan.name, "there is nothing in it to share",
                     "name a file or directory with at least one byte, or widen --include");
     }
@@ -112,34 +97,8 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
     for (const FileEntry& file : plan.files) (file.pad ? plan.pad_size : plan.total_size) += file.size;
     plan.piece_count = (plan.total_size + plan.pad_size + plan.piece_size - 1) / plan.piece_size;
     if (plan.format == Format::kV2) plan.pad_size = 0;  // only a gap, not in the manifest
-    check_limits(plan);
+    check_limits(plan, options.empty);
     return plan;
-}
-
-/// Of the files alone: padding belongs to a format of torrents, not to the content.
-std::string index_chunks(const CreateOptions& options, const Walk& walk,
-                         const CreateProgressFunction& progress) {
-    std::vector<hashing::ContentFile> files;
-    files.reserve(walk.files.size());
-    for (const WalkedFile& file : walk.files) files.push_back({file.on_disk, file.size, false});
-    const hashing::Content content(std::move(files));
-    chunks::ChunkIndex index;
-    chunks::CutOptions cut;
-    cut.sizes = index.sizes = chunks::sizes_for(content.size());
-    cut.threads = options.threads;
-    index.chunks = chunks::cut_content(content, cut, [&](std::uint64_t bytes_done) {
-        return !progress || progress({bytes_done, content.size()});
-    });
-    return chunks::write_chunk_index(index);
-}
-
-hashing::HashOptions hash_options(const CreateOptions& options, const CreatePlan& plan) {
-    hashing::HashOptions out;
-    out.piece_size = plan.piece_size;
-    out.sha1 = plan.format != Format::kV2;
-    out.sha256 = plan.format != Format::kV1;
-    out.threads = options.threads;
-    return out;
 }
 
 /// The bytes, read back by the parser that will judge them at their receivers.
@@ -152,38 +111,27 @@ CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hash
         throw Error(ExitCode::kUsage, plan.name, "the manifest would be larger than clients load",
                     "choose larger pieces, or split the content");
     }
-    Manifest manifest = parse_manifest(created.bytes, plan.name);
-    // Only a release pads a v1 manifest, and its publisher has no option to change that.
+    plan.files = std::vector<FileEntry>();
+    created.parsed = parse_manifest(created.bytes, plan.name, options.empty);
+    created.info_hash_v1 = created.parsed.info_hash_v1;
+    created.info_hash_v2 = created.parsed.info_hash_v2;
+    created.total_size = created.parsed.total_size;
+    if (!options.lint) return created;
+    Manifest manifest = created.parsed;
+    // Only publish pads a v1 manifest, and it has no option to change that.
     if (plan.format == Format::kV1)
         std::erase_if(manifest.files, [](const FileEntry& file) { return file.pad; });
     const std::vector<std::string> findings = lint(manifest);
     created.warnings.insert(created.warnings.end(), findings.begin(), findings.end());
-    created.info_hash_v1 = std::move(manifest.info_hash_v1);
-    created.info_hash_v2 = std::move(manifest.info_hash_v2);
-    created.total_size = manifest.total_size;
     return created;
 }
 
-/// The plan for one file, but for its size.
-CreatePlan plan_file(const CreateOptions& options) {
-    CreatePlan plan;
-    plan.name = choose_name(options);
-    plan.single_file = true;
-    plan.format = options.format;
-    plan.piece_size = choose_piece_size(options);
-    return plan;
-}
-
-CreatedManifest finish_file(const CreateOptions& options, CreatePlan plan, std::uint64_t size,
-                            const hashing::PieceHashes& hashes) {
-    plan.total_size = size;
-    plan.piece_count = (size + plan.piece_size - 1) / plan.piece_size;
-    check_limits(plan);
-    FileEntry file;
-    file.path = plan.name;
-    file.size = size;
-    plan.files.push_back(std::move(file));
-    return finish(options, std::move(plan), hashes, {});
+bool is_cached_or_unchanged(const WalkedFile& file) {
+    struct stat now {};
+    return file.cached || !file.symlink.empty() ||
+           (::stat(file.on_disk.c_str(), &now) == 0 && now.st_ino == file.inode &&
+            nanoseconds_of(now.st_ctim) == file.changed && nanoseconds_of(now.st_mtim) == file.modified &&
+            static_cast<std::uint64_t>(now.st_size) == file.size);
 }
 
 }  // namespace
@@ -227,52 +175,36 @@ CreatePlan plan_manifest(const CreateOptions& options) {
 
 CreatedManifest create_manifest(const CreateOptions& options, const CreateProgressFunction& progress) {
     check_options(options);
-    const Walk walk = walk_for(options);
-    CreatePlan plan = make_plan(options, walk);
-    const hashing::Content content = to_content(walk, plan.files);
-    const hashing::PieceHashes hashes =
-        hashing::hash_pieces(content, hash_options(options, plan), [&](std::uint64_t bytes_done) {
-            return !progress || progress({bytes_done, content.size()});
-        });
-    const std::string chunk_index =
-        options.chunk_index ? index_chunks(options, walk, progress) : std::string();
-    check_unchanged(options, walk);
-    return finish(options, std::move(plan), hashes, chunk_index);
+    return create_manifest(options, walk_for(options), progress);
 }
 
-CreatedManifest create_release_manifest(const CreateOptions& options, const FileVersions& version_of,
-                                        HashCache& cache, const CreateProgressFunction& progress) {
-    check_options(options);
-    const Walk walk = walk_for(options);
-    CreatePlan plan = make_plan(options, walk, true);
-    const GroupedHashes hashed =
-        hash_groups(plan, to_content(walk, plan.files), version_of, cache, options.threads, progress);
-    check_unchanged(options, walk);
-    return finish(options, std::move(plan), hashed.hashes, hashed.chunk_index);
+void mark_cached(const CreateOptions& options, Walk& walk, const HashCache& cache) {
+    if (!cache.groups.empty()) mark_cached_groups(make_plan(options, walk, true), walk, cache);
 }
 
-CreatedManifest create_manifest_from_stream(const CreateOptions& options, int file_descriptor,
-                                            const CreateProgressFunction& progress) {
-    check_options(options);
-    if (options.name.empty()) {
-        throw Error(ExitCode::kUsage, "standard input", "has no name", "give one with --name");
-    }
-    if (options.chunk_index) {
-        throw Error(ExitCode::kUsage, "--chunk-index",
-                    "needs to read the content twice, which a stream does not allow",
-                    "put it into a file first");
-    }
-    CreatePlan plan = plan_file(options);
-    const hashing::StreamHashes stream = hashing::hash_stream(
-        file_descriptor, "standard input", hash_options(options, plan), [&](std::uint64_t bytes_done) {
-            return !progress || progress({bytes_done, 0});
-        });
-    return finish_file(options, std::move(plan), stream.size, stream.hashes);
+hashing::HashOptions hash_options(const CreateOptions& options) {
+    return {choose_piece_size(options), options.format != Format::kV2, options.format != Format::kV1,
+            options.threads};
+}
+
+CreatedManifest create_manifest(const CreateOptions& options, const Walk& walk,
+                                const CreateProgressFunction& progress, HashCache* cache) {
+    CreatePlan plan = make_plan(options, walk, cache != nullptr);
+    const ContentHashes hashed = hash_plan(options, plan, walk, cache, progress);
+    // Hashing a draft can last as long as its transfer, during which other files may appear.
+    if ((!hashed.drafted && std::ranges::none_of(walk.files, &WalkedFile::cached)) ||
+        !std::ranges::all_of(walk.files, is_cached_or_unchanged))
+        check_unchanged(options, walk);
+    return finish(options, std::move(plan), hashed.pieces,
+                  options.chunk_index ? chunks::write_chunk_index(hashed.index) : "");
 }
 
 CreatedManifest create_manifest_from_hashes(const CreateOptions& options, std::uint64_t size,
                                             const hashing::PieceHashes& hashes) {
-    return finish_file(options, plan_file(options), size, hashes);
+    Walk walk;
+    walk.single_file = true;
+    walk.files.emplace_back().size = size;
+    return finish(options, make_plan(options, walk), hashes, {});
 }
 
 }  // namespace shoal::manifest

@@ -11,8 +11,9 @@
 #include "manifest/manifest.hpp"
 
 namespace shoal::hashing {
+struct HashOptions;
 struct PieceHashes;
-}
+}  // namespace shoal::hashing
 
 /// Making a manifest from a file or folder.
 namespace shoal::manifest {
@@ -50,6 +51,11 @@ struct CreateOptions {
     bool chunk_index = false;                      ///< see chunk_index_of()
     std::optional<std::int64_t> date;  ///< seconds since 1970; without: no date, so that bytes reproduce
     unsigned threads = 0;              ///< 0: as many as the machine has cores
+    /// The index describes only the groups of the HashCache that are cut already or have changed. The chunks
+    /// of the others have an id of zeros.
+    bool partial_index = false;
+    bool lint = true;  ///< warn about what other clients may not accept
+    EmptyContent empty = EmptyContent::kRefuse;
 };
 
 struct CreateProgress {
@@ -66,6 +72,7 @@ struct CreatedManifest {
     std::string info_hash_v1;      ///< 40 hex digits; empty for v2
     std::string info_hash_v2;      ///< 64 hex digits; empty for v1
     std::uint64_t total_size = 0;  ///< bytes of content, padding left out
+    Manifest parsed{};
 };
 
 /// Everything that can be judged without looking at the content. Throws Error (kUsage).
@@ -106,23 +113,21 @@ std::string choose_name(const CreateOptions& options);
 /// changed while it was hashed.
 CreatedManifest create_manifest(const CreateOptions& options, const CreateProgressFunction& progress);
 
-/// Returns a text that changes whenever the bytes of a file may have changed, or an empty text if its hashes
-/// must not be cached.
-using FileVersions = std::function<std::string(const std::string& path)>;
+/// The same for a walk of `options.content` that the caller has made, and without check_options().
+/// @param cache  for v1 only: pads groups of files, and reads only those that it lacks (file_groups.hpp)
+CreatedManifest create_manifest(const CreateOptions& options, const Walk& walk,
+                                const CreateProgressFunction& progress, HashCache* cache = nullptr);
 
-/// Like create_manifest, for a channel's release: a v1 manifest with a chunk index and padded groups of
-/// files. Only the groups that are not in `cache` are read. See file_groups.hpp.
-CreatedManifest create_release_manifest(const CreateOptions& options, const FileVersions& version_of,
-                                        HashCache& cache, const CreateProgressFunction& progress);
+/// Marks the files whose hashes the cache has. create_manifest() then takes the walk's word for those, and
+/// checks only the others for changes.
+void mark_cached(const CreateOptions& options, Walk& walk, const HashCache& cache);
+
+/// The hashes that a manifest with these options needs.
+hashing::HashOptions hash_options(const CreateOptions& options);
 
 /// The manifest of a single file of `size` bytes whose pieces are hashed already, as `format` needs them.
 /// `content` is not looked at, `name` must be given.
 CreatedManifest create_manifest_from_hashes(const CreateOptions& options, std::uint64_t size,
                                             const hashing::PieceHashes& hashes);
-
-/// As create_manifest, for a single file that comes through a pipe; `content` is not looked at, `name` must
-/// be given. `bytes_total` of the progress is 0: nobody knows.
-CreatedManifest create_manifest_from_stream(const CreateOptions& options, int file_descriptor,
-                                            const CreateProgressFunction& progress);
 
 }  // namespace shoal::manifest

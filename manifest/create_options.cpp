@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "common/base/error.hpp"
+#include "common/net/url.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/algorithm.hpp"
@@ -38,9 +39,9 @@ void check_url(std::string_view option, std::string_view url) {
                     "BitTorrent clients do not support s3:// URLs",
                     "give the object's https URL; one that is signed ('aws s3 presign') works too");
     }
-    const auto colon = url.find("://");
+    const auto parts = split_url(url);
     const bool has_space = std::any_of(url.begin(), url.end(), [](unsigned char c) { return c <= ' '; });
-    if (colon == std::string_view::npos || colon == 0 || colon + 3 == url.size() || has_space) {
+    if (!parts || parts->scheme.empty() || parts->rest.empty() || has_space) {
         throw Error(ExitCode::kUsage, fmt::format("{} {}", option, printable(url)), "is not a URL",
                     "write it like http://tracker.example:6969/announce");
     }

@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
+#include "common/posix/for_each_index.hpp"
 #include "hashing/chunks/cut_content.hpp"
 #include "hashing/hex_digest.hpp"
+#include "manifest/draft.hpp"
+#include "manifest/manifest_writer.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -20,73 +24,88 @@ bool ends_group(const FileEntry& file, std::uint32_t piece_size) {
 }
 
 struct FileGroup {
-    std::size_t begin = 0;  ///< positions in the plan's files
-    std::size_t end = 0;
-    std::uint64_t bytes = 0;  ///< without padding
-    std::string key;          ///< in the cache; empty: it is not cached
+    std::span<const FileEntry> files;
+    std::size_t first_walked = 0;  ///< the position of its first file in the walk
+    std::uint64_t bytes = 0;       ///< without padding
+    std::string key;               ///< in the cache; empty: it is not cached
     HashCache::Group hashes;
 };
 
-std::vector<FileGroup> find_groups(const CreatePlan& plan, const hashing::Content& content,
-                                   const FileVersions& version_of) {
+/// @param split  end a group at each piece boundary between two files; otherwise there is one group
+std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, bool split) {
     std::vector<FileGroup> groups;
-    FileGroup group;
-    std::string versions;
-    bool cacheable = true;
-    for (std::size_t i = 0; i < plan.files.size(); ++i) {
-        const FileEntry& file = plan.files[i];
-        if (file.size == 0 && i + 1 < plan.files.size()) continue;
-        if (file.size > 0) {
-            const std::string version = file.pad ? "padding" : version_of(file.path);
-            cacheable = cacheable && !version.empty();
-            versions += fmt::format("{} {}\n", file.size, version);
+    auto walked = walk.files.begin();
+    for (auto file = plan.files.begin(); file != plan.files.end();) {
+        FileGroup group;
+        group.first_walked = static_cast<std::size_t>(walked - walk.files.begin());
+        const auto first = file;
+        // The keys are stored, and those of the default piece size do not name it.
+        std::string versions =
+            plan.piece_size == kDefaultPieceSize ? "" : fmt::format("{}\n", plan.piece_size);
+        bool cacheable = split;
+        std::uint64_t size = 0;
+        for (; file != plan.files.end() && (!split || size == 0 || size % plan.piece_size != 0); ++file) {
+            const WalkedFile* const source = file->pad ? nullptr : &*walked++;
+            if (file->size == 0) continue;
+            size += file->size;
+            if (source) group.bytes += file->size;
+            if (source && source->version.empty()) cacheable = false;
+            if (cacheable)
+                versions.append(std::to_string(file->size))
+                    .append(" ")
+                    .append(source ? source->version.c_str() : "padding")
+                    .append("\n");
         }
-        if (!file.pad) group.bytes += file.size;
-        if (content.offset(i + 1) % plan.piece_size != 0 && i + 1 < plan.files.size()) continue;
-        group.end = i + 1;
+        group.files = {first, file};
         if (cacheable) group.key = hashing::hex_digest(hashing::Algorithm::kSha256, versions);
         if (group.bytes > 0) groups.push_back(std::move(group));
-        group = {};
-        group.begin = i + 1;
-        versions.clear();
-        cacheable = true;
     }
     return groups;
 }
 
-/// Reads all the groups in one pass, so that small ones keep every thread busy too.
-void hash_missing(const std::vector<FileGroup*>& groups, const hashing::Content& content,
-                  const hashing::HashOptions& options, const chunks::ChunkSizes& sizes,
-                  const CreateProgressFunction& progress) {
-    std::vector<hashing::ContentFile> padded;
-    std::vector<hashing::ContentFile> plain;
+/// Reads the groups that have no hashes yet, all together, so that small ones keep every thread busy too.
+ContentHashes hash_missing(const std::vector<FileGroup>& groups, const Walk& walk,
+                           const hashing::HashOptions& options, bool with_chunks,
+                           const chunks::ChunkSizes& sizes, const CreateProgressFunction& progress) {
+    std::vector<hashing::ContentFile> files;
     chunks::CutOptions cut;
     cut.sizes = sizes;
-    cut.threads = options.threads;
     std::uint64_t bytes = 0;
-    for (const FileGroup* group : groups) {
-        for (std::size_t i = group->begin; i < group->end; ++i) {
-            padded.push_back(content.files()[i]);
-            if (!padded.back().pad) plain.push_back(padded.back());
+    for (const FileGroup& group : groups) {
+        if (!group.hashes.pieces.empty()) continue;
+        std::size_t walked = group.first_walked;
+        for (const FileEntry& file : group.files) {
+            std::string path = file.pad ? "" : walk.files[walked++].on_disk;
+            if (file.size > 0) files.push_back({std::move(path), file.size, file.pad});
         }
-        cut.edges.push_back(bytes += group->bytes);
+        cut.edges.push_back(bytes += group.bytes);
     }
-    const auto report = [&](std::uint64_t total) {
-        return [&progress, total](std::uint64_t done) { return !progress || progress({done, total}); };
+    if (files.empty()) return {};
+    const hashing::Content content(std::move(files));
+    const auto report = [&](std::uint64_t done) {
+        return !progress || progress({done, with_chunks ? bytes : content.size()});
     };
-    const hashing::Content pieces(std::move(padded));
-    const hashing::PieceHashes hashes = hashing::hash_pieces(pieces, options, report(pieces.size()));
-    const auto all_chunks = chunks::cut_content(hashing::Content(std::move(plain)), cut, report(bytes));
-    auto piece = hashes.sha1.begin();
-    auto chunk = all_chunks.begin();
-    std::uint64_t start = 0;
-    for (FileGroup* group : groups) {
-        for (std::uint64_t at = 0; at < group->bytes; at += options.piece_size)
-            group->hashes.pieces.push_back(*piece++);
-        for (; chunk != all_chunks.end() && chunk->offset < start + group->bytes; ++chunk)
-            group->hashes.chunks.push_back({chunk->offset - start, chunk->size, chunk->id});
-        start += group->bytes;
-    }
+    if (!with_chunks) return {hashing::hash_pieces(content, options, report), {}};
+    auto hashed = chunks::hash_and_cut(content, options, std::move(cut), report);
+    return {std::move(hashed.first), {sizes, std::move(hashed.second)}};
+}
+
+ContentHashes hash_with_draft(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
+                              const DraftHasher& hasher, const CreateProgressFunction& progress) {
+    std::vector<hashing::ContentFile> files;
+    files.reserve(plan.files.size());
+    for (auto walked = walk.files.begin(); const FileEntry& file : plan.files)
+        files.push_back({file.pad ? "" : (walked++)->on_disk, file.size, file.pad});
+    std::erase_if(files, [](const hashing::ContentFile& file) { return file.size == 0; });
+    hashing::Content content(std::move(files));
+    const std::uint64_t size = content.size();
+    hashing::PieceHashes unknown;
+    unknown.sha1.resize(plan.piece_count);
+    return {hasher(draft_of(write_manifest(options, plan, unknown, {})), std::move(content),
+                   [&](std::uint64_t done) {
+                       return !progress || progress({done, size});
+                   }),
+            {}};
 }
 
 }  // namespace
@@ -96,6 +115,7 @@ std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t pi
     for (const FileEntry& file : files) total += file.size;
     if (total <= piece_size) return files;
     std::vector<FileEntry> padded;
+    padded.reserve(files.size() + std::min<std::uint64_t>(files.size(), total / piece_size));
     std::uint64_t offset = 0;
     const auto pad = [&] {
         if (offset % piece_size == 0) return;
@@ -106,9 +126,11 @@ std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t pi
         entry.pad = true;
         offset += entry.size;
     };
-    for (FileEntry& file : files) {
+    std::vector<std::uint8_t> ends(files.size());
+    for_each_index(files.size(), [&](std::size_t at) { ends[at] = ends_group(files[at], piece_size); });
+    for (std::size_t at = 0; FileEntry & file : files) {
         const bool alone = file.size >= piece_size / 2;
-        const bool last = alone || ends_group(file, piece_size);
+        const bool last = ends[at++] != 0 || alone;
         if (alone) pad();
         offset += file.size;
         padded.push_back(std::move(file));
@@ -117,39 +139,65 @@ std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t pi
     return padded;
 }
 
-GroupedHashes hash_groups(const CreatePlan& plan, const hashing::Content& content,
-                          const FileVersions& version_of, HashCache& cache, unsigned threads,
-                          const CreateProgressFunction& progress) {
-    chunks::ChunkIndex index;
-    index.sizes = chunks::sizes_for(plan.total_size);
-    // Content whose size varies around a threshold keeps the larger chunks instead of being read each time.
-    if (cache.sizes == chunks::sizes_for(2 * plan.total_size)) index.sizes = cache.sizes;
-    std::vector<FileGroup> groups = find_groups(plan, content, version_of);
-    std::vector<FileGroup*> missing;
-    for (FileGroup& group : groups) {
-        const auto known = cache.groups.find(group.key);
-        if (known != cache.groups.end() && cache.sizes == index.sizes)
-            group.hashes = known->second;
-        else
-            missing.push_back(&group);
+void mark_cached_groups(const CreatePlan& plan, Walk& walk, const HashCache& cache) {
+    for (const FileGroup& group : find_groups(plan, walk, true)) {
+        const bool cached = cache.groups.contains(group.key);
+        std::size_t walked = group.first_walked;
+        for (const FileEntry& file : group.files)
+            if (!file.pad) walk.files[walked++].cached = cached && file.size > 0;
     }
-    hashing::HashOptions options;
-    options.piece_size = plan.piece_size;
-    options.threads = threads;
-    if (!missing.empty()) hash_missing(missing, content, options, index.sizes, progress);
+}
 
-    GroupedHashes result;
-    cache.sizes = index.sizes;
-    cache.groups.clear();
+ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
+                        HashCache* cache, const CreateProgressFunction& progress) {
+    std::vector<FileGroup> groups = find_groups(plan, walk, cache != nullptr);
+    chunks::ChunkSizes sizes = chunks::sizes_for(plan.total_size);
+    bool with_chunks = options.chunk_index;
+    if (cache == nullptr)
+        return hash_missing(groups, walk, hash_options(options), with_chunks, sizes, progress);
+
+    // Content whose size varies around a threshold keeps the larger chunks instead of being read each time.
+    if (cache->sizes == chunks::sizes_for(2 * plan.total_size)) sizes = cache->sizes;
     for (FileGroup& group : groups) {
-        const std::uint64_t start = index.size();
-        for (const hashing::Sha1Digest& piece : group.hashes.pieces) result.hashes.sha1.push_back(piece);
-        for (const chunks::Chunk& chunk : group.hashes.chunks)
-            index.chunks.push_back({start + chunk.offset, chunk.size, chunk.id});
-        if (!group.key.empty()) cache.groups[group.key] = std::move(group.hashes);
+        if (const auto known = cache->groups.find(group.key); known != cache->groups.end())
+            group.hashes = known->second;
+        const std::string& path = group.files.front().path;
+        if (std::exchange(group.hashes.first_path, path) != path) group.hashes.changed = true;
+        if (cache->sizes != sizes) group.hashes.chunks.clear();
+        if (options.chunk_index && group.hashes.chunks.empty() &&
+            (group.hashes.changed || !options.partial_index))
+            group.hashes.pieces.clear();
     }
-    result.chunk_index = chunks::write_chunk_index(index);
-    return result;
+    // A cached index is kept complete, so that asking for it later needs no second pass.
+    for (const auto& known : cache->groups) with_chunks = with_chunks || !known.second.chunks.empty();
+    const bool drafted =
+        cache->on_miss && !with_chunks &&
+        std::ranges::all_of(groups, [](const FileGroup& group) { return group.hashes.pieces.empty(); });
+    const ContentHashes read =
+        drafted ? hash_with_draft(options, plan, walk, cache->on_miss, progress)
+                : hash_missing(groups, walk, hash_options(options), with_chunks, sizes, progress);
+    auto piece = read.pieces.sha1.begin();
+    auto chunk = read.index.chunks.begin();
+    ContentHashes all{{}, {sizes, {}}, drafted};
+    *cache = {sizes, {}};
+    for (FileGroup& group : groups) {
+        HashCache::Group& hashes = group.hashes;
+        if (hashes.pieces.empty()) {
+            hashes.changed = true;
+            for (std::uint64_t at = 0; at < group.bytes; at += plan.piece_size)
+                hashes.pieces.push_back(*piece++);
+            for (std::uint64_t at = 0; with_chunks && at < group.bytes; at += chunk++->size)
+                hashes.chunks.push_back({at, chunk->size, chunk->id});
+        }
+        all.pieces.sha1.insert(all.pieces.sha1.end(), hashes.pieces.begin(), hashes.pieces.end());
+        for (const chunks::Chunk& one : hashes.chunks)
+            all.index.chunks.push_back({all.index.size(), one.size, one.id});
+        if (options.chunk_index && hashes.chunks.empty())
+            for (std::uint64_t at = 0; at < group.bytes; at += sizes.most)
+                all.index.chunks.push_back({all.index.size(), std::min(sizes.most, group.bytes - at), {}});
+        if (!group.key.empty()) cache->groups[group.key] = std::move(hashes);
+    }
+    return all;
 }
 
 }  // namespace shoal::manifest

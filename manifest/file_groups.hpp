@@ -9,7 +9,7 @@
 #include "hashing/piece_hasher.hpp"
 #include "manifest/create.hpp"
 
-/// A channel's release divides its files into groups, and pads each group to a piece boundary (BEP 47). A
+/// A release or a push divides its files into groups, and pads each group to a piece boundary (BEP 47). A
 /// file that is added, changed or deleted then changes only the pieces of its own group.
 namespace shoal::manifest {
 
@@ -18,27 +18,36 @@ namespace shoal::manifest {
 /// Content of at most one piece gets no padding.
 std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t piece_size);
 
-/// The hashes of the groups of an earlier release.
+/// Takes the place of hashing::hash_pieces(), and also gets the draft of the manifest (draft.hpp).
+using DraftHasher =
+    std::function<hashing::PieceHashes(std::string draft, hashing::Content, const hashing::HashProgress&)>;
+
+/// The hashes of the groups of an earlier manifest.
 struct HashCache {
     struct Group {
         std::vector<hashing::Sha1Digest> pieces;
-        std::vector<chunks::Chunk> chunks;  ///< offsets count from the start of the group
+        std::vector<chunks::Chunk> chunks;  ///< offsets count from the start of the group; empty: not cut
+        std::string first_path{};
+        bool changed = false;  ///< this process has read it, or found it at another path
     };
 
     chunks::ChunkSizes sizes;
     std::map<std::string, Group> groups;  ///< by a digest of the files' versions
+    DraftHasher on_miss{};                ///< is used once, if no group is cached and no chunks are needed
 };
 
-struct GroupedHashes {
-    hashing::PieceHashes hashes;
-    std::string chunk_index;
+struct ContentHashes {
+    hashing::PieceHashes pieces;
+    chunks::ChunkIndex index;  ///< complete only with CreateOptions::chunk_index
+    bool drafted = false;      ///< HashCache::on_miss was used
 };
 
-/// Hashes the groups that are not in the cache, and leaves exactly this content's groups in it. Throws Error
-/// as create_manifest().
-/// @param content  has one file for each of the plan's files
-GroupedHashes hash_groups(const CreatePlan& plan, const hashing::Content& content,
-                          const FileVersions& version_of, HashCache& cache, unsigned threads,
-                          const CreateProgressFunction& progress);
+/// Sets WalkedFile::cached for the files with bytes whose group is in the cache.
+void mark_cached_groups(const CreatePlan& plan, Walk& walk, const HashCache& cache);
+
+/// Hashes the files of a plan. With a cache it reads only the groups that are not in it, and leaves exactly
+/// this content's groups there. Throws Error as create_manifest().
+ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
+                        HashCache* cache, const CreateProgressFunction& progress);
 
 }  // namespace shoal::manifest

@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "common/net/ip_address.hpp"
+#include "common/net/url.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
@@ -19,21 +20,19 @@ namespace {
 
 using Findings = std::vector<std::string>;
 
-struct Url {
+struct LintedUrl {
     std::string scheme;
     std::string host;
 };
 
-Url split_url(std::string_view url) {
-    const auto colon = url.find("://");
-    if (colon == std::string_view::npos) return {};
-    std::string_view authority = url.substr(colon + 3);
-    authority = authority.substr(0, authority.find_first_of("/?#"));
+LintedUrl linted_url(std::string_view url) {
+    const UrlText parts = split_url(url).value_or(UrlText{});
+    std::string_view authority = parts.authority;
     authority.remove_prefix(authority.rfind('@') + 1);  // npos + 1 is 0
     const bool v6 = authority.starts_with('[');
     const std::string_view host =
         v6 ? authority.substr(1, authority.find(']') - 1) : authority.substr(0, authority.find(':'));
-    return {lower_case(url.substr(0, colon)), lower_case(host)};
+    return {lower_case(parts.scheme), lower_case(host)};
 }
 
 bool is_loopback(const std::string& host) {
@@ -43,7 +42,7 @@ bool is_loopback(const std::string& host) {
 
 void check_url(const std::string& url, std::string_view what, std::initializer_list<std::string_view> schemes,
                Findings& out) {
-    const Url parts = split_url(url);
+    const LintedUrl parts = linted_url(url);
     if (std::find(schemes.begin(), schemes.end(), parts.scheme) == schemes.end()) {
         out.push_back(fmt::format("{} {}: clients support only {}", what, url, fmt::join(schemes, ", ")));
     } else if (is_loopback(parts.host)) {

@@ -154,11 +154,12 @@ std::size_t check_layers(const ParsedInfo& parsed, const lt::bdecode_node& top, 
 }
 
 /// @param hashes  receives the hashes of all pieces; may be null
-Manifest parse(std::string_view bytes, std::string_view source_name, ExpectedHashes* hashes) {
+Manifest parse(std::string_view bytes, std::string_view source_name, ExpectedHashes* hashes,
+               EmptyContent empty = EmptyContent::kRefuse) {
     const lt::bdecode_node top = decode(bytes, source_name);
     const lt::bdecode_node info = StrictDict(top, source_name).dict("info");
     if (!info) throw bad_torrent(source_name, "it has no info dictionary");
-    ParsedInfo parsed = parse_info_node(info, source_name);
+    ParsedInfo parsed = parse_info_node(info, source_name, empty);
     Manifest& manifest = parsed.manifest;
     if (!manifest.info_hash_v2.empty())
         manifest.files_without_layer = check_layers(parsed, top, source_name, hashes);
@@ -179,8 +180,8 @@ Manifest parse(std::string_view bytes, std::string_view source_name, ExpectedHas
 
 }  // namespace
 
-Manifest parse_manifest(std::string_view bytes, std::string_view source_name) {
-    return parse(bytes, source_name, nullptr);
+Manifest parse_manifest(std::string_view bytes, std::string_view source_name, EmptyContent empty) {
+    return parse(bytes, source_name, nullptr, empty);
 }
 
 std::string remark_on(const Manifest& manifest) {
@@ -203,6 +204,10 @@ ExpectedHashes read_hashes(std::string_view bytes, std::string_view source_name)
     ExpectedHashes hashes;
     parse(bytes, source_name, &hashes);
     return hashes;
+}
+
+std::string_view v1_hashes_of(std::string_view bytes) {
+    return view(decode(bytes, "the manifest").dict_find_dict("info").dict_find_string_value("pieces"));
 }
 
 std::string add_piece_layers(std::string_view bytes, const PieceLayers& layers,

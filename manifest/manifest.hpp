@@ -70,11 +70,15 @@ struct Manifest {
     }
 };
 
+/// Whether content without any byte is acceptable. No BitTorrent session loads such a manifest.
+enum class EmptyContent { kRefuse, kAccept };
+
 /// Throws Error (kBadTorrent), naming `source_name`, on anything that is not a complete and safe manifest:
 /// truncated or followed by more than blanks, a wrong piece count, a path that is absolute, holds "..", an
 /// empty element or a NUL, two files of one path, sizes that overflow. libtorrent alone would quietly rename
 /// such files. A piece layer may be missing (see files_without_layer), but not be wrong.
-Manifest parse_manifest(std::string_view bytes, std::string_view source_name);
+Manifest parse_manifest(std::string_view bytes, std::string_view source_name,
+                        EmptyContent empty = EmptyContent::kRefuse);
 
 /// A remark for who reads a manifest that has something to be ignored; empty: nothing.
 std::string remark_on(const Manifest& manifest);
@@ -102,6 +106,9 @@ struct ExpectedHashes {
 
 /// Checks as parse_manifest does.
 ExpectedHashes read_hashes(std::string_view bytes, std::string_view source_name);
+
+/// Returns the v1 piece hashes, 20 bytes each, as a part of `bytes`, which parse_manifest() has accepted.
+std::string_view v1_hashes_of(std::string_view bytes);
 
 /// Piece layers (BEP 52) by the root of their file, both as raw bytes: 32 for the root, 32 a piece.
 using PieceLayers = std::map<std::string, std::string>;

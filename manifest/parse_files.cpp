@@ -178,7 +178,7 @@ void check_paths_differ(const std::vector<FileEntry>& files, std::string_view so
     for (const FileEntry& file : files) {
         if (!file.pad) paths.push_back(file.path);
     }
-    std::sort(paths.begin(), paths.end(), path_less);
+    if (!std::ranges::is_sorted(paths, path_less)) std::ranges::sort(paths, path_less);
     // In this order whatever lies below a path follows it at once.
     for (std::size_t i = 1; i < paths.size(); ++i) {
         const std::string_view before = paths[i - 1];

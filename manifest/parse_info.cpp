@@ -49,7 +49,6 @@ std::uint64_t checked_total(const std::vector<FileEntry>& files, std::string_vie
         total += file.size;  // each is below 2^48, so one addition cannot wrap
         if (total > kMaxTorrentBytes) throw bad_torrent(source_name, "its content is larger than 256 TiB");
     }
-    if (total == 0) throw bad_torrent(source_name, "it has no content");
     return total;
 }
 
@@ -123,7 +122,7 @@ void parse_bep38(const StrictDict& info, Manifest& manifest) {
 
 }  // namespace
 
-ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source_name) {
+ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source_name, EmptyContent empty) {
     check_keys_differ(node, source_name);
     const StrictDict info(node, source_name);
     const std::int64_t version = info.integer("meta version").value_or(1);
@@ -182,6 +181,11 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
     if (node.dict_find("meta version") && node.has_soft_error(soft_error))
         throw bad_torrent(source_name, soft_error.data());
     const std::uint64_t total = checked_total(files.files, source_name);
+    for (const FileEntry& file : files.files) {
+        if (!file.pad) manifest.total_size += file.size;
+    }
+    if (manifest.total_size == 0 && empty == EmptyContent::kRefuse)
+        throw bad_torrent(source_name, "it has no content");
     const std::uint64_t pieces = v1 ? (total + manifest.piece_size - 1) / manifest.piece_size
                                     : aligned_pieces(files.files, manifest.piece_size);
     if (v1) {
@@ -206,10 +210,6 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
     if (pieces > kMaxManifestBytes / sizeof(hashing::Sha1Digest))
         throw bad_torrent(source_name, "it has too many pieces");
     manifest.piece_count = static_cast<std::uint32_t>(pieces);
-    for (const FileEntry& file : files.files) {
-        if (!file.pad) manifest.total_size += file.size;
-    }
-    if (manifest.total_size == 0) throw bad_torrent(source_name, "it has no content");
     if (const lt::bdecode_node entries = info.list(kTreeKey)) {
         if (manifest.single_file)
             throw bad_torrent(source_name, "a single file cannot have empty directories or symbolic links");

@@ -16,6 +16,7 @@ struct ParsedInfo {
         roots;  ///< v2: one per entry of manifest.files; empty for padding and no bytes
 };
 
-ParsedInfo parse_info_node(const lt::bdecode_node& info, std::string_view source_name);
+ParsedInfo parse_info_node(const lt::bdecode_node& info, std::string_view source_name,
+                           EmptyContent empty = EmptyContent::kRefuse);
 
 }  // namespace shoal::manifest

@@ -23,6 +23,10 @@ std::optional<std::string> name_problem(std::string_view name) {
     if (name == "." || name == "..") return fmt::format("is '{}'", name);
     if (name.size() > kMaxNameBytes) return fmt::format("is longer than {} bytes", kMaxNameBytes);
     while (!name.empty()) {
+        if (const char plain = name.front(); plain >= ' ' && plain <= '~' && plain != '/' && plain != '\\') {
+            name.remove_prefix(1);
+            continue;
+        }
         const std::uint32_t c = take_code_point(name);
         if (c == kNoCodePoint) return "is not valid UTF-8";
         if (c == 0) return "contains a NUL byte";
@@ -40,8 +44,8 @@ std::vector<std::string_view> split_path(std::string_view path) {
 bool path_less(std::string_view left, std::string_view right) {
     // Comparing as if '/' were below every other byte is comparing element by element.
     const auto rank = [](char c) { return c == '/' ? 0 : static_cast<unsigned char>(c) + 1; };
-    return std::lexicographical_compare(left.begin(), left.end(), right.begin(), right.end(),
-                                        [&](char a, char b) { return rank(a) < rank(b); });
+    const auto [a, b] = std::mismatch(left.begin(), left.end(), right.begin(), right.end());
+    return b != right.end() && (a == left.end() || rank(*a) < rank(*b));
 }
 
 std::string link_target(const std::filesystem::path& path, const std::filesystem::path& target) {

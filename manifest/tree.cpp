@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "common/posix/for_each_index.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -29,25 +30,8 @@ FileDifference stat_failure(const std::string& path, int error_number) {
     return difference_at(path, FileState::kUnreadable, std::generic_category().message(error_number));
 }
 
-/// These file systems may report one mode for all files, whatever chmod(2) was asked to set.
-bool stores_modes(const fs::path& path) {
-    constexpr std::uint32_t kNtfs = 0x5346544e;
-    constexpr std::uint32_t kNtfs3 = 0x7366746e;
-    constexpr std::array<std::uint32_t, 8> kWithoutModes{MSDOS_SUPER_MAGIC,
-                                                         EXFAT_SUPER_MAGIC,
-                                                         CIFS_SUPER_MAGIC,
-                                                         SMB2_SUPER_MAGIC,
-                                                         FUSE_SUPER_MAGIC,
-                                                         V9FS_MAGIC,
-                                                         kNtfs,
-                                                         kNtfs3};
-    struct statfs info {};
-    return ::statfs(path.c_str(), &info) != 0 || std::count(kWithoutModes.begin(), kWithoutModes.end(),
-                                                            static_cast<std::uint32_t>(info.f_type)) == 0;
-}
-
 /// Fills `status` unless the file is missing.
-std::optional<FileDifference> stat_file(const FileEntry& file, const fs::path& on_disk, bool follow,
+std::optional<FileDifference> stat_file(const FileEntry& file, const std::string& on_disk, bool follow,
                                         struct stat& status) {
     if ((follow ? ::stat(on_disk.c_str(), &status) : ::lstat(on_disk.c_str(), &status)) != 0)
         return stat_failure(file.path, errno);
@@ -56,7 +40,9 @@ std::optional<FileDifference> stat_file(const FileEntry& file, const fs::path& o
     if (static_cast<std::uint64_t>(status.st_size) != file.size)
         return difference_at(file.path, FileState::kWrongSize,
                              fmt::format("is {} bytes, should be {}", status.st_size, file.size));
-    if (::access(on_disk.c_str(), R_OK) != 0) return stat_failure(file.path, errno);
+    static const uid_t user = ::geteuid();
+    const bool owner_reads = status.st_uid == user && (status.st_mode & S_IRUSR) != 0;
+    if (!owner_reads && ::access(on_disk.c_str(), R_OK) != 0) return stat_failure(file.path, errno);
     return std::nullopt;
 }
 
@@ -73,10 +59,16 @@ class TreeComparison {
     std::vector<FileDifference> run() {
         PathSet exact_links;
         for (const TreeEntry& entry : manifest_.tree_entries) exact_links.insert(entry.path);
-        for (const FileEntry& file : manifest_.files) {
-            if (file.pad || (match_ == Match::kBytes && file.size == 0)) continue;
+        std::vector<std::uint8_t> settled(manifest_.files.size());
+        for_each_index(settled.size(), [&](std::size_t at) {
+            const FileEntry& file = manifest_.files[at];
+            settled[at] = file.pad || (match_ == Match::kBytes && file.size == 0) ||
+                          (file.symlink.empty() && !check_file(file));
+        });
+        for (std::size_t at = 0; const FileEntry& file : manifest_.files) {
+            if (settled[at++] != 0) continue;
             if (file.symlink.empty()) {
-                check_file(file);
+                if (auto difference = check_file(file)) found_.push_back(std::move(*difference));
             } else if (!exact_links.contains(file.path)) {
                 check_link(file.path, link_text(file.path, file.symlink), match_ >= Match::kListed);
             }
@@ -92,17 +84,17 @@ class TreeComparison {
     }
 
   private:
-    void check_file(const FileEntry& file) {
-        const fs::path on_disk = manifest_.single_file ? root_ : root_ / file.path;
+    [[nodiscard]] std::optional<FileDifference> check_file(const FileEntry& file) const {
+        const std::string on_disk = manifest_.single_file ? root_.native() : prefix_ + file.path;
         const bool follow = match_ < Match::kListed || manifest_.single_file;
         struct stat status {};
-        if (auto difference = stat_file(file, on_disk, follow, status))
-            return found_.push_back(std::move(*difference));
+        if (auto difference = stat_file(file, on_disk, follow, status)) return difference;
         const bool executable = (status.st_mode & S_IXUSR) != 0;
-        if (match_ == Match::kBytes || executable == file.executable) return;
+        if (match_ == Match::kBytes || executable == file.executable) return std::nullopt;
         if ((file.executable || all_modes_count_) && stores_modes(on_disk))
-            found_.push_back(difference_at(file.path, FileState::kWrongMode,
-                                           executable ? "should not be executable" : "should be executable"));
+            return difference_at(file.path, FileState::kWrongMode,
+                                 executable ? "should not be executable" : "should be executable");
+        return std::nullopt;
     }
 
     /// @param exact  if false, another text with the same target matches too
@@ -127,12 +119,29 @@ class TreeComparison {
 
     const Manifest& manifest_;
     fs::path root_;
+    std::string prefix_ = root_ / "";  ///< joining paths would cost as much as the stat of each file
     Match match_;
     bool all_modes_count_;
     std::vector<FileDifference> found_;
 };
 
 }  // namespace
+
+bool stores_modes(const fs::path& path) {
+    constexpr std::uint32_t kNtfs = 0x5346544e;
+    constexpr std::uint32_t kNtfs3 = 0x7366746e;
+    constexpr std::array<std::uint32_t, 8> kWithoutModes{MSDOS_SUPER_MAGIC,
+                                                         EXFAT_SUPER_MAGIC,
+                                                         CIFS_SUPER_MAGIC,
+                                                         SMB2_SUPER_MAGIC,
+                                                         FUSE_SUPER_MAGIC,
+                                                         V9FS_MAGIC,
+                                                         kNtfs,
+                                                         kNtfs3};
+    struct statfs info {};
+    return ::statfs(path.c_str(), &info) != 0 || std::count(kWithoutModes.begin(), kWithoutModes.end(),
+                                                            static_cast<std::uint32_t>(info.f_type)) == 0;
+}
 
 std::string describe(const FileDifference& difference) {
     const std::string path = printable(difference.path);
@@ -173,7 +182,7 @@ std::vector<FileDifference> compare_tree(const Manifest& manifest, const fs::pat
 std::vector<std::string> extra_paths(const Manifest& manifest, const fs::path& root) {
     if (manifest.single_file) return {};
     const PathSet directories = directories_of(manifest.files, manifest.tree_entries);
-    PathSet leaves;
+    PathSet leaves(manifest.files.size());
     for (const FileEntry& file : manifest.files)
         if (!file.pad) leaves.insert(file.path);
     for (const TreeEntry& entry : manifest.tree_entries)

@@ -55,6 +55,9 @@ using PathSet = std::unordered_set<std::string_view>;
 /// Returns every directory below the root that these entries name or imply.
 PathSet directories_of(const std::vector<FileEntry>& files, const std::vector<TreeEntry>& entries);
 
+/// Returns false on the file systems that may report one mode for all files, whatever chmod(2) has set.
+bool stores_modes(const std::filesystem::path& path);
+
 /// Checks that a readable regular file of the right size is at `on_disk`. Symbolic links are followed.
 std::optional<FileDifference> compare_file(const FileEntry& file, const std::filesystem::path& on_disk);
 

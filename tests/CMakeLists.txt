@@ -7,6 +7,14 @@ add_compile_options($<$<CONFIG:Release>:-O0>)
 # Smaller units than the product's, so that an edit of one test recompiles less.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 
+# The default linker is slow with the many sections of unoptimised, instrumented code.
+if(SHOAL_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  find_program(SHOAL_LLD ld.lld)
+  if(SHOAL_LLD)
+    add_link_options(-fuse-ld=lld)
+  endif()
+endif()
+
 # How many times longer than usual a test waits for what is to come: sanitizers slow the programs down.
 set(SHOAL_PATIENCE 1)
 if(SHOAL_SANITIZE)
@@ -49,6 +57,10 @@ function(shoal_program_tests label)
           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${directory}")
         set_tests_properties("${test}" PROPERTIES LABELS "${label}" TIMEOUT ${SHOAL_TEST_TIMEOUT}
           ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1")
+        # These are long. A new build has no record of durations, and would start them last.
+        if(label MATCHES "^(fault|house|load)$")
+          set_tests_properties("${test}" PROPERTIES COST 30)
+        endif()
       endif()
     endforeach()
   endforeach()
@@ -58,6 +70,7 @@ add_subdirectory(common)
 add_subdirectory(channel)
 add_subdirectory(hashing)
 add_subdirectory(manifest)
+add_subdirectory(sources)
 add_subdirectory(tracker)
 add_subdirectory(client)
 add_subdirectory(e2e)

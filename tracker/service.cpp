@@ -34,8 +34,10 @@
 #include "tracker/desk/announce_desk.hpp"
 #include "tracker/options.hpp"
 #include "tracker/shared/redis_address.hpp"
+#include "tracker/shared/redis_leases.hpp"
 #include "tracker/sharing.hpp"
 #include "tracker/store/journal.hpp"
+#include "tracker/store/lease_table.hpp"
 #include "tracker/store/sqlite_store.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/udp/udp_responder.hpp"
@@ -128,6 +130,9 @@ Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds 
     if (const auto certificate = server->certificate()) vitals.certificate_expires = certificate->end;
     vitals.resident_bytes = metrics::resident_bytes();
     vitals.channel_hosts = count_hosts(*channels, now);
+    for (const ChannelView& view : channels->table.all())
+        if (const auto watcher = channels->hosts.watcher(view.name))
+            vitals.watcher_states.emplace(view.name, watcher->state(now));
     return vitals;
 }
 
@@ -213,6 +218,17 @@ void reload(const Config& config, AccessControl& access, http::Server& server) {
     } catch (const Error& failure) {
         log::error("reload failed, keeping the previous settings", {{"error", failure.what()}});
     }
+}
+
+RedisAddress shared_address(const Config& config) {
+    RedisAddress address = RedisAddress::parse(*config.shared);
+    if (config.shared_ca) address.tls->ca_file = config.shared_ca->string();
+    return address;
+}
+
+std::unique_ptr<Leases> make_leases(const Config& config) {
+    if (config.shared) return std::make_unique<RedisLeases>(shared_address(config));
+    return std::make_unique<LeaseTable>();
 }
 
 /// Both are bound and not yet started.
@@ -313,7 +329,9 @@ void run_service(const Config& config) {
     Parts parts;
     parts.channels = &channels;
     const auto vitals = [&, started = clock.now()] { return parts.vitals(swarms, started, now()); };
-    Api api(swarms, access, channels, config.admin_token, now, vitals, [&parts] { return parts.persist(); });
+    const std::unique_ptr<Leases> leases = make_leases(config);
+    Api api(swarms, access, channels, *leases, config.admin_token, now, vitals,
+            [&parts] { return parts.persist(); });
     AnnounceDesk desk(swarms, access, now);
     fleet::WatchedFleet fleet(config.fleet.value_or(""));
     FleetGate gate(fleet, access, api);
@@ -350,9 +368,7 @@ void run_service(const Config& config) {
     if (config.shared) {
         const Sharing::Tables tables{swarms, access, feed,
                                      [&api](const std::string& name) { api.tell_channel(name); }};
-        RedisAddress address = RedisAddress::parse(*config.shared);
-        if (config.shared_ca) address.tls->ca_file = config.shared_ca->string();
-        sharing = std::make_unique<Sharing>(address, swarm_options.tracker, tables, now);
+        sharing = std::make_unique<Sharing>(shared_address(config), swarm_options.tracker, tables, now);
         sharing->start(config.shared_optional);
         parts.sharing = sharing.get();
     }
@@ -386,6 +402,7 @@ void run_service(const Config& config) {
             // Without a database nobody takes what is to be written: it would grow for ever.
             if (Changes unwanted; !journal) changes.take_changes(unwanted);
         }
+        api.remove_unused_releases();
         api.publish();
     }
 

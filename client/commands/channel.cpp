@@ -1,16 +1,16 @@
 #include <ctime>
 
-#include "client/channels/channel_trackers.hpp"
-#include "client/channels/tracker_json.hpp"
+#include "client/channels/publish/channel_root.hpp"
+#include "client/channels/publish/current_release.hpp"
+#include "client/channels/publish/fleet_channels.hpp"
+#include "client/channels/publish/follow_request.hpp"
+#include "client/channels/tracker_api/channel_trackers.hpp"
+#include "client/channels/tracker_api/tracker_json.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/channel_report.hpp"
 #include "client/output/host_list_report.hpp"
 #include "client/output/print.hpp"
-#include "client/publish/channel_root.hpp"
-#include "client/publish/current_release.hpp"
-#include "client/publish/fleet_channels.hpp"
-#include "client/publish/follow_request.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/parse_json.hpp"
@@ -35,7 +35,7 @@ struct ChannelOptions {
 };
 
 std::string token_of(const ChannelOptions& options) {
-    const fs::path file = token_file_or_default(options.token);
+    const fs::path file = token_file_or_default(options.token, options.root.fleet);
     return file.empty() ? std::string() : read_secret(file);
 }
 
@@ -46,12 +46,12 @@ void run_root_action(const ChannelOptions& options) {
         const auto registered = [&](const std::string& url) {
             if (!options.json) fmt::print("registered at {}\n", url);
         };
-        register_channel(options.root.name, token_of(options), registered, print_warning);
+        register_channel(options.root.name, options.root.fleet, token_of(options), registered, print_warning);
         if (!options.json) return;
     }
     const DraftFile file = action == "create" ? create_root(with_fleet_root(options.root))
                            : action == "sign" ? sign_root(options.root)
-                                              : load_draft(options.root.name);
+                                              : load_draft(options.root.name, options.root.fleet);
     print_root(file.draft, file.path, options.json);
     if (action == "sign" && file.draft.complete() && !options.json)
         fmt::print("signed     by all required keys\nnext       shoal channel register {}\n",
@@ -59,14 +59,16 @@ void run_root_action(const ChannelOptions& options) {
 }
 
 void run_latest(const ChannelOptions& options) {
-    const channel::Publication latest = latest_release(options.root.name, options.state, print_warning);
+    const channel::Publication latest =
+        latest_release(options.root.name, options.root.fleet, options.state, print_warning);
     if (options.root.output) write_file_atomically(*options.root.output, latest.manifest, Overwrite::kYes);
     print_latest(latest, std::time(nullptr), options.json);
 }
 
 void run_export(const ChannelOptions& options) {
-    const auto [head, file] = export_channel(options.root.name, options.root.output.value_or(fs::path()),
-                                             token_of(options), print_warning);
+    const auto [head, file] =
+        export_channel(options.root.name, options.root.fleet, options.root.output.value_or(fs::path()),
+                       token_of(options), print_warning);
     if (!options.json)
         return fmt::print("{} release {} in {}, valid until {}\n", head.channel, head.release, file.string(),
                           utc(head.expires));
@@ -78,7 +80,8 @@ void run_export(const ChannelOptions& options) {
 }
 
 void run_import(const ChannelOptions& options) {
-    const ChannelRequest request = import_request(options.root.name, options.content, options.rpc);
+    const ChannelRequest request =
+        import_request(options.root.name, options.content, options.rpc, options.root.fleet);
     const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
         return client.call("channel-import", request.arguments).value("refused", std::string());
     });
@@ -99,8 +102,8 @@ void run_import(const ChannelOptions& options) {
 /// The actions "status", "hosts" and "log".
 void run_tracker_query(const ChannelOptions& options) {
     const std::string token = token_of(options);
-    const channel::Root root = load_channel(options.root.name).root.root;
-    const ChannelTrackers trackers(root, token, print_warning);
+    const channel::Root root = load_channel(options.root.name, options.root.fleet).root.root;
+    const ChannelTrackers trackers(root, options.root.fleet, token, print_warning);
     const json answer = parse_json(trackers.ask(options.action == "log" ? "log" : "hosts"));
     if (options.action == "log") return options.json ? print_json(answer) : print_channel_log(answer);
     const json& hosts = answer.at("hosts");
@@ -118,18 +121,64 @@ void run_forget(const ChannelOptions& options) {
         throw Error(ExitCode::kUsage, "HOST", "it is missing",
                     "name a host that 'shoal channel hosts' lists");
     const std::string token = token_of(options);
-    const channel::Root root = load_channel(options.root.name).root.root;
-    const json host = parse_json(ChannelTrackers(root, token, print_warning).forget(options.host));
+    const channel::Root root = load_channel(options.root.name, options.root.fleet).root.root;
+    const json host =
+        parse_json(ChannelTrackers(root, options.root.fleet, token, print_warning).forget(options.host));
     if (options.json) return print_json(host);
     fmt::print("removed {} from {}\n", printable(host.at("name").get<std::string>()), root.name);
     if (host.at("state") != "silent")
         print_warning("the host reported recently, and will be listed again unless it runs 'shoal unfollow'");
 }
 
+void run_set(const ChannelOptions& options) {
+    const RootOptions& root = options.root;
+    if (!root.publishers.empty() || !root.heads.empty() || !root.trackers.empty() ||
+        !root.former_roots.empty() || root.threshold || root.after || root.output ||
+        root.root_expires != RootOptions().root_expires)
+        throw Error(ExitCode::kUsage, "set", "it changes only --keep and --expires",
+                    "use 'shoal channel create --after' for the other options");
+    const std::string token = token_of(options);
+    const DraftFile file = change_channel_settings(root, print_warning);
+    register_channel(
+        root.name, root.fleet, token, [](const std::string&) {}, print_warning);
+    print_root(file.draft, file.path, options.json);
+}
+
+void run_channel_list(const ChannelOptions& options) {
+    const std::vector<std::string> urls = options.root.fleet.trackers(options.root.trackers);
+    if (urls.empty())
+        throw Error(ExitCode::kUsage, "--tracker", "it is missing, and there is no fleet file",
+                    "pass the tracker's announce URL");
+    channel::Root root;
+    root.trackers = urls;
+    json channels =
+        ChannelTrackers(root, options.root.fleet, token_of(options), print_warning).all_channels();
+    std::erase_if(channels.get_ref<json::array_t&>(), [&](const json& one) {
+        return !one.at("name").get<std::string>().starts_with(options.root.name);
+    });
+    options.json ? print_json(channels) : print_channel_list(channels);
+}
+
+void run_channel_remove(const ChannelOptions& options) {
+    const std::string token = token_of(options);
+    const channel::Root root =
+        load_newest_channel(options.root.name, options.root.fleet, print_warning).root.root;
+    if (ChannelTrackers(root, options.root.fleet, token, print_warning).remove() == 0)
+        throw Error(ExitCode::kFailed, root.name, "no tracker has this channel", "see 'shoal channel list'");
+    if (options.json) return print_json(json{{"name", root.name}});
+    fmt::print("removed {} from its trackers; followers keep their releases\n", root.name);
+}
+
 void run_channel(const ChannelOptions& options) {
+    if (options.action == "list") return read_tracker_json("the tracker", [&] { run_channel_list(options); });
+    if (options.root.name.empty())
+        throw Error(ExitCode::kUsage, "NAME is required",
+                    fmt::format("see 'shoal channel {} --help'", options.action));
     if (options.action == "forget") return read_tracker_json("the tracker", [&] { run_forget(options); });
     if (!options.host.empty())
         throw Error(ExitCode::kUsage, options.host, "unexpected argument", "only 'forget' takes a host");
+    if (options.action == "set") return run_set(options);
+    if (options.action == "remove") return run_channel_remove(options);
     if (options.action == "latest") return run_latest(options);
     if (options.action == "export") return run_export(options);
     if (options.action == "import") return run_import(options);
@@ -169,6 +218,27 @@ std::vector<ActionHelp> channel_actions() {
              {"--token-file", "--json"},
              {},
              "shoal channel register camera/latest --token-file admin.token"},
+            {"set",
+             "Change and register a channel's --keep or --expires",
+             "CHANNEL",
+             file,
+             {"--keep", "--expires", "--root", "--token-file", "--json"},
+             {},
+             "shoal channel set camera/latest --keep 10"},
+            {"list",
+             "List the channels of the trackers",
+             "[PREFIX]",
+             "List only the names that begin with this",
+             {"--tracker", "--token-file", "--json"},
+             {},
+             "shoal channel list -t http://t:1/announce"},
+            {"remove",
+             "Remove a channel from its trackers",
+             "CHANNEL",
+             file,
+             {"--token-file", "--json"},
+             {},
+             "shoal channel remove camera/latest --token-file admin.token"},
             {"latest",
              "Verify and show the current release",
              "CHANNEL",
@@ -231,11 +301,10 @@ void setup_channel(CLI::App& app) {
     for (ActionHelp& action : actions)
         if (action.name != "sign" && action.name != "import") action.more_options.emplace_back("--fleet");
     add_actions(command, options.action, actions)->check(CLI::IsMember(names));
-    command
-        .add_option("NAME", options.root.name,
-                    "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
-                    "'import' takes a bundle")
-        ->required();
+    command.add_option(
+        "NAME", options.root.name,
+        "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
+        "'import' takes a bundle. 'list' takes an optional prefix");
     command.add_option("HOST", options.host, "The name or id of the host that 'forget' removes");
     add_value(command, "--root", options.root.roots, "FILE",
               "Secret root key that signs the channel file; repeatable. With 'create', pass the public key "
@@ -270,12 +339,13 @@ void setup_channel(CLI::App& app) {
               "File in which 'latest' records what it has seen; default: beside the channel file");
     add_value(
         command, "--admin-token-file,--token-file", options.token, "FILE",
-        "Read a tracker token from this file; only its owner and group may have access. 'register' "
+        "Read a tracker token from this file; only its owner and group may have access. 'register', 'set', "
+        "'remove' "
         "and 'forget' need an admin token; the other actions need a read token if the tracker requires one");
     add_value(command, "--content", options.content, "PATH",
               "Local copy of the release, for 'import'; the path is on the daemon's host, such as a "
               "removable disk");
-    add_fleet_option(command);
+    add_fleet_option(command, options.root.fleet);
     add_rpc_options(command, options.rpc, options.json);
     command.footer(
         "Examples:\n"

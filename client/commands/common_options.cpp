@@ -3,7 +3,6 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
-#include "client/fleet/current_fleet.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
@@ -42,7 +41,8 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
                                      : text == "off"    ? Encryption::kOff
                                                         : Encryption::kAllowed;
             },
-            "Encryption of peer connections; allowed accepts both encrypted and plain ones")
+            "Obfuscation of peer connections; it is RC4 without authentication, and does not protect the "
+            "data as ssh or TLS would. allowed also accepts plain connections")
         ->check(CLI::IsMember({"required", "allowed", "off"}))
         ->default_str("allowed")
         ->group(trust);
@@ -79,16 +79,10 @@ CLI::Validator at_most(std::size_t bytes) {
 
 }  // namespace
 
-void add_fleet_option(CLI::App& command) {
-    authorize_tracker_requests();
+void add_fleet_option(CLI::App& command, FleetAccess& access) {
     command
         .add_option_function<std::string>(
-            "--fleet",
-            [&command](const std::string& path) {
-                // A configuration file also sets the options of commands that do not run.
-                if (command.parsed()) select_fleet_file(path);
-            },
-            fleet::kOptionHelp)
+            "--fleet", [&access](const std::string& path) { access = FleetAccess(path); }, fleet::kOptionHelp)
         ->type_name("FILE")
         ->check(not_empty())
         ->group("Trust");
@@ -150,7 +144,7 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
         ->type_name("HOST:PORT")
         ->allow_extra_args(false)
         ->group(network);
-    add_fleet_option(command);
+    add_fleet_option(command, options.fleet);
     add_trust_options(command, options);
     command.add_flag("--json", options.json, "Print one JSON object per line on standard output");
     command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
@@ -166,7 +160,7 @@ CLI::Validator not_negative() {
 
 SessionProfile session_profile(const CommonOptions& options, bool origin) {
     SessionProfile profile = options.profile;
-    if (!profile.membership) profile.membership = fleet_membership();
+    if (!profile.membership) profile.membership = options.fleet.membership();
     profile.dht = !options.no_dht && !profile.membership;
     profile.lsd = !options.no_lsd && !profile.membership;
     if (profile.membership && !options.no_dht && !profile.dht_bootstrap.empty())

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "client/fleet/fleet_access.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
@@ -18,6 +19,7 @@ namespace shoal::client {
 /// What every command that joins a swarm takes.
 struct CommonOptions {
     SessionProfile profile;
+    FleetAccess fleet;
     std::vector<std::string> peers;  ///< "HOST:PORT"
     bool json = false;
     bool quiet = false;
@@ -29,7 +31,7 @@ struct CommonOptions {
 };
 
 /// --fleet, for a command that talks to peers or trackers.
-void add_fleet_option(CLI::App& command);
+void add_fleet_option(CLI::App& command, FleetAccess& access);
 
 void add_common_options(CLI::App& command, CommonOptions& options);
 

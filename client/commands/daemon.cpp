@@ -3,7 +3,6 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/daemon_config.hpp"
 #include "client/commands/options.hpp"
-#include "client/fleet/current_fleet.hpp"
 #include "common/base/log.hpp"
 #include "common/cli/run_cli.hpp"
 #include "common/posix/open_files.hpp"
@@ -54,7 +53,7 @@ void add_goal_options(CLI::App& command, DaemonCommandOptions& options) {
                  "Stop a complete torrent after this long without a request");
     add_duration(command, "--dormant-after", options.dormant_after,
                  "Unload a complete torrent from memory after this long without peers; it is loaded again "
-                 "when a peer connects; default: 2m. With 0 or --profile internet, none is unloaded");
+                 "when a peer connects. With 0 or --profile internet, none is unloaded");
     command
         .add_option("--max-peers", options.max_peers,
                     "Maximum number of peer connections; default: 9000, with --profile internet 200")
@@ -110,12 +109,29 @@ void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
         ->configurable(false);
 }
 
+void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
+    const OptionGroup group(command, "Mirror");
+    add_value(
+        command, "--mirror-upstream", options.mirror_upstreams, "URL",
+        "Mirror this registry or model hub; repeatable. NAME=URL gives it another name than its host's");
+    add_endpoints(command, "--mirror-listen", options.mirror_listen,
+                  "Address and port of the mirror; default: 127.0.0.1:9180");
+    add_value(command, "--mirror-dir", options.mirror_dir, "DIR",
+              "Directory for the mirror's cache; default: mirror/ in the state directory")
+        ->check(not_empty());
+    add_size(command, "--mirror-cache-size", options.mirror_cache_size, "Maximum size of the mirror's cache");
+    add_value(
+        command, "--mirror-tracker", options.mirror_trackers, "URL",
+        "Share blobs with the mirrors that use this tracker; repeatable; default: the fleet's trackers");
+}
+
 CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
     CLI::App& command = *app.add_subcommand("daemon", "Run the service that downloads and seeds torrents");
     add_content_options(command, options);
     add_hook_options(command, options);
     add_goal_options(command, options);
     add_control_options(command, options);
+    add_mirror_options(command, options);
     add_common_options(command, options.common);
     // What belongs to one transfer that somebody watches.
     for (const char* name : {"--peer", "--json", "--quiet"}) command.remove_option(command.get_option(name));
@@ -128,30 +144,33 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
     return command;
 }
 
-daemon::DaemonOptions parse_options_again() {
+DaemonCommandOptions parse_options_again() {
     DaemonCommandOptions fresh;
     parse_cli_again(own_arguments(), "shoal", [&](CLI::App& app) { add_daemon(app, fresh); });
-    return daemon_options(fresh);
+    return fresh;
 }
 
-daemon::DaemonOptions reloaded_options() {
-    reload_fleet_file();
-    return parse_options_again();
+daemon::DaemonOptions reloaded_options(const FleetAccess& fleet) {
+    fleet.reload();
+    DaemonCommandOptions fresh = parse_options_again();
+    fresh.common.fleet = fleet;
+    return daemon_options(fresh);
 }
 
 /// A session cannot be closed to outsiders while it runs, so the daemon restarts when it gets a fleet file.
 /// @return whether it stopped for that reason
 bool run_until_fleet_appears(daemon::DaemonOptions options, const StopSignal& stop) {
-    if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet_file_path().string()}});
+    const FleetAccess fleet = options.fleet;
+    if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet.path().string()}});
     bool appeared = false;
-    options.must_restart = [&appeared] {
-        if (!appeared && fleet_file_appeared()) {
+    options.must_restart = [&] {
+        if (!appeared && fleet.file_appeared()) {
             appeared = true;
-            log::info("restarting to use a new fleet file", {{"fleet", fleet_file_path().string()}});
+            log::info("restarting to use a new fleet file", {{"fleet", fleet.path().string()}});
         }
         return appeared;
     };
-    daemon::Daemon(std::move(options), reloaded_options).run(stop);
+    daemon::Daemon(std::move(options), [&fleet] { return reloaded_options(fleet); }).run(stop);
     return appeared && !stop.requested();
 }
 
@@ -173,10 +192,7 @@ void run_daemon(const DaemonCommandOptions& options) {
     allow_many_open_files(kManyOpenFiles);
     const StopSignal stop;
     daemon::DaemonOptions next = daemon_options(options);
-    while (run_until_fleet_appears(next, stop)) {
-        forget_fleet_file();
-        next = parse_options_again();
-    }
+    while (run_until_fleet_appears(next, stop)) next = daemon_options(parse_options_again());
 }
 
 }  // namespace

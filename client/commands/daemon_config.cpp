@@ -15,7 +15,6 @@
 
 #include "channel/ed25519.hpp"
 #include "client/content/verified_note.hpp"
-#include "client/fleet/current_fleet.hpp"
 #include "client/hooks/hook_runner.hpp"
 #include "client/remote/daemons.hpp"
 #include "common/base/error.hpp"
@@ -145,7 +144,7 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
         control.listen = options.rpc_listen.empty() ? std::vector{kDefaultControl} : options.rpc_listen;
     control.unix_socket = options.rpc_socket;
     control.metrics = options.metrics_listen;
-    control.may_read_metrics = fleet_allows_reading;
+    control.may_read_metrics = std::bind_front(&FleetAccess::allows_reading, options.common.fleet);
     control.rules.session_id = random_session_id();
     control.rules.host_names = options.rpc_host_names;
     control.rules.credentials = remote::rpc_credentials(
@@ -166,6 +165,28 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
         }
     }
     return control;
+}
+
+mirror::MirrorOptions mirror_options(const DaemonCommandOptions& options, const fs::path& state_dir) {
+    mirror::MirrorOptions mirror;
+    mirror.upstreams = mirror::parse_upstreams(options.mirror_upstreams);
+    if (mirror.upstreams.empty() && !options.mirror_listen.empty())
+        throw Error(ExitCode::kUsage, "--mirror-listen", "the mirror has no upstream",
+                    "add --mirror-upstream URL");
+    if (mirror.upstreams.empty()) return mirror;
+    check_once("--mirror-listen", options.mirror_listen);
+    if (!options.mirror_listen.empty()) mirror.listen = options.mirror_listen;
+    mirror.directory = options.mirror_dir.empty() ? state_dir / "mirror" : fs::absolute(options.mirror_dir);
+    mirror.prefix_directory = state_dir / "mirror-prefixes";
+    mirror.limit = options.mirror_cache_size;
+    const FleetAccess& fleet = options.common.fleet;
+    mirror.trackers = fleet.trackers(options.mirror_trackers);
+    if (!mirror.trackers.empty() && std::ranges::none_of(mirror.trackers, fetch::is_http))
+        throw Error(ExitCode::kUsage, "--mirror-tracker", "the mirror needs a shoal-tracker with an HTTP URL",
+                    "use the form http://HOST:6969/announce");
+    mirror.closed = fleet.current() != nullptr;
+    mirror.authorize = fleet.authorizer();
+    return mirror;
 }
 
 void check_folder(const fs::path& folder) {
@@ -217,8 +238,10 @@ daemon::DaemonOptions daemon_options(const DaemonCommandOptions& options) {
     all.state_folder = fs::absolute(options.state_dir.empty() ? default_state_dir() : options.state_dir);
     all.profile = session_profile(options.common, false);
     all.profile.dormant_after = options.dormant_after;
+    all.fleet = options.common.fleet;
     all.engine = engine_options(options, all.state_folder);
     all.control = control_options(options);
+    all.mirror = mirror_options(options, all.state_folder);
     if (!options.watch_dir.empty()) all.watch_folder = fs::absolute(options.watch_dir);
     all.watch_replace = options.watch_replace;
     all.metrics_torrents = options.metrics_torrents;
@@ -233,6 +256,7 @@ void check_files(const DaemonCommandOptions& options, const daemon::DaemonOption
     check_folder(all.state_folder);
     check_folder(all.engine.session.download_folder);
     check_folder(all.watch_folder);
+    check_folder(all.mirror.directory);
     check_hook("--on-done", all.done_hook);
     check_hook("--on-error", all.error_hook);
     check_certificate(options.common);

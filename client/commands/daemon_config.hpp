@@ -38,6 +38,11 @@ struct DaemonCommandOptions {
     std::vector<std::string> rpc_host_names;
     std::vector<Endpoint> metrics_listen;
     std::size_t metrics_torrents = 25;
+    std::vector<std::string> mirror_upstreams;
+    std::vector<Endpoint> mirror_listen;
+    std::filesystem::path mirror_dir;
+    std::uint64_t mirror_cache_size = std::uint64_t{50} << 30;
+    std::vector<std::string> mirror_trackers;
     std::string log_format = "text";
     std::string log_level = "info";
     bool check_config = false;

@@ -64,7 +64,7 @@ void setup_doctor(CLI::App& app) {
             "Network profile of the download; internet forbids some URLs")
         ->check(CLI::IsMember({"fleet", "wan", "internet"}))
         ->default_str("fleet");
-    add_fleet_option(command);
+    add_fleet_option(command, options.fleet);
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command,
                  {"--tracker", "--dht-bootstrap", "--listen", "--to", "--profile", "--rpc", "--json"});

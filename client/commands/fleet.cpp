@@ -76,7 +76,8 @@ void add_fleet_host_options(CLI::App& command, remote::FleetHosts& hosts) {
     command.get_option("--rpc")
         ->description(
             "Addresses of the daemons; repeatable, or separated by commas. Each is HOST:PORT, unix:PATH, a "
-            "URL, or @FILE with one address per line, optionally followed by its site")
+            "URL, a range such as 'gpu[01-64]', or @FILE with one address per line, optionally followed by "
+            "its site")
         ->type_name("HOST")
         ->default_str("")
         ->group("Hosts");
@@ -164,7 +165,7 @@ void setup_fleet(CLI::App& app) {
                        "directory of them, a URL or a magnet link");
     add_rpc_options(command, options.hosts.rpc, options.json);
     add_fleet_host_options(command, options.hosts);
-    add_fleet_option(command);
+    add_fleet_option(command, options.hosts.fleet);
     {
         const OptionGroup group(command, "For add");
         add_torrent_list_options(command, options.list);

@@ -1,9 +1,9 @@
+#include "client/channels/publish/channel_file.hpp"
+#include "client/channels/publish/follow_request.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/channel_report.hpp"
 #include "client/output/print.hpp"
-#include "client/publish/channel_file.hpp"
-#include "client/publish/follow_request.hpp"
 
 namespace shoal::client {
 namespace {
@@ -29,7 +29,7 @@ void run_follow(const FollowCommand& options) {
 
 void run_unfollow(const FollowCommand& options) {
     const std::string name = options.channel.ends_with(".channel")
-                                 ? load_channel(options.channel).root.root.name
+                                 ? load_channel(options.channel, options.fleet).root.root.name
                                  : options.channel;
     const json request{{"name", name}};
     const auto replies = ask_daemons(
@@ -78,7 +78,7 @@ void setup_follow(CLI::App& app) {
     add_value(command, "--label", options.labels, "WORD",
               "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
               "ones, and '' removes them");
-    add_fleet_option(command);
+    add_fleet_option(command, options.fleet);
     add_rpc_options(command, options.rpc, options.json);
     show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
     command.footer(

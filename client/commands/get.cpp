@@ -1,8 +1,8 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
-#include "client/download/get_queue.hpp"
+#include "client/metainfo/resolve.hpp"
 #include "client/output/print.hpp"
-#include "client/source/resolve.hpp"
+#include "client/receive/download/get_queue.hpp"
 #include "common/posix/open_files.hpp"
 
 namespace shoal::client {
@@ -17,7 +17,11 @@ struct GetOptions {
 void run_get(const GetOptions& options) {
     allow_many_open_files(kManyOpenFiles);
     GetQueueOptions queue = options.queue;
+    queue.authorize = options.common.fleet.authorizer();
     queue.torrents = listed_torrents(queue.torrents, options.list);
+    queue.download.advice = {"choose another directory with -o", "replace it with --force",
+                             "--force deletes them",
+                             "check that a seed is running, or pass its address with --peer HOST:PORT"};
     const std::size_t torrents = queue.torrents.size();
     std::vector<Error> errors;
     const auto download = [&](Job& job) {
@@ -26,7 +30,8 @@ void run_get(const GetOptions& options) {
                         "run 'shoal get' separately for each torrent");
         // One alone is judged before anything begins.
         if (torrents == 1)
-            queue.first = load_source(queue.torrents.front(), [&job] { return job.stop.requested(); });
+            queue.first =
+                load_source(queue.torrents.front(), queue.authorize, [&job] { return job.stop.requested(); });
         const std::unique_ptr<Swarm> swarm = open_swarm(session_profile(options.common, false));
         queue.download.force = queue.download.force || queue.download.keep_old;
         queue.download.peers = resolve_peers(options.common.peers);
@@ -86,7 +91,7 @@ void setup_get(CLI::App& app) {
     command.footer(
         "Examples:\n  shoal get model.torrent -o /srv/models --timeout 10m\n"
         "  shoal get manifests/ -o /srv/clips --json\n"
-        "  shoal get http://tracker:6969/model.torrent --files '*.json' --seed-for 1h");
+        "  shoal get https://example.com/model.torrent --files '*.json' --seed-for 1h");
 }
 
 }  // namespace shoal::client

@@ -1,7 +1,7 @@
+#include "client/channels/init/fleet_setup.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/fleet/operator_files.hpp"
-#include "client/init/fleet_setup.hpp"
 #include "client/output/print.hpp"
 #include "common/fleet/fleet_file.hpp"
 
@@ -15,6 +15,7 @@ struct InitOptions {
     bool retire_secrets = false;
     std::string admit;
     std::string revoke;
+    std::optional<bool> tls;
     bool json = false;
 };
 
@@ -30,6 +31,14 @@ std::optional<std::string> change_fleet(const InitOptions& options, const std::f
     if (!options.admit.empty())
         return fmt::format("The client is admitted. Its announce URL is in {}.\n{}.\n",
                            admit_client(path, options.admit).string(), kDistribute);
+    if (options.tls && options.trackers.empty() && std::filesystem::exists(path)) {
+        set_fleet_tls(path, *options.tls);
+        return fmt::format(
+            "{}\n{}. Hosts with the old file cannot connect to those with the new one.\n",
+            *options.tls ? "Peer connections now use TLS. The trackers and hosts need a version after 0.2.0."
+                         : "Peer connections no longer use TLS.",
+            kDistribute);
+    }
     if (options.revoke.empty()) return std::nullopt;
     revoke_client(path, options.revoke);
     return fmt::format("The client is no longer admitted.\n{}.\n", kDistribute);
@@ -55,7 +64,7 @@ void run_init(const InitOptions& options) {
         if (options.trackers.empty())
             throw Error(ExitCode::kUsage, "--tracker", "it is required for a new fleet",
                         "write it like http://10.0.0.1:6969/announce");
-        create_fleet(std::filesystem::absolute(path), options.trackers);
+        create_fleet(std::filesystem::absolute(path), options.trackers, options.tls.value_or(false));
         report = first_steps(path);
     }
     if (!options.json) return fmt::print("{}", *report);
@@ -67,7 +76,8 @@ void run_init(const InitOptions& options) {
                                       {"operator", OperatorFiles(path).directory.string()},
                                       {"trackers", file.trackers},
                                       {"secrets", file.secrets.size()},
-                                      {"clients", clients}});
+                                      {"clients", clients},
+                                      {"tls", file.tls}});
 }
 
 }  // namespace
@@ -80,6 +90,12 @@ void setup_init(CLI::App& app) {
     add_value(command, "-o,--output", options.directory, "DIR", "Directory of fleet.toml and operator/")
         ->check(not_empty())
         ->default_str(std::string(fleet::kDefaultDirectory));
+    actions.push_back(command
+                          .add_flag_function(
+                              "--tls,!--no-tls",
+                              [&tls = options.tls](std::int64_t count) { tls = count > 0; },
+                              "Encrypt the peer connections of a new or an existing fleet")
+                          ->configurable(false));
     for (CLI::Option* change :
          {command.add_flag("--add-secret", options.add_secret, "Add a new secret, which starts a rotation"),
           command.add_flag("--retire-secrets", options.retire_secrets, "Remove all secrets but the newest"),

@@ -103,9 +103,9 @@ void setup_list(CLI::App& app) {
         ->allow_extra_args(false);
     add_sort_option(command, options.order);
     add_value(command, "--limit", options.most, "N", "Show at most this many torrents")
-        ->check(CLI::PositiveNumber);
+        ->check(CLI::PositiveNumber.description(""));
     add_value(command, "--from", options.first, "N", "Start at this row, counted from 1")
-        ->check(CLI::PositiveNumber);
+        ->check(CLI::PositiveNumber.description(""));
     command
         .add_flag("--for-completion", options.for_completion,
                   "Print only IDs and names, for shell completion")

@@ -1,7 +1,7 @@
+#include "client/channels/publish/key_files.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/print.hpp"
-#include "client/publish/key_files.hpp"
 
 namespace shoal::client {
 namespace {

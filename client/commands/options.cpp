@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "client/source/torrent_list.hpp"
+#include "client/metainfo/torrent_list.hpp"
 #include "common/cli/command_doc.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/units.hpp"
@@ -51,7 +51,8 @@ void add_rpc_options(CLI::App& command, remote::RpcTargets& rpc, bool& as_json) 
     const OptionGroup group(command, "Daemon");
     add_value(command, "--rpc", rpc.addresses, "HOST",
               "Address of the daemon; HOST, HOST:PORT, unix:PATH or a URL. For several daemons, repeat the "
-              "option, separate them with commas, or pass @FILE with one address per line")
+              "option, separate them with commas, use a range such as 'gpu[01-64]', or pass @FILE with one "
+              "address per line")
         ->default_str(remote::RpcAddress().name);
     add_value(command, "--rpc-auth", rpc.auth, "USER:PASSWORD",
               "Credentials for the daemon; prefer --rpc-auth-file or the variable SHOAL_RPC_AUTH, which "

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "client/commands/common_options.hpp"
+#include "client/output/seeding_report.hpp"
 #include "client/remote/add_request.hpp"
 #include "client/remote/torrent_calls.hpp"
-#include "client/seeding/seeding.hpp"
 #include "common/cli/help.hpp"
 #include "common/cli/options.hpp"
 

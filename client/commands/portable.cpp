@@ -20,6 +20,10 @@ void run_portable(const PortableOptions& options) {
     if (!options.force && std::filesystem::exists(options.output)) throw replaceable_error(options.output);
     const PortableArchive archive = portable_archive();
     write_file_atomically(options.output, archive.bytes, options.force ? Overwrite::kYes : Overwrite::kNo);
+    if (!archive.has_library_licenses)
+        print_warning(
+            "the archive lacks the licenses of its libraries, which shoal finds only with dpkg: add them "
+            "before you distribute it");
     if (options.json)
         return print_json(nlohmann::ordered_json{
             {"path", options.output}, {"size", archive.bytes.size()}, {"id", archive.id}});

@@ -1,14 +1,17 @@
 #include <chrono>
 #include <cstdio>
+#include <limits>
 
+#include "client/channels/publish/fleet_channels.hpp"
+#include "client/channels/publish/publish.hpp"
+#include "client/channels/publish/rollback.hpp"
+#include "client/channels/publish/rollout.hpp"
+#include "client/channels/publish/watch_directory.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/commands/remote_sources.hpp"
 #include "client/output/print.hpp"
-#include "client/publish/fleet_channels.hpp"
-#include "client/publish/publish.hpp"
-#include "client/publish/rollback.hpp"
-#include "client/publish/rollout.hpp"
-#include "client/publish/watch_directory.hpp"
+#include "common/posix/secret_file.hpp"
 #include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {
@@ -18,21 +21,46 @@ struct PublishCommand : PublishOptions {
     CommonOptions common;
     PublisherOptions publisher;
     torrentgen::TreeOptions tree;
+    RemoteSourceOptions remote;
     bool watch = false;
-    std::chrono::milliseconds settle = std::chrono::seconds(5);
+    SettleOptions settle;
 };
+
+/// Uses the optional credentials of shoal-watch@.service where no option replaces them.
+void add_service_credentials(PublisherOptions& options) {
+    if (options.token.empty()) options.token = credential_file("shoal-watch.token");
+    remote::RpcTargets& rpc = options.rpc;
+    if (!rpc.auth.empty() || !rpc.auth_file.empty() || !rpc.token_file.empty()) return;
+    rpc.token_file = credential_file("shoal.rpc-token");
+    if (rpc.token_file.empty()) rpc.auth_file = credential_file("shoal.rpc-auth");
+}
 
 void run_publish(const PublishCommand& options) {
     run_job(options.common, [&](Job& job) {
         PublishOptions release = options;
-        release.create.content = canonical_content(options.create.content);
-        apply_tree_options(options.tree, torrentgen::Selects::kTree, release.create);
+        const std::string location = options.create.content;
+        auto remote =
+            sources::is_remote(location) ? sources::open_source(location, options.remote.s3, true) : nullptr;
+        if (remote && options.watch)
+            throw Error(ExitCode::kUsage, "--watch", "needs a local directory",
+                        "publish the URL again when it has changed");
+        release.create.content = remote ? "" : canonical_content(location);
+        apply_tree_options(options.tree, release.create);
+        std::optional<RemoteContent> listed;
+        if (remote) listed = list_remote(std::move(remote), release.create, job);
         release.seeding = seeding_options(options.common, options.seeding.seed_for);
-        const PublisherOptions signer = with_fleet_channel(options.publisher, job.warn());
+        PublisherOptions signer = options.publisher;
+        signer.fleet = options.common.fleet;
+        if (options.watch) add_service_credentials(signer);
+        signer = with_fleet_channel(signer, job.warn());
         release.secrets = signer.keys;
         release.secrets.push_back(signer.token);
-        if (options.watch) return watch_directory(signer, release, options.settle, job);
-        publish(Publisher(signer, Signs::kReleases, job.warn()), release, job);
+        if (options.watch)
+            return watch_directory(options.create.content, signer, release, options.settle, job);
+        const Publisher publisher(signer, Signs::kReleases, job.warn());
+        auto copy = listed ? listed->for_publish(options.remote.cache) : nullptr;
+        if (copy) release.create.content = copy->content();
+        publish(publisher, release, job, std::move(copy));
     });
 }
 
@@ -112,7 +140,10 @@ void setup_publish(CLI::App& app) {
     // A release is no SSL torrent: here the key is the publisher's.
     for (const char* name : {"--cert", "--key"}) command.remove_option(command.get_option(name));
     add_publisher_options(command, options.publisher);
-    command.add_option("PATH", options.create.content, "The file or directory to publish")->required();
+    command
+        .add_option("PATH", options.create.content,
+                    "The file, directory or URL to publish; a URL begins with hf://, s3:// or https://")
+        ->required();
     add_tree_options(command, options.tree, true);
     add_value(command, "--note", options.note, "TEXT", "One-line description of the release");
     command.add_flag("--staged", options.staged,
@@ -125,11 +156,22 @@ void setup_publish(CLI::App& app) {
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for")
         ->excludes("--from-list");
-    add_duration(command, "--settle", options.settle,
+    add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
         ->needs("--watch");
-    show_in_help(command,
-                 {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--json", "--quiet"});
+    command
+        .add_flag("--settle-all", options.settle.all,
+                  "Publish only when the whole directory has settled, as a checkpoint of several files needs")
+        ->needs("--watch");
+    add_duration(command, "--settle-unseen", options.settle.unseen,
+                 "Settle time for files whose writers cannot be seen: those of other users, and on network "
+                 "file systems")
+        ->needs("--watch");
+    add_value(command, "--max-delete", options.max_delete, "NUMBER",
+              "Refuse a release that removes more files than this")
+        ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
+    add_remote_source_options(command, options.remote);
+    show_in_help(command, {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");
@@ -138,7 +180,7 @@ void setup_publish(CLI::App& app) {
 void setup_rollout(CLI::App& app) {
     auto [command, options] =
         add_command(app, "rollout", "Switch a channel's followers to a release in waves", run_rollout);
-    add_fleet_option(command);
+    add_fleet_option(command, options.publisher.fleet);
     add_publisher_options(command, options.publisher);
     command.add_option("RELEASE", options.release, "The release number; 'shoal publish --staged' prints it")
         ->required();
@@ -166,7 +208,7 @@ void setup_rollout(CLI::App& app) {
 void setup_rollback(CLI::App& app) {
     auto [command, options] =
         add_command(app, "rollback", "Return a channel to an earlier release", run_rollback);
-    add_fleet_option(command);
+    add_fleet_option(command, options.publisher.fleet);
     add_publisher_options(command, options.publisher);
     add_value(command, "--release", options.release, "NUMBER",
               "Release to return to; default: the previous one");

@@ -4,141 +4,207 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
+#include <optional>
 
-#include "client/commands/commands.hpp"
-#include "client/commands/options.hpp"
+#include "client/commands/push_command.hpp"
+#include "client/commands/remote_sources.hpp"
 #include "client/push/agent.hpp"
-#include "client/push/host_list.hpp"
 #include "client/push/source_tree.hpp"
-#include "client/swarm/network_threads.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "manifest/path_rules.hpp"
+#include "sources/hub_cache_source.hpp"
 
 namespace shoal::client {
 namespace {
 
-struct PushCommand {
-    CommonOptions common;
-    push::PushOptions push;
-    torrentgen::TreeOptions tree;
-    std::vector<std::string> hosts;
-    std::string launcher;
-    std::vector<std::string> chmod;
-    bool delete_extra = false;
-    bool keep_extra = false;
+namespace fs = std::filesystem;
+
+struct PushArguments : PushCommand {
+    std::vector<std::string> sources;
+    RemoteSourceOptions remote;
+    bool fill = false;
+    bool hf_cache = false;
 };
 
-void choose_file_rules(const PushCommand& command, push::PushOptions& options) {
+/// The content of a source on a server is its URL until push_group() replaces that by the path of its copy.
+bool is_on_server(const manifest::CreateOptions& source) {
+    return sources::is_remote(source.content.native());
+}
+
+std::unique_ptr<sources::ContentSource> open_url(const PushArguments& command, const std::string& url) {
+    if (command.hf_cache) return std::make_unique<sources::HubCacheSource>(url);
+    return sources::open_source(url, command.remote.s3, true);
+}
+
+void choose_file_rules(const PushArguments& command, push::PushOptions& options) {
     if (command.delete_extra && command.keep_extra)
         throw Error(ExitCode::kUsage, "--delete", "cannot be combined with --keep-extra",
                     "choose one of them");
     if (command.delete_extra) options.extra = ExtraFiles::kDelete;
-    if (command.keep_extra) options.extra = ExtraFiles::kKeep;
+    if (command.keep_extra || command.fill) options.extra = ExtraFiles::kKeep;
+    if (command.fill) options.fill = command.delete_extra ? push::Fill::kMirror : push::Fill::kAdd;
     const mode_t mask = ::umask(0);
     ::umask(mask);
     for (const std::string& rules : command.chmod) options.chmod.add(rules, mask);
 }
 
-void choose_hosts(const PushCommand& command, push::PushOptions& options) {
-    const std::vector<std::string> nodes = push::slurm_nodes();
-    options.hosts = command.hosts.empty() ? nodes : push::expand_hosts(command.hosts);
-    if (options.hosts.empty())
-        throw Error(ExitCode::kUsage, "--hosts",
-                    command.hosts.empty() ? "is required outside a Slurm job" : "names no host",
-                    "write hosts like 'gpu[01-64],other', or name a file like @hosts.txt");
-    const std::set<std::string> in_job(nodes.begin(), nodes.end());
-    const bool slurm =
-        std::ranges::all_of(options.hosts, [&](const auto& host) { return in_job.contains(host); });
-    options.launcher.program = !command.launcher.empty() ? command.launcher : slurm ? "srun" : "ssh";
-    if (options.launcher.program != "ssh" && !options.launcher.ssh_options.empty())
-        throw Error(ExitCode::kUsage, "--ssh-option", "does not apply to " + options.launcher.program,
-                    "leave it out, or add --launcher ssh");
+/// Refuses what scp or a shell would interpret, but a host would take literally.
+void require_plain_directory(const push::PushOptions& options) {
+    const std::string first = options.directory.substr(0, options.directory.find('/'));
+    const auto ambiguous = [&](std::string_view why, std::string_view advice) {
+        return Error(ExitCode::kUsage, fmt::format("--to '{}'", options.directory), why,
+                     fmt::format("{}, or begin with ./ if the directory has that name", advice));
+    };
+    const auto is_prefix = [&](const push::Host& host) { return first.starts_with(host.name + ":"); };
+    if (first.ends_with(':') || first.ends_with(":~") || std::ranges::any_of(options.hosts, is_prefix))
+        throw ambiguous("begins with a host", "name hosts only with --hosts");
+    if (first.starts_with('$') || (first.starts_with('~') && first != "~"))
+        throw ambiguous("the hosts expand neither variables nor ~USER", "write ~/DIR or an absolute path");
+    if (first == "~" && options.launcher.sudo)
+        throw ambiguous("with --sudo, it could mean your home or root's", "write an absolute path");
 }
 
-push::NetworkSettings push_network(const SessionProfile& profile, std::uint16_t port) {
-    const int used = port == 0 ? kDefaultPort : port;
-    if (profile.first_extra_port != 0 && used >= profile.first_extra_port &&
-        used < profile.first_extra_port + network_threads(profile))
-        throw Error(ExitCode::kUsage, "--extra-ports",
-                    fmt::format("the range includes the hosts' port {}", used), "choose another first port");
-    return {profile.network,          profile.encryption,      profile.limit_up,
-            profile.limit_down,       profile.network_threads, port,
-            profile.first_extra_port, profile.peers_from};
+/// Also rejects a malformed URL.
+void name_after_url(const PushArguments& command, const std::string& url, manifest::CreateOptions& create) {
+    const std::string name = open_url(command, url)->name();
+    if (create.name.empty()) create.name = name;
 }
 
-void run_push_command(const PushCommand& command) {
+/// Checks all sources before any host is started.
+std::vector<manifest::CreateOptions> choose_sources(const PushArguments& command,
+                                                    const manifest::CreateOptions& common) {
+    const char* const single = command.fill                      ? "--fill"
+                               : !common.name.empty()            ? "--name"
+                               : !command.tree.from_list.empty() ? "--from-list"
+                                                                 : nullptr;
+    if (single != nullptr && command.sources.size() > 1)
+        throw Error(ExitCode::kUsage, single, "needs a single source", "push each source by itself");
+    std::vector<manifest::CreateOptions> sources;
+    std::map<std::string, std::string> by_name;
+    for (const std::string& typed : command.sources) {
+        const bool remote = sources::is_remote(typed);
+        const std::string shown = printable(remote ? sources::without_query(typed) : typed);
+        if (command.hf_cache && !typed.starts_with("hf://"))
+            throw Error(ExitCode::kUsage, "--hf-cache", shown + " is not an hf:// URL",
+                        "push it without that option");
+        if (std::error_code error; !remote && !sources.empty() && !fs::exists(typed, error) && !error)
+            throw Error(ExitCode::kUsage, printable(typed),
+                        "was taken for another source, but does not exist",
+                        "separate hosts with commas, and name their directory with --to");
+        manifest::CreateOptions& create = sources.emplace_back(common);
+        const fs::path source = remote ? fs::path(typed) : canonical_content(typed);
+        if (command.fill && !remote && !fs::is_directory(source))
+            throw Error(ExitCode::kUsage, "--fill", printable(typed) + " is not a directory",
+                        "a file goes into DIR without that option");
+        // The name is that of the path as it was typed, even if that is a symbolic link.
+        create.content = remote ? "" : typed;
+        if (remote) name_after_url(command, typed, create);
+        create.name = manifest::choose_name(create);
+        apply_tree_options(command.tree, create);
+        // rsync would leave it out, but here the patterns apply only below a source.
+        if (command.sources.size() > 1 &&
+            !manifest::PathFilter{{}, command.tree.exclude, true}.enters_folder(create.name))
+            throw Error(ExitCode::kUsage, shown, "is named as a source, but matches --exclude",
+                        "remove it from the sources");
+        create.content = source;
+        if (const auto [other, is_new] = by_name.emplace(create.name, shown); !is_new && !command.hf_cache)
+            throw Error(ExitCode::kUsage, other->second + " and " + shown,
+                        "would have the same name on the hosts", "push one of them by itself, with --name");
+    }
+    return sources;
+}
+
+/// Files of one directory share a transfer, and so a login. With --keep-old each needs its own NAME.old.
+std::vector<std::vector<manifest::CreateOptions>> group_sources(std::vector<manifest::CreateOptions> sources,
+                                                                bool keep_old) {
+    std::vector<std::vector<manifest::CreateOptions>> groups;
+    std::map<fs::path, std::size_t> by_directory;
+    for (manifest::CreateOptions& source : sources) {
+        const fs::path directory = source.content.parent_path();
+        const bool shares = !keep_old && !is_on_server(source) && fs::is_regular_file(source.content) &&
+                            source.content.filename() == source.name && directory.has_filename();
+        const std::size_t group =
+            shares ? by_directory.emplace(directory, groups.size()).first->second : groups.size();
+        if (group == groups.size()) groups.emplace_back();
+        groups[group].push_back(std::move(source));
+    }
+    return groups;
+}
+
+/// Adds to the repository's directory in the hosts' caches, and leaves all else there alone.
+void fill_hub_cache(push::PushOptions& options) {
+    options.directory = fs::path(options.directory) / options.create.name;
+    options.fill = push::Fill::kAdd;
+    options.extra = ExtraFiles::kKeep;
+    // The selection applied to the paths on the hub, not to those of the cache.
+    torrentgen::TreeOptions everything;
+    everything.whole_tree_by_default = true;
+    apply_tree_options(everything, options.create);
+}
+
+/// Lists a source on a server before any host is started.
+void open_copy(const PushArguments& command, push::PushOptions& options, Job& job) {
+    const RemoteContent remote = list_remote(open_url(command, options.create.content), options.create, job);
+    const DownloadCache& cache = command.remote.cache;
+    options.copy = options.dry_run ? remote.for_dry_run(cache) : remote.for_push(cache, options.checksum);
+    options.create.content = options.copy->content();
+    if (command.fill && !fs::is_directory(options.create.content))
+        throw Error(ExitCode::kUsage, "--fill", "the URL is that of a single file",
+                    "a file goes into DIR without that option");
+    if (command.hf_cache) fill_hub_cache(options);
+}
+
+void push_group(const PushArguments& command, push::PushOptions options,
+                const std::vector<manifest::CreateOptions>& group, Job& job) {
+    manifest::CreateOptions& create = options.create = group.front();
+    if (group.size() > 1) {
+        options.fill = push::Fill::kNamedFiles;
+        options.extra = ExtraFiles::kKeep;
+        create.content = create.content.parent_path();
+        create.name = "files";
+        create.only.emplace();
+        for (const manifest::CreateOptions& file : group) create.only->push_back(file.name);
+    }
+    job.facts = {};
+    if (is_on_server(create)) open_copy(command, options, job);
+    job.facts.name = create.name;
+    if (group.size() == 1)
+        for (const std::string& file : push::exclude_own_output(create))
+            job.warn()(printable(file) + " is left out, because it receives the output of this push");
+    push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job);
+}
+
+void run_push_command(const PushArguments& command) {
     run_job(command.common, [&](Job& job) {
         push::PushOptions options = command.push;
         if (options.timeout < push::kSilentAfter ||
             options.launcher.connect_timeout < std::chrono::seconds(1))
             throw Error(ExitCode::kUsage, "the timeout is too short",
                         "--timeout must be at least 3s, and --connect-timeout at least 1s");
-        choose_hosts(command, options);
+        choose_hosts(command, options, job);
+        require_plain_directory(options);
         choose_file_rules(command, options);
-        options.network = push_network(command.common.profile, options.network.port);
-        options.listen = command.common.profile.listen;
+        choose_network(command, options);
         if (const std::string& name = options.create.name; !name.empty())
             if (const auto problem = manifest::name_problem(name))
                 throw Error(ExitCode::kUsage, fmt::format("--name '{}'", name), *problem,
                             "choose another name");
-        // The name is that of the path as it was typed, even if that is a symbolic link.
-        const std::filesystem::path source = canonical_content(options.create.content);
-        options.create.name = manifest::choose_name(options.create);
-        apply_tree_options(command.tree, torrentgen::Selects::kTree, options.create);
-        options.create.content = source;
-        manifest::check_options(options.create);
-        job.facts.name = options.create.name;
-        for (const std::string& file : push::exclude_own_output(options.create))
-            job.warn()(printable(file) + " is left out, because it receives the output of this push");
-        push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job);
+        manifest::choose_piece_size(options.create);  // rejects a bad size before any host is started
+        // A host that fails must not keep the remaining sources from the others.
+        std::optional<Error> failure;
+        for (const auto& group : group_sources(choose_sources(command, options.create), options.keep_old)) {
+            try {
+                push_group(command, options, group, job);
+            } catch (const Error& error) {
+                if (error.code() == ExitCode::kInterrupted || command.sources.size() == 1) throw;
+                if (failure) job.warn()(failure->what());
+                failure.emplace(error.code(), printable(job.facts.name), error.what());
+            }
+        }
+        if (failure) throw Error(*failure);
     });
-}
-
-/// A push finds its own peers and has its own key, so only some of the common options apply.
-void add_push_network_options(CLI::App& command, PushCommand& options) {
-    const std::set<std::string> kept{
-        "--profile",     "--listen",     "--limit-up",   "--limit-down", "--network-threads",
-        "--extra-ports", "--peers-from", "--encryption", "--json",       "--quiet"};
-    const std::size_t before = command.get_options().size();
-    add_common_options(command, options.common);
-    const std::vector<CLI::Option*> all = command.get_options();
-    for (std::size_t i = before; i < all.size(); ++i)
-        if (!kept.contains(all[i]->get_name())) command.remove_option(all[i]);
-    command.get_option("--listen")
-        ->description(
-            "Address and port on which this machine accepts hosts that it cannot connect to; repeatable");
-    command.get_option("--peers-from")
-        ->description(
-            "Transfer only between addresses in this network; repeatable. This chooses one of several "
-            "networks");
-    add_value(command, "--port", options.push.network.port, "PORT",
-              "TCP port on which the hosts accept peers; by default 6881 or a free one")
-        ->check(CLI::Range(1, 65535))
-        ->group("Network");
-}
-
-void add_launch_options(CLI::App& command, PushCommand& options) {
-    const OptionGroup group(command, "Launch");
-    push::Launcher& launcher = options.push.launcher;
-    command.add_flag("--install", launcher.install,
-                     "Copy shoal to hosts that lack it; it is kept in ~/.cache/shoal for later pushes");
-    add_value(command, "--remote-program", launcher.remote_program, "PATH", "Path of shoal on the hosts")
-        ->check(not_empty())
-        ->capture_default_str();
-    add_value(command, "--ssh-option", launcher.ssh_options, "KEY=VALUE",
-              "Pass this option to ssh, such as Port=2222 or User=deploy; repeatable");
-    add_value(
-        command, "--launcher", options.launcher, "PROGRAM",
-        "Start shoal with PROGRAM HOST COMMAND; the default is srun for nodes of the current Slurm job, "
-        "and ssh otherwise")
-        ->check(not_empty());
-    add_value(command, "--parallel", options.push.parallel, "N", "Maximum number of launches in progress")
-        ->check(CLI::Range(std::size_t{1}, push::kMaxHosts))
-        ->capture_default_str();
-    add_duration(command, "--connect-timeout", launcher.connect_timeout,
-                 "Give up on a host where shoal has not started after this long");
 }
 
 }  // namespace
@@ -146,34 +212,47 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
 void setup_push(CLI::App& app) {
     auto [command, options] = add_command(
         app, "push", "Copy a file or directory to many hosts over ssh or Slurm", run_push_command);
-    command.add_option("SOURCE", options.push.create.content, "The file or directory to copy")->required();
+    command.add_option("SOURCE", options.sources, "Files, directories, or hf://, s3:// and https:// URLs")
+        ->required();
     add_value(command, "--to", options.push.directory, "DIR",
-              "Directory on the hosts, in which DIR/NAME becomes a copy of SOURCE")
+              "Directory on the hosts; DIR/NAME becomes a copy of SOURCE")
         ->check(not_empty())
         ->required();
     add_value(command, "--hosts", options.hosts, "LIST",
-              "Hosts, such as 'gpu[01-64],user@other' or @FILE; repeatable. The default is the nodes of the "
+              "Hosts, such as 'gpu[01-64],user@other:2222' or @FILE; repeatable. @INVENTORY:GROUP reads an "
+              "Ansible group. The "
+              "default is the nodes of the "
               "current Slurm job");
     add_value(command, "--name", options.push.create.name, "NAME",
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
     command.add_flag("--delete", options.delete_extra,
-                     "Delete the hosts' own files in DIR/NAME instead of moving them to NAME.extra; excluded "
+                     "Delete the hosts' own files in DIR/NAME; by default they move to NAME.extra; excluded "
                      "files always stay");
+    command.add_flag("--fill", options.fill,
+                     "Put the entries of SOURCE into DIR itself, which may be a mount point; its other files "
+                     "stay unless --delete is given");
     command.add_flag("--keep-extra", options.keep_extra,
                      "Leave files that SOURCE does not have where they are");
     add_value(command, "--chmod", options.chmod, "RULES",
               "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
               "of SOURCE")
         ->check(not_empty());
+    command.add_flag("--checksum", options.push.checksum,
+                     "Read all files, here and on the hosts, even if they seem unchanged");
     command.add_flag("--keep-old", options.push.keep_old, "Keep the replaced content as NAME.old");
     command.add_flag("--sync", options.push.sync, "Flush the content to disk before it gets its final name");
     add_duration(command, "--timeout", options.push.timeout,
                  "Give up on a host after this long without progress");
     add_tree_options(command, options.tree, true);
     add_size(command, "--piece-size", options.push.create.piece_size,
-             "Piece size; by default 128KiB to 5MiB, depending on the size of SOURCE");
+             "Piece size; by default 64KiB to 5MiB, depending on the size of SOURCE");
+    command
+        .add_flag("--hf-cache", options.hf_cache,
+                  "DIR is a Hugging Face cache, such as ~/.cache/huggingface/hub: add the hf:// source to it")
+        ->excludes("--name", "--fill", "--delete", "--keep-old");
+    add_remote_source_options(command, options.remote);
     add_launch_options(command, options);
     add_push_network_options(command, options);
     show_in_help(command, {"--to", "--hosts", "--dry-run", "--delete", "--keep-extra", "--exclude",

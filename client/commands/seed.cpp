@@ -1,6 +1,9 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/content/existing_content.hpp"
+#include "client/metainfo/torrent_source.hpp"
 #include "common/posix/open_files.hpp"
+#include "manifest/find_content.hpp"
 
 namespace shoal::client {
 namespace {
@@ -12,11 +15,38 @@ struct SeedOptions {
     std::optional<std::chrono::milliseconds> seed_for;
 };
 
+Seed verify_seed(const SeedOptions& options, Job& job) {
+    const TorrentSource source = load_source(options.torrent, options.common.fleet.authorizer(),
+                                             [&job] { return job.stop.requested(); });
+    if (!source.magnet.empty()) {
+        throw Error(ExitCode::kUsage, options.torrent, "a magnet link has no piece hashes",
+                    "pass the .torrent file, or download the content with 'shoal get'");
+    }
+    const manifest::Manifest manifest = manifest::parse_manifest(source.manifest, source.label);
+    job.facts = facts_of(manifest);
+    job.report.metadata(job.facts);
+    if (const std::string remark = manifest::remark_on(manifest); !remark.empty())
+        job.report.warning(job.facts, remark);
+    const std::filesystem::path content = manifest::find_content(manifest, options.content);
+    if (!is_there(content)) throw file_error(content.string(), ENOENT);
+    manifest::PieceLayers layers;
+    const std::string differs =
+        difference(source.manifest, manifest, content, manifest::Match::kBytes, job.on_hashed(), &layers);
+    if (!differs.empty()) {
+        throw Error(ExitCode::kMismatch, content.string(), "does not match the torrent: " + differs,
+                    "'torrentgen verify' lists every difference");
+    }
+    if (layers.empty()) return {source.manifest, manifest, content};
+    // Peers ask for the layers that the manifest lacks, and a seed that has none could not answer.
+    return {manifest::add_piece_layers(source.manifest, layers, source.label), manifest, content};
+}
+
 void run_seed(const SeedOptions& options) {
     allow_many_open_files(kManyOpenFiles);
     run_job(options.common, [&](Job& job) {
-        Seed seed = verify_seed(options.torrent, options.content, job);
-        seed_until_stopped(std::move(seed), seeding_options(options.common, options.seed_for), job);
+        SeedingReport seeding(seeding_options(options.common, options.seed_for), job);
+        seeding.seeder().add(verify_seed(options, job));
+        seeding.run();
     });
 }
 

@@ -2,9 +2,9 @@
 
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/metainfo/torrent_source.hpp"
 #include "client/output/print.hpp"
 #include "client/remote/content_wait.hpp"
-#include "client/source/torrent_source.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/manifest.hpp"
 
@@ -22,7 +22,8 @@ struct WaitOptions {
 /// The info-hash for a manifest's path or URL. The daemon resolves every other name.
 std::string name_for_daemon(const std::string& name, const StopSignal& stop) {
     if (!name.ends_with(".torrent") && !fetch::is_http(name)) return name;
-    const TorrentSource source = load_source(name, [&stop] { return stop.requested(); });
+    const TorrentSource source =
+        load_source(name, FleetAccess().authorizer(), [&stop] { return stop.requested(); });
     return source.magnet.empty() ? manifest::parse_manifest(source.manifest, name).info_hash() : name;
 }
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "client/content/content_snapshot.hpp"
 #include "client/content/hard_links.hpp"
+#include "common/posix/for_each_index.hpp"
 #include "manifest/tree.hpp"
 
 namespace shoal::client {
@@ -44,33 +44,46 @@ class Mark {
 
 ContentWatch::ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
                            bool directories)
-    : root_(path.string()), in_snapshot_(ContentSnapshot::is_folder(path.parent_path())) {
-    const auto add = [this](std::string_view below) {
-        files_.push_back({std::string(below), {}});
-        files_.back().stamp = stamp(on_disk(files_.back()));
-    };
+    : root_(path.string()),
+      in_snapshot_(path.parent_path().filename().string().starts_with(kSnapshotPrefix)) {
+    const auto add = [this](std::string_view below) { files_.push_back({std::string(below), {}}); };
+    files_.reserve(manifest.files.size());
     for (const manifest::FileEntry& file : manifest.files) {
         if (!file.pad && file.symlink.empty()) add(manifest.single_file ? std::string_view() : file.path);
     }
     marked_ = files_.size();
-    if (!directories || manifest.single_file) return;
-    add({});
-    for (const std::string_view directory : manifest::directories_of(manifest.files, manifest.tree_entries))
-        add(directory);
+    if (directories && !manifest.single_file) {
+        add({});
+        for (const std::string_view directory :
+             manifest::directories_of(manifest.files, manifest.tree_entries))
+            add(directory);
+    }
+    for_each_index(files_.size(), [this](std::size_t at) { files_[at].stamp = stamp(on_disk(files_[at])); });
 }
 
-std::filesystem::path ContentWatch::on_disk(const File& file) const {
-    const std::filesystem::path root(root_);
-    return file.path.empty() ? root : root / file.path;
+ContentWatch::ContentWatch(const manifest::Walk& walk, const std::filesystem::path& path)
+    : root_(path.string()), in_snapshot_(false) {
+    files_.reserve(walk.files.size());
+    for (const manifest::WalkedFile& file : walk.files)
+        if (file.symlink.empty())
+            files_.push_back(
+                {walk.single_file ? "" : file.path,
+                 file.followed ? stamp(file.on_disk)
+                               : FileStamp{file.size, file.inode, file.modified, file.changed, file.device}});
+    marked_ = files_.size();
 }
 
-std::optional<FileStamp> ContentWatch::stamp(const std::filesystem::path& path, bool follow) const {
+std::string ContentWatch::on_disk(const File& file) const {
+    return file.path.empty() || root_.ends_with('/') ? root_ + file.path : root_ + '/' + file.path;
+}
+
+std::optional<FileStamp> ContentWatch::stamp(const std::string& path, bool follow) const {
     auto now = content_stamp(path, follow);
     if (now && in_snapshot_) now->changed_ns = 0;
     return now;
 }
 
-bool ContentWatch::is_unchanged(std::size_t file, const std::filesystem::path& path) const {
+bool ContentWatch::is_unchanged(std::size_t file, const std::string& path) const {
     return file < marked_ && files_[file].stamp && files_[file].stamp == stamp(path, true);
 }
 
@@ -80,8 +93,7 @@ std::string ContentWatch::changed(std::size_t most, bool with_empty) {
         next_ = (next_ + 1) % files_.size();
         if (!with_empty && file.stamp && file.stamp->size == 0) continue;
         const auto now = stamp(on_disk(file));
-        if (now != file.stamp)
-            return fmt::format("{} {}", on_disk(file).string(), what_happened(file.stamp, now));
+        if (now != file.stamp) return fmt::format("{} {}", on_disk(file), what_happened(file.stamp, now));
     }
     return {};
 }

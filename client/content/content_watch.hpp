@@ -8,12 +8,16 @@
 #include <vector>
 
 #include "client/content/resume_record.hpp"
+#include "manifest/content_walk.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
 
+/// The name of a snapshot's directory begins with this.
+inline constexpr const char* kSnapshotPrefix = ".shoal-snapshot-";
+
 struct StampedFile {
-    std::filesystem::path path;
+    std::string path;
     std::optional<FileStamp> stamp;  ///< from content_stamp()
 };
 
@@ -28,6 +32,8 @@ class ContentWatch {
     /// @param directories  also notice entries that are added to or removed from the directories
     ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
                  bool directories = false);
+    /// Starts from the state that the walk of `path` saw, without reading it again.
+    ContentWatch(const manifest::Walk& walk, const std::filesystem::path& path);
 
     /// The first file that is not as it was, and what is seen of that ("/srv/model.bin was written to");
     /// empty: none. Goes on where the last call ended.
@@ -36,7 +42,11 @@ class ContentWatch {
     std::string changed(std::size_t most, bool with_empty = true);
     /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
     /// @param file  counts the manifest's files without padding and symbolic links
-    [[nodiscard]] bool is_unchanged(std::size_t file, const std::filesystem::path& path) const;
+    [[nodiscard]] bool is_unchanged(std::size_t file, const std::string& path) const;
+    /// The stamp that this file had at the start.
+    [[nodiscard]] const std::optional<FileStamp>& first_stamp(std::size_t file) const {
+        return files_.at(file).stamp;
+    }
     /// Of the names, sizes, inodes and times of modification as they were at the start: another one after a
     /// restart says that somebody was there meanwhile. Never 0.
     [[nodiscard]] std::uint64_t mark() const;
@@ -47,9 +57,8 @@ class ContentWatch {
         std::string path;  ///< below the root; empty where that is the file
         std::optional<FileStamp> stamp;
     };
-    [[nodiscard]] std::filesystem::path on_disk(const File& file) const;
-    [[nodiscard]] std::optional<FileStamp> stamp(const std::filesystem::path& path,
-                                                 bool follow = false) const;
+    [[nodiscard]] std::string on_disk(const File& file) const;
+    [[nodiscard]] std::optional<FileStamp> stamp(const std::string& path, bool follow = false) const;
 
     std::string root_;  ///< a path keeps all its parts beside it, for each torrent
     bool in_snapshot_;

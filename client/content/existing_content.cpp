@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 #include <set>
 #include <utility>
 
@@ -33,26 +34,18 @@ std::vector<bool> check_unknown_pieces(const std::string& manifest_bytes, const 
                                        const manifest::CreateProgressFunction& progress) {
     std::vector<hashing::ContentFile> files;
     std::vector<std::size_t> pieces;
-    std::size_t first_file = 0;
-    std::size_t first_piece = 0;
-    std::uint64_t end = 0;
-    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
-        end += manifest.files[i].size;
-        if (end % manifest.piece_size != 0 && i + 1 < manifest.files.size()) continue;
-        const std::size_t end_piece = (end + manifest.piece_size - 1) / manifest.piece_size;
+    for (const auto& [first_file, end_file, first_piece, end_piece] : piece_groups(manifest)) {
         bool unknown = false;
         for (std::size_t piece = first_piece; piece < end_piece; ++piece) unknown = unknown || !good[piece];
         const std::size_t before = files.size();
         bool present = false;
-        for (std::size_t one = first_file; unknown && one <= i; ++one) {
+        for (std::size_t one = first_file; unknown && one < end_file; ++one) {
             const manifest::FileEntry& file = manifest.files[one];
-            files.push_back({file_path(manifest, file, root).string(), file.size, file.pad});
+            files.push_back({file_path_text(manifest, file, root), file.size, file.pad});
             present = present || (!file.pad && is_there(files.back().path));
         }
         if (!present) files.resize(before);
         for (std::size_t piece = first_piece; present && piece < end_piece; ++piece) pieces.push_back(piece);
-        first_file = i + 1;
-        first_piece = end_piece;
     }
     if (pieces.empty()) return good;
     const hashing::Content content(std::move(files));
@@ -62,9 +55,12 @@ std::vector<bool> check_unknown_pieces(const std::string& manifest_bytes, const 
     const hashing::PieceHashes found = hashing::hash_pieces(content, options, [&](std::uint64_t done) {
         return !progress || progress({done, content.size()});
     });
-    const auto expected = manifest::read_hashes(manifest_bytes, manifest.name).v1;
+    const std::string_view expected = manifest::v1_hashes_of(manifest_bytes);
+    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
     for (std::size_t i = 0; i < pieces.size(); ++i)
-        if (!found.unreadable[i] && found.sha1[i] == expected[pieces[i]]) good[pieces[i]] = true;
+        if (!found.unreadable[i] &&
+            std::memcmp(found.sha1[i].data(), &expected.at(pieces[i] * kHash), kHash) == 0)
+            good[pieces[i]] = true;
     return good;
 }
 
@@ -78,6 +74,11 @@ bool is_there(const fs::path& path) {
 fs::path file_path(const manifest::Manifest& manifest, const manifest::FileEntry& file,
                    const fs::path& path) {
     return manifest.single_file ? path : path / file.path;
+}
+
+std::string file_path_text(const manifest::Manifest& manifest, const manifest::FileEntry& file,
+                           const fs::path& path) {
+    return manifest.single_file ? path.native() : path.native() + '/' + file.path;
 }
 
 std::string tree_difference(const manifest::Manifest& manifest, const fs::path& path, manifest::Match match) {
@@ -115,12 +116,25 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
                        manifest::describe(*first));
 }
 
+std::vector<PieceGroup> piece_groups(const manifest::Manifest& manifest) {
+    std::vector<PieceGroup> groups;
+    PieceGroup group;
+    std::uint64_t end = 0;
+    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
+        end += manifest.files[i].size;
+        if (end % manifest.piece_size != 0 && i + 1 < manifest.files.size()) continue;
+        group = {group.end_file, i + 1, group.end_piece,
+                 (end + manifest.piece_size - 1) / manifest.piece_size};
+        if (group.first_piece < group.end_piece) groups.push_back(group);
+    }
+    return groups;
+}
+
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
                               const fs::path& path, const manifest::CreateProgressFunction& progress,
                               const std::vector<bool>& known) {
     if (!known.empty() && manifest.info_hash_v2.empty())
-        return check_unknown_pieces(manifest_bytes, manifest::parse_manifest(manifest_bytes, manifest.name),
-                                    path, known, progress);
+        return check_unknown_pieces(manifest_bytes, manifest, path, known, progress);
     std::vector<bool> good(manifest.piece_count, false);
     if (!is_there(path)) return good;
     const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress,
@@ -136,12 +150,13 @@ std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest:
 
 std::uint64_t missing_space(const manifest::Manifest& manifest, const fs::path& path) {
     constexpr std::uint64_t kStatBlock = 512;  // the unit of st_blocks, whatever the file system's own
+    const bool begun = is_there(path);
     std::uint64_t missing = 0;
     for (const manifest::FileEntry& file : manifest.files) {
         if (file.pad || !file.symlink.empty()) continue;
         struct stat info {};
         std::uint64_t held = 0;
-        if (::stat(file_path(manifest, file, path).c_str(), &info) == 0) {
+        if (begun && ::stat(file_path_text(manifest, file, path).c_str(), &info) == 0) {
             held = static_cast<std::uint64_t>(info.st_blocks) * kStatBlock;
         }
         missing += file.size - std::min(file.size, held);

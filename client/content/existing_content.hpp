@@ -29,6 +29,16 @@ std::string difference(const std::string& manifest_bytes, const manifest::Manife
                        const manifest::CreateProgressFunction& progress,
                        manifest::PieceLayers* layers = nullptr);
 
+/// A run of the files of a v1 manifest, with padding, that shares no piece with any other file.
+struct PieceGroup {
+    std::size_t first_file = 0;
+    std::size_t end_file = 0;
+    std::size_t first_piece = 0;
+    std::size_t end_piece = 0;
+};
+/// Returns the shortest such runs that have a piece.
+std::vector<PieceGroup> piece_groups(const manifest::Manifest& manifest);
+
 /// One element a piece: does it match? All false where nothing is there.
 /// @param known  pieces of a v1 manifest that need not be read; empty: none
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
@@ -42,5 +52,8 @@ std::uint64_t missing_space(const manifest::Manifest& manifest, const std::files
 /// The path on disk of a file of the manifest, `path` being where the content's root is.
 std::filesystem::path file_path(const manifest::Manifest& manifest, const manifest::FileEntry& file,
                                 const std::filesystem::path& path);
+/// The same without the cost of splitting it into components, for loops over thousands of files.
+std::string file_path_text(const manifest::Manifest& manifest, const manifest::FileEntry& file,
+                           const std::filesystem::path& path);
 
 }  // namespace shoal::client

@@ -11,7 +11,6 @@
 namespace shoal::client {
 namespace {
 
-constexpr std::int8_t kUnwanted = -2;     // see Swarm::choose_files
 constexpr std::size_t kListedFiles = 10;  // in an error: enough to see a typing mistake
 
 bool matches(const std::string& glob, const manifest::Manifest& manifest, const manifest::FileEntry& file) {
@@ -52,6 +51,23 @@ std::vector<PieceSpan> pieces_of_files(const manifest::Manifest& manifest) {
     return spans;
 }
 
+FileSelection selection_of(const manifest::Manifest& manifest, std::vector<bool> wanted) {
+    FileSelection selection;
+    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
+        const manifest::FileEntry& file = manifest.files[i];
+        if (file.pad) wanted[i] = false;
+        if (!file.pad) selection.choices.push_back(wanted[i] ? 0 : kUnwanted);
+        if (!wanted[i]) continue;
+        ++selection.files;
+        selection.bytes += file.size;
+    }
+    selection.all = selection.files == selection.choices.size();
+    if (selection.all) selection.choices.clear();
+    selection.pieces = count_pieces(manifest, selection.choices);
+    selection.wanted = std::move(wanted);
+    return selection;
+}
+
 }  // namespace
 
 std::vector<bool> whole_files(const manifest::Manifest& manifest, const std::vector<bool>& have) {
@@ -67,28 +83,15 @@ std::vector<bool> whole_files(const manifest::Manifest& manifest, const std::vec
     return whole;
 }
 
-FileSelection selection_of(const manifest::Manifest& manifest, std::vector<bool> wanted) {
-    FileSelection selection;
+std::uint32_t count_pieces(const manifest::Manifest& manifest, const std::vector<std::int8_t>& choices) {
+    if (choices.empty()) return manifest.piece_count;
     std::vector<bool> pieces(manifest.piece_count, false);
     const std::vector<PieceSpan> spans = pieces_of_files(manifest);
-    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
-        const manifest::FileEntry& file = manifest.files[i];
-        if (file.pad) wanted[i] = false;
-        if (!file.pad) selection.choices.push_back(wanted[i] ? 0 : kUnwanted);
-        if (!file.pad && !wanted[i]) selection.all = false;
-        if (wanted[i]) {
-            ++selection.files;
-            selection.bytes += file.size;
-            for (std::uint64_t piece = spans[i].begin; piece < spans[i].end; ++piece) pieces.at(piece) = true;
-        }
+    for (std::size_t i = 0, file = 0; i < spans.size(); ++i) {
+        if (manifest.files[i].pad || choices.at(file++) == kUnwanted) continue;
+        for (std::uint64_t piece = spans[i].begin; piece < spans[i].end; ++piece) pieces.at(piece) = true;
     }
-    selection.pieces = static_cast<std::uint32_t>(std::count(pieces.begin(), pieces.end(), true));
-    if (selection.all) {
-        selection.choices.clear();
-        selection.pieces = manifest.piece_count;
-    }
-    selection.wanted = std::move(wanted);
-    return selection;
+    return static_cast<std::uint32_t>(std::count(pieces.begin(), pieces.end(), true));
 }
 
 FileSelection select_files(const manifest::Manifest& manifest, const std::vector<std::string>& globs) {
@@ -127,15 +130,17 @@ FileSelection select_places(const manifest::Manifest& manifest,
     return selection;
 }
 
-manifest::Manifest FileSelection::restrict(const manifest::Manifest& manifest) const {
-    manifest::Manifest restricted = manifest;
-    restricted.files.clear();
-    if (!all) restricted.tree_entries.clear();
-    for (std::size_t i = 0; i < manifest.files.size(); ++i) {
-        if (wanted[i]) restricted.files.push_back(manifest.files[i]);
+manifest::Manifest part_of(manifest::Manifest manifest,
+                           const std::function<bool(std::uint32_t, const manifest::FileEntry&)>& keep) {
+    std::uint32_t number = 0;
+    manifest.total_size = 0;
+    for (manifest::FileEntry& file : std::exchange(manifest.files, {})) {
+        if (file.pad || !keep(number++, file)) continue;
+        manifest.total_size += file.size;
+        manifest.files.push_back(std::move(file));
     }
-    restricted.total_size = bytes;
-    return restricted;
+    if (manifest.files.size() < number) manifest.tree_entries.clear();
+    return manifest;
 }
 
 }  // namespace shoal::client

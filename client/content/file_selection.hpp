@@ -1,13 +1,38 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
+
+inline constexpr std::int8_t kUnwanted = -2;  ///< see Swarm::choose_files
+
+inline bool any_set(const std::vector<bool>& bits) {
+    return std::find(bits.begin(), bits.end(), true) != bits.end();
+}
+/// False for an empty vector.
+inline bool all_set(const std::vector<bool>& bits) {
+    return !bits.empty() && std::find(bits.begin(), bits.end(), false) == bits.end();
+}
+
+/// Calls `visit` with the number and the entry of each file. Padding has no number.
+template <typename Visit>
+void for_each_file(const manifest::Manifest& manifest, const Visit& visit) {
+    std::uint32_t number = 0;
+    for (const manifest::FileEntry& file : manifest.files)
+        if (!file.pad) visit(number++, file);
+}
+
+/// Returns the manifest with only the files that `keep` accepts, and with its tree entries only if that is
+/// all.
+manifest::Manifest part_of(manifest::Manifest manifest,
+                           const std::function<bool(std::uint32_t, const manifest::FileEntry&)>& keep);
 
 /// The files of a manifest that a download takes.
 struct FileSelection {
@@ -17,9 +42,6 @@ struct FileSelection {
     std::size_t files = 0;             ///< wanted ones
     bool all = true;                   ///< everything but padding is wanted
     std::vector<std::int8_t> choices;  ///< as TorrentSpec::file_choices; empty where all are wanted
-
-    /// Of the wanted files alone; everything else as in `manifest`.
-    [[nodiscard]] manifest::Manifest restrict(const manifest::Manifest& manifest) const;
 };
 
 /// The files that at least one glob matches; without globs all. A glob without '/' is matched against each
@@ -35,7 +57,7 @@ FileSelection select_places(const manifest::Manifest& manifest, const std::vecto
 /// whole.
 std::vector<bool> whole_files(const manifest::Manifest& manifest, const std::vector<bool>& have);
 
-/// Counts again after `wanted` was changed.
-FileSelection selection_of(const manifest::Manifest& manifest, std::vector<bool> wanted);
+/// Counts the pieces that hold bytes of the files that `choices` wants.
+std::uint32_t count_pieces(const manifest::Manifest& manifest, const std::vector<std::int8_t>& choices);
 
 }  // namespace shoal::client

@@ -26,18 +26,22 @@ class LinkTimes {
         return times;
     }
 
-    std::optional<FileStamp> stamp(const std::filesystem::path& path, bool follow) {
-        const Lock lock(mutex_);
+    std::optional<FileStamp> stamp(const std::string& path, bool follow) {
         struct stat info {};
-        if (::fstatat(AT_FDCWD, path.c_str(), &info, follow ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
-            return std::nullopt;
+        const auto read = [&] {
+            return ::fstatat(AT_FDCWD, path.c_str(), &info, follow ? 0 : AT_SYMLINK_NOFOLLOW) == 0;
+        };
+        if (!read()) return std::nullopt;
+        const Lock lock(mutex_);
+        // Only a file that this process has linked needs the lock for its stat.
+        if (times_.contains({info.st_dev, info.st_ino}) && !read()) return std::nullopt;
         return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds_of(info.st_mtim),
                          original(info), info.st_dev};
     }
 
     /// Runs a system call that adds or removes a name of the file at `path`. Returns 0 or errno.
     template <typename Call>
-    int change(const std::filesystem::path& path, const Call& call) {
+    int change(const std::string& path, const Call& call) {
         // Closed after the lock is released, because freeing a large file takes long.
         const FileDescriptor file(::open(path.c_str(), O_PATH | O_CLOEXEC));
         if (file.get() < 0) return errno;
@@ -69,26 +73,31 @@ class LinkTimes {
     std::map<std::pair<dev_t, ino_t>, Times> times_ SHOAL_GUARDED_BY(mutex_);
 };
 
+void unlink_entry(const std::filesystem::directory_entry& entry) {
+    std::error_code error;
+    if (entry.is_symlink(error)) return;
+    if (entry.is_regular_file(error))
+        LinkTimes::instance().change(entry.path().native(), [&] { return ::unlink(entry.path().c_str()); });
+    if (!entry.is_directory(error)) return;
+    for (std::filesystem::directory_iterator below(entry, error), end; !error && below != end;
+         below.increment(error))
+        unlink_entry(*below);
+}
+
 }  // namespace
 
-std::optional<FileStamp> content_stamp(const std::filesystem::path& path, bool follow) {
+std::optional<FileStamp> content_stamp(const std::string& path, bool follow) {
     return LinkTimes::instance().stamp(path, follow);
 }
 
-int add_hard_link(const std::filesystem::path& from, const std::filesystem::path& to) {
+int add_hard_link(const std::string& from, const std::string& to) {
     return LinkTimes::instance().change(
         from, [&] { return ::linkat(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW); });
 }
 
 void unlink_files(const std::filesystem::path& path) {
-    namespace fs = std::filesystem;
-    std::error_code error;
-    const fs::file_status status = fs::symlink_status(path, error);
-    if (fs::is_regular_file(status))
-        LinkTimes::instance().change(path, [&] { return ::unlink(path.c_str()); });
-    if (!fs::is_directory(status)) return;
-    for (fs::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error))
-        unlink_files(entry->path());
+    std::error_code missing;
+    unlink_entry(std::filesystem::directory_entry(path, missing));
 }
 
 }  // namespace shoal::client

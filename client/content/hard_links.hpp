@@ -2,20 +2,22 @@
 
 #include <filesystem>
 #include <optional>
+#include <string>
 
 #include "client/content/resume_record.hpp"
 
 /// Adding or removing a hard link sets a file's ctime, just as a write does. These functions remember the
 /// ctimes that this process has caused, so that a file which several releases share still counts as
-/// unchanged. They may be called from any thread.
+/// unchanged. They may be called from any thread. Paths are strings because splitting one into components
+/// costs as much as the system call.
 namespace shoal::client {
 
 /// Like stamp_of(), but with the device, and with the ctime from before this process's own link operations.
 /// @param follow  describe the target of a symbolic link
-std::optional<FileStamp> content_stamp(const std::filesystem::path& path, bool follow = false);
+std::optional<FileStamp> content_stamp(const std::string& path, bool follow = false);
 
 /// Makes `to` another name of the file that `from` leads to. Returns 0 or errno.
-int add_hard_link(const std::filesystem::path& from, const std::filesystem::path& to);
+int add_hard_link(const std::string& from, const std::string& to);
 
 /// Deletes the regular files at or below `path`. Errors are left to the caller, which deletes the rest.
 void unlink_files(const std::filesystem::path& path);

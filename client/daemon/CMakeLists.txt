@@ -7,6 +7,7 @@ add_library(shoal_daemon STATIC
   rpc/channel_methods.cpp
   rpc/content_status.cpp
   rpc/gate.cpp
+  rpc/mirror_methods.cpp
   rpc/rpc_call.cpp
   rpc/session_methods.cpp
   rpc/torrent_get.cpp
@@ -25,21 +26,6 @@ target_link_libraries(shoal_daemon
 target_precompile_headers(shoal_daemon PRIVATE <nlohmann/json.hpp>)
 
 add_library(shoal_swarm_engine STATIC
-  channels/channel_followers.cpp
-  channels/follow_hooks.cpp
-  channels/follow_options.cpp
-  channels/follow_record.cpp
-  channels/follow_store.cpp
-  channels/follower.cpp
-  channels/item_exchange.cpp
-  channels/kept_releases.cpp
-  channels/linked_tree.cpp
-  channels/local_releases.cpp
-  channels/release_fetch.cpp
-  channels/release_folders.cpp
-  channels/release_marker.cpp
-  channels/release_request.cpp
-  channels/trusted_head.cpp
   daemon.cpp
   torrents/content_delivery.cpp
   torrents/content_mover.cpp
@@ -68,5 +54,5 @@ add_library(shoal_swarm_engine STATIC
   torrents/traffic.cpp
   torrents/web_seed_rounds.cpp)
 target_link_libraries(shoal_swarm_engine
-  PUBLIC shoal_daemon shoal_session shoal_webseed shoal_content shoal_manifest shoal_client_channels
-  PRIVATE shoal_source shoal_warnings nlohmann_json::nlohmann_json)
+  PUBLIC shoal_client_fleet shoal_daemon shoal_session shoal_webseed shoal_receive shoal_manifest shoal_follow shoal_mirror
+  PRIVATE shoal_metainfo shoal_warnings nlohmann_json::nlohmann_json)

@@ -53,11 +53,12 @@ bool is_rpc_path(std::string_view path) {
 }  // namespace
 
 ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Engine& engine,
-                             Channels& channels, SourceReader read_source,
+                             Channels& channels, MirrorControl* mirror, SourceReader read_source,
                              std::function<std::string()> metrics)
     : loop_(loop),
       engine_(engine),
       channels_(channels),
+      mirror_(mirror),
       read_source_(std::move(read_source)),
       metrics_(std::move(metrics)),
       unix_socket_(options.unix_socket),
@@ -132,6 +133,14 @@ void ControlServer::set_rules(const GateRules& rules) {
     rules_ = rules;
 }
 
+bool ControlServer::is_direct(const http::Request& request) {
+    GateRules names;
+    names.host_names = rules().host_names;
+    GateRequest asked = gate_request(request);
+    asked.method = "GET";
+    return judge_page(names, asked).status == 200;
+}
+
 GateRules ControlServer::rules() {
     const Lock lock(mutex_);
     return rules_;
@@ -164,7 +173,7 @@ void ControlServer::answer(const http::Request& request, http::Response& respons
 void ControlServer::answer_rpc(const http::Request& request, http::Response& response) {
     RpcCall call(request.body);
     call.read_sources(read_source_);
-    if (!loop_.run([&] { call.run(engine_, channels_); })) {
+    if (!loop_.run([&] { call.run(engine_, channels_, mirror_); })) {
         response.status = 503;
         response.body = "503: the daemon is stopping\n";
         return;

@@ -40,7 +40,7 @@ class ControlServer {
     /// Binds at once. Throws Error (kFailed). `read_source` and `metrics` outlive it; the latter runs on the
     /// loop.
     ControlServer(const ControlOptions& options, LoopQueue& loop, Engine& engine, Channels& channels,
-                  SourceReader read_source, std::function<std::string()> metrics);
+                  MirrorControl* mirror, SourceReader read_source, std::function<std::string()> metrics);
     ControlServer(const ControlServer&) = delete;
     ControlServer& operator=(const ControlServer&) = delete;
     ~ControlServer();
@@ -53,6 +53,8 @@ class ControlServer {
     void heartbeat(const std::string& trouble);
     /// Other credentials and host names from now on.
     void set_rules(const GateRules& rules);
+    /// Whether the request names this host and does not come from a web page.
+    bool is_direct(const http::Request& request);
 
   private:
     GateRules rules();
@@ -66,6 +68,7 @@ class ControlServer {
     LoopQueue& loop_;
     Engine& engine_;
     Channels& channels_;
+    MirrorControl* mirror_;  ///< may be null
     SourceReader read_source_;
     std::function<std::string()> metrics_;
     std::filesystem::path unix_socket_;

@@ -14,18 +14,20 @@
 #include <utility>
 #include <variant>
 
-#include "client/daemon/channels/channel_followers.hpp"
+#include "client/channels/follow/channel_followers.hpp"
 #include "client/daemon/loop_queue.hpp"
 #include "client/daemon/metrics_page.hpp"
 #include "client/daemon/watch_folder.hpp"
 #include "client/hooks/hook_facts.hpp"
 #include "client/hooks/hook_runner.hpp"
-#include "client/hooks/wake_set.hpp"
-#include "client/source/torrent_source.hpp"
+#include "client/metainfo/torrent_source.hpp"
+#include "client/mirror/mirror.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
+#include "common/net/url.hpp"
+#include "common/posix/poller.hpp"
 #include "common/posix/reload_signal.hpp"
 #include "common/posix/service_notifier.hpp"
 #include "common/posix/stop_signal.hpp"
@@ -64,13 +66,13 @@ WeekTime local_week_time() {
     return {local.tm_wday, local.tm_hour * 60 + local.tm_min};
 }
 
-std::string read_source(const std::string& url_or_path) {
-    if (url_or_path.find("://") == std::string::npos && !std::filesystem::path(url_or_path).is_absolute())
+std::string read_source(const client::FleetAccess& fleet, const std::string& url_or_path) {
+    if (!split_url(url_or_path) && !std::filesystem::path(url_or_path).is_absolute())
         throw Error(ExitCode::kUsage, url_or_path,
                     "neither a URL nor an absolute path of the daemon's machine");
     const SteadyTime limit = std::chrono::steady_clock::now() + kFetchLimit;
-    client::TorrentSource source =
-        client::load_source(url_or_path, [limit] { return std::chrono::steady_clock::now() > limit; });
+    client::TorrentSource source = client::load_source(
+        url_or_path, fleet.authorizer(), [limit] { return std::chrono::steady_clock::now() > limit; });
     if (source.manifest.empty()) throw Error(ExitCode::kBadTorrent, url_or_path, "not a .torrent");
     return std::move(source.manifest);
 }
@@ -121,8 +123,11 @@ class Daemon::Parts {
           store_(options_.state_folder, kLockPatience),
           swarm_(client::open_swarm(options_.profile)),
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
-          channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share),
-          control_(options_.control, loop_, engine_, channels_, read_source, [this] { return metrics(); }) {
+          channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share,
+                    options_.fleet.authorizer()),
+          mirror_(open_mirror()),
+          control_(options_.control, loop_, engine_, channels_, mirror_.get(),
+                   std::bind_front(read_source, options_.fleet), [this] { return metrics(); }) {
         if (!options_.watch_folder.empty()) watch_.emplace(options_.watch_folder);
         counters_.started_at = system_seconds();
         wake_.add(loop_.file_descriptor());
@@ -131,12 +136,16 @@ class Daemon::Parts {
         wake_.add(reload_signal_.file_descriptor());
         if (watch_) wake_.add(watch_->file_descriptor());
         for (const int fd : channels_.file_descriptors()) wake_.add(fd);
+        if (mirror_)
+            for (const int fd : mirror_->cache().file_descriptors()) wake_.add(fd);
     }
+    ~Parts() { stop_serving(); }
 
     void run(const StopSignal& stop) {
         wake_.add(stop.file_descriptor());
         engine_.load();
         channels_.load();
+        if (mirror_) mirror_->start();
         control_.heartbeat({});
         control_.start();
         for (const Endpoint& address : control_.addresses())
@@ -152,10 +161,24 @@ class Daemon::Parts {
     }
 
   private:
+    std::unique_ptr<mirror::Mirror> open_mirror() {
+        if (options_.mirror.upstreams.empty()) return nullptr;
+        return std::make_unique<mirror::Mirror>(
+            options_.mirror, *swarm_, std::bind_front(&LoopQueue::run, &loop_),
+            [this](const http::Request& request) { return control_.is_direct(request); });
+    }
+
+    void stop_serving() {
+        loop_.close();
+        control_.stop();
+        if (mirror_) mirror_->stop();
+    }
+
     SteadyTime step(SteadyTime next_tick) {
         const bool busy = more_to_join_ || (watch_ && watch_->more());
         SteadyTime until = busy ? std::chrono::steady_clock::now() : next_tick;
-        for (const auto& deadline : {hooks_.deadline(), channels_.deadline()})
+        for (const auto& deadline :
+             {hooks_.deadline(), channels_.deadline(), mirror_ ? mirror_->cache().deadline() : std::nullopt})
             if (deadline) until = std::min(until, *deadline);
         const auto left =
             std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
@@ -164,6 +187,7 @@ class Daemon::Parts {
             if (const auto* const item = std::get_if<client::ItemReceived>(&event))
                 channels_.take_item(*item);
             engine_.handle(event);
+            if (mirror_) mirror_->cache().handle(event);
         }
         loop_.drain([this] { engine_.flush_state(); });
         more_to_join_ = engine_.join_next();
@@ -171,6 +195,7 @@ class Daemon::Parts {
         if (watch_) report(watch_->take_noticed(take_));
         const SteadyTime now = std::chrono::steady_clock::now();
         channels_.work(now);
+        if (mirror_) mirror_->cache().work(now);
         if (now >= next_tick) {
             tick();
             channels_.tick(now);
@@ -260,8 +285,7 @@ class Daemon::Parts {
         // Answers what is being asked, so that a session-close gets its success.
         const SteadyTime limit = std::chrono::steady_clock::now() + kStopLimit;
         loop_.drain([this] { engine_.flush_state(); });
-        loop_.close();
-        control_.stop();
+        stop_serving();
         engine_.save_all();
         while (!engine_.saved() && std::chrono::steady_clock::now() < limit) {
             for (const client::Event& event : swarm_->wait(std::chrono::milliseconds(100)))
@@ -286,14 +310,15 @@ class Daemon::Parts {
         const std::filesystem::space_info space =
             std::filesystem::space(engine_.session().download_folder, error);
         if (!error) counters.free_bytes = space.available;
-        return metrics_page(engine_, counters, options_.metrics_torrents);
+        return metrics_page(engine_, counters, options_.metrics_torrents) +
+               (mirror_ ? mirror_->metrics() : "");
     }
 
     DaemonOptions options_;
     std::function<DaemonOptions()> reload_;
     ServiceNotifier notifier_ = ServiceNotifier::of_environment();
     ReloadSignal reload_signal_;
-    WakeSet wake_;
+    Poller wake_;
     LoopQueue loop_;
     HookRunner hooks_;
     std::optional<WatchFolder> watch_;
@@ -302,6 +327,7 @@ class Daemon::Parts {
     SwarmEngine engine_;
     ChannelFollowers channels_;
     DaemonCounters counters_;
+    std::unique_ptr<mirror::Mirror> mirror_;  ///< may be null
     ControlServer control_;
     int ticks_ = 0;
     bool more_to_join_ = false;

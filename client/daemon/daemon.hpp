@@ -8,6 +8,8 @@
 
 #include "client/daemon/control_server.hpp"
 #include "client/daemon/torrents/swarm_engine.hpp"
+#include "client/fleet/fleet_access.hpp"
+#include "client/mirror/cache/mirror_options.hpp"
 #include "client/swarm/session_profile.hpp"
 
 namespace shoal {
@@ -18,8 +20,10 @@ namespace shoal::daemon {
 
 struct DaemonOptions {
     client::SessionProfile profile;
+    client::FleetAccess fleet;
     EngineOptions engine;
     ControlOptions control;
+    mirror::MirrorOptions mirror;
     std::filesystem::path state_folder;
     std::filesystem::path watch_folder;  ///< empty: none
     bool watch_replace = false;          ///< its torrents replace other content of their name

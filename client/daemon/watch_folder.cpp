@@ -9,7 +9,7 @@
 #include <cstring>
 #include <exception>
 
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/text_file.hpp"

@@ -7,9 +7,9 @@
 
 #include "client/doctor/machine_checks.hpp"
 #include "client/doctor/network_checks.hpp"
-#include "client/fleet/current_fleet.hpp"
-#include "client/source/magnet.hpp"
-#include "client/source/torrent_source.hpp"
+#include "client/metainfo/magnet.hpp"
+#include "client/metainfo/torrent_source.hpp"
+#include "common/net/url.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::doctor {
@@ -28,7 +28,8 @@ struct Subject {
 Subject subject_of(const DoctorOptions& options) {
     Subject subject;
     if (!options.torrent.empty()) {
-        const auto source = client::load_source(options.torrent, [] { return false; });
+        const auto source =
+            client::load_source(options.torrent, options.fleet.authorizer(), [] { return false; });
         if (source.magnet.empty()) {
             const manifest::Manifest manifest = manifest::parse_manifest(source.manifest, source.label);
             subject.info_hash = manifest.info_hash_v1;
@@ -47,21 +48,16 @@ Subject subject_of(const DoctorOptions& options) {
     }
     subject.trackers.insert(subject.trackers.end(), options.trackers.begin(), options.trackers.end());
     subject.dht_nodes.insert(subject.dht_nodes.end(), options.dht_nodes.begin(), options.dht_nodes.end());
-    if (subject.trackers.empty()) subject.trackers = client::fleet_trackers({});
+    if (subject.trackers.empty()) subject.trackers = options.fleet.trackers({});
     return subject;
-}
-
-bool is_of_this_machine(const remote::RpcAddress& daemon) {
-    const std::string host = daemon.url.substr(daemon.url.find("://") + 3);
-    return !daemon.unix_socket.empty() || host.starts_with("127.") || host.starts_with("localhost") ||
-           host.starts_with("[::1]");
 }
 
 /// Where the daemon of this machine accepts peers; nothing where none answers.
 std::optional<std::uint16_t> daemons_port(const remote::RpcTargets& options) {
     try {
         const remote::RpcAddress daemon = daemons_of(options).front();
-        if (!is_of_this_machine(daemon)) return std::nullopt;
+        const std::string host = parse_url(daemon.url).value_or(Url()).host;  // "localhost" for a socket
+        if (!host.starts_with("127.") && !host.starts_with("localhost") && host != "::1") return std::nullopt;
         remote::RpcClient client(daemon);
         return client.call("session-get", {{"fields", {"peer-port"}}}).at("peer-port").get<std::uint16_t>();
     } catch (const Error&) {
@@ -99,10 +95,9 @@ std::vector<Check> examine(const DoctorOptions& options) {
     checks.push_back(check_space(options.target, subject.bytes));
     checks.push_back(check_disk_speed(options.target));
     checks.push_back(check_file_limit());
-    const auto fleet = client::current_fleet();
+    const auto fleet = options.fleet.current();
     if (fleet)
-        checks.push_back(
-            {"fleet file", Check::State::kOk, client::fleet_file_path().string() + " is valid", ""});
+        checks.push_back({"fleet file", Check::State::kOk, options.fleet.path().string() + " is valid", ""});
     std::vector<std::int64_t> clocks;
     std::vector<Check> trackers;
     for (const std::string& url : subject.trackers) {
@@ -110,7 +105,7 @@ std::vector<Check> examine(const DoctorOptions& options) {
             fleet ? check_fleet_tracker(url, fleet->announce_url(url), subject.info_hash)
                   : check_tracker(url, subject.info_hash, strangers);
         trackers.push_back(tracker.check);
-        if (const auto proxy = check_tracker_proxy(url)) trackers.push_back(*proxy);
+        if (const auto proxy = check_tracker_proxy(url, options.fleet)) trackers.push_back(*proxy);
         if (tracker.clock) clocks.push_back(*tracker.clock);
     }
     checks.push_back(check_clock(clocks, static_cast<std::int64_t>(std::time(nullptr))));

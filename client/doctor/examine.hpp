@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "client/doctor/check.hpp"
+#include "client/fleet/fleet_access.hpp"
 #include "client/remote/daemons.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "common/net/ip_address.hpp"
@@ -19,6 +20,7 @@ struct DoctorOptions {
     std::filesystem::path target = ".";
     client::Network network = client::Network::kFleet;
     remote::RpcTargets rpc;
+    client::FleetAccess fleet;
 };
 
 /// Runs all checks. Throws Error if the torrent cannot be read.

@@ -11,11 +11,12 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "client/source/resolve.hpp"
-#include "client/source/tracker_words.hpp"
+#include "client/metainfo/resolve.hpp"
+#include "client/metainfo/tracker_words.hpp"
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/socket_address.hpp"
+#include "common/net/url.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/text/text.hpp"
 #include "common/text/url_secrets.hpp"
@@ -46,12 +47,6 @@ std::string text_behind(const std::string& body, const std::string& key) {
     const auto colon = body.find(':', length_at);
     if (colon == std::string::npos) return {};
     return body.substr(colon + 1, std::strtoul(body.c_str() + length_at, nullptr, 10));
-}
-
-std::string path_of(const std::string& url) {
-    const auto host = url.find("://");
-    const auto path = host == std::string::npos ? host : url.find('/', host + 3);
-    return path == std::string::npos ? "" : url.substr(path);
 }
 
 /// What libtorrent takes for the query of a forged request.
@@ -114,8 +109,8 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
     } else if (answer.body.empty() || answer.body.front() != 'd') {
         result.check = {result.check.name, State::kFail, client::kNoAnnounceThere,
                         "the URL should end in /announce"};
-    } else if (strangers &&
-               ((loopback && !path_of(url).starts_with("/announce")) || has_announce_parameters(url))) {
+    } else if (strangers && ((loopback && !split_url(url).value().target.starts_with("/announce")) ||
+                             has_announce_parameters(url))) {
         result.check = {result.check.name, State::kFail, client::kForgedRequestRule, kOwnKey};
     } else {
         result.check.found = fmt::format("answers in {:.0f} ms", took.count());
@@ -157,12 +152,10 @@ std::string ask_by_udp(const std::string& host_and_port, const std::string& pack
 
 TrackerCheck check_udp(const std::string& url) {
     using namespace std::string_literals;
-    constexpr std::size_t kScheme = 6;  // "udp://"
-    const std::string host = url.substr(kScheme, url.find('/', kScheme) - kScheme);
     // BEP 15: protocol id, action 0 (connect), a transaction id that comes back.
     const std::string packet = "\0\0\x04\x17\x27\x10\x19\x80\0\0\0\0doct"s;
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
-    const std::string answer = ask_by_udp(host, packet);
+    const std::string answer = ask_by_udp(std::string(split_url(url).value().authority), packet);
     if (answer.size() < 16 || answer.substr(0, 8) != "\0\0\0\0doct"s)
         result.check = {result.check.name, State::kFail, "does not answer", kUnreachable};
     return result;
@@ -204,10 +197,10 @@ TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_
     return result;
 }
 
-std::optional<Check> check_tracker_proxy(const std::string& url) {
+std::optional<Check> check_tracker_proxy(const std::string& url, const client::FleetAccess& fleet) {
     const std::string proxy = fetch::is_http(url) ? fetch::proxy_in_use(fetch::Route::kTrackerApi, url) : "";
     if (proxy.empty()) return std::nullopt;
-    const std::string server = url.substr(0, url.find_first_of("/?#", url.find("://") + 3));
+    const std::string server(split_url(url).value().server);
     fetch::HttpRequest request;
     request.url = server + "/api/v1/torrents?limit=1";
     request.route = fetch::Route::kTrackerApi;
@@ -217,6 +210,7 @@ std::optional<Check> check_tracker_proxy(const std::string& url) {
                 "correct SHOAL_PROXY, or add the tracker's host to no_proxy"};
     try {
         constexpr long kFound = 200;
+        fleet.authorize(request);
         const fetch::HttpHead head = fetch::send(request, {});
         if (head.status == kFound) return Check{check.name, State::kOk, "reaches the API of " + server, ""};
         check.found = fmt::format("the API of {} answers {}", server, head.reason);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/doctor/check.hpp"
+#include "client/fleet/fleet_access.hpp"
 #include "client/webseed/web_seed_look.hpp"
 
 /// Asks others. Each waits some seconds at most.
@@ -29,7 +30,7 @@ TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_
                                  const std::string& info_hash);
 
 /// One request to the tracker's API through SHOAL_PROXY, as channels send them. Nothing without that proxy.
-std::optional<Check> check_tracker_proxy(const std::string& url);
+std::optional<Check> check_tracker_proxy(const std::string& url, const client::FleetAccess& fleet);
 
 /// One look at what it has of this manifest, its first piece included.
 Check check_web_seed(const std::string& url, std::string_view manifest, const webseed::Rules& rules);

@@ -1,2 +1,2 @@
-add_library(shoal_client_fleet STATIC current_fleet.cpp)
-target_link_libraries(shoal_client_fleet PUBLIC shoal_fleet PRIVATE shoal_fetch shoal_warnings)
+add_library(shoal_client_fleet STATIC fleet_access.cpp)
+target_link_libraries(shoal_client_fleet PUBLIC shoal_fleet shoal_fetch PRIVATE shoal_warnings)

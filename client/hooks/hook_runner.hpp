@@ -1,16 +1,14 @@
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <cstdint>
+#include <list>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "client/hooks/wake_set.hpp"
+#include "common/posix/child_process.hpp"
 
 namespace shoal::daemon {
 
@@ -33,24 +31,19 @@ struct HookResult {
 };
 
 /// Runs the operator's programs beside an event loop, a few at a time, each in a process group of its own.
-/// Not thread-safe.
+/// Its destruction kills those that still run. Not thread-safe.
 class HookRunner {
   public:
     using TimePoint = std::chrono::steady_clock::time_point;
     static constexpr std::size_t kMaxRunning = 4;
     static constexpr std::size_t kMaxOutput = 8 * 1024;
 
-    HookRunner();
-    HookRunner(const HookRunner&) = delete;
-    HookRunner& operator=(const HookRunner&) = delete;
-    ~HookRunner();  ///< kills what still runs
-
     /// Starts it, or lets it wait for its turn.
     void submit(HookJob job, TimePoint now);
     /// Kills it with all that it has started, or forgets it where it waits. It has no result then.
     void cancel(const std::string& event, std::int64_t torrent);
     /// Readable when `collect` has something to do.
-    [[nodiscard]] int file_descriptor() const;
+    [[nodiscard]] int file_descriptor() const { return poller_.file_descriptor(); }
     /// When a time limit ends, and `collect` has to be called too.
     [[nodiscard]] std::optional<TimePoint> deadline() const;
     /// What has ended by now. Never blocks.
@@ -58,11 +51,16 @@ class HookRunner {
     [[nodiscard]] bool idle() const;
 
   private:
-    struct Running;
-    void start(HookJob job, TimePoint now);
+    struct Running {
+        Running(const HookJob& job, TimePoint now, Poller& poller);
 
-    WakeSet outputs_;  ///< and the ends of what runs
-    std::vector<std::unique_ptr<Running>> running_;
+        HookResult result;
+        TimePoint deadline;
+        ChildProcess process;
+    };
+
+    Poller poller_;
+    std::list<Running> running_;
     std::vector<HookJob> waiting_;
     std::vector<HookResult> ended_;  ///< could not even be started
 };
@@ -80,8 +78,7 @@ class DoneHook {
     void terminate() const;
 
   private:
-    pid_t pid_ = -1;
-    std::optional<int> exit_code_;
+    ChildProcess process_;
 };
 
 /// "/usr/bin/notify --quiet" -> its words; no quoting, no variables.

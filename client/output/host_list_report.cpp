@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "client/channels/rollout_waves.hpp"
+#include "client/channels/tracker_api/rollout_waves.hpp"
 #include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
 #include "common/text/units.hpp"
@@ -92,7 +92,36 @@ void print_wave(const json& wave) {
                others.is_object() ? "release " + release_cell(others, "number") : "none");
 }
 
+void print_watcher(const json& watcher) {
+    std::string state = text_cell(watcher, "state");
+    if (state == "silent" || state == "stopped")
+        state += " since " + utc(watcher.value("seen_at", std::int64_t{0}));
+    const std::string problem = text_cell(watcher, "problem");
+    fmt::print("watcher on {}: {}{}\n", text_cell(watcher, "name"), state,
+               problem.empty() ? "" : ": " + problem);
+}
+
 }  // namespace
+
+void print_channel_list(const json& channels) {
+    if (channels.empty()) return fmt::print("no channels\n");
+    Table table({{"CHANNEL", Table::kLeft, 12},
+                 {"RELEASE", Table::kRight},
+                 {"HOSTS", Table::kRight},
+                 {"HEALTHY", Table::kRight},
+                 {"WATCHER", Table::kLeft, 0, 0, true}});
+    for (const json& one : channels) {
+        const json& release = one.at("release");
+        const json watcher = one.value("watcher", json());
+        const json states = one.value("hosts", json::object());
+        std::uint64_t hosts = 0;
+        for (const json& count : states) hosts += count.get<std::uint64_t>();
+        table.add({text_cell(one, "name"), release.is_null() ? "-" : release_cell(release, "number"),
+                   std::to_string(hosts), std::to_string(states.value("healthy", std::uint64_t{0})),
+                   watcher.is_null() ? "" : text_cell(watcher, "state")});
+    }
+    print_table(table);
+}
 
 void print_channel_status(const std::string& name, const json& status, json hosts, std::int64_t now) {
     const json release = status.value("release", json());
@@ -110,6 +139,7 @@ void print_channel_status(const std::string& name, const json& status, json host
         if (const json wave = status.value("wave", json()); wave.is_object()) print_wave(wave);
         print_table(release_table(status));
     }
+    if (const json watcher = status.value("watcher", json()); watcher.is_object()) print_watcher(watcher);
     if (std::any_of(hosts.begin(), hosts.end(),
                     [](const json& host) { return host.at("attention") == true; }))
         fmt::print("\n{}", host_table(hosts, now, true).text(terminal_width()));

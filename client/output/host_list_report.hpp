@@ -12,6 +12,8 @@ namespace shoal::client {
 /// @param now  by the tracker's clock
 void print_channel_status(const std::string& name, const nlohmann::json& status, nlohmann::json hosts,
                           std::int64_t now);
+/// Prints one line for each entry of `channels` in GET /api/v1/channels.
+void print_channel_list(const nlohmann::json& channels);
 void print_channel_hosts(const std::string& name, nlohmann::json hosts, std::int64_t now);
 
 }  // namespace shoal::client

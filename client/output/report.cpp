@@ -266,6 +266,10 @@ void Report::published(const ContentFacts& content, const Published& result) {
                              {"sequence", result.sequence ? Json(*result.sequence) : Json()},
                              {"snapshot", result.snapshot}});
         if (result.to_fetch) object["to_fetch"] = *result.to_fetch;
+        if (result.removed) {
+            object["removed"] = result.removed->paths;
+            object["removed_bytes"] = result.removed->bytes;
+        }
         return print(object);
     }
     tell(fmt::format("{}published: {} release {}{}", is_new ? "" : "already ", result.channel, result.release,
@@ -273,6 +277,16 @@ void Report::published(const ContentFacts& content, const Published& result) {
     if (result.to_fetch)
         tell(fmt::format("{} of {} changed since the previous release", format_size(*result.to_fetch),
                          format_size(result.bytes)));
+    if (result.removed && !result.removed->paths.empty()) {
+        constexpr std::size_t kMaxNames = 3;
+        const std::vector<std::string>& paths = result.removed->paths;
+        std::string names;
+        for (std::size_t i = 0; i < paths.size() && i < kMaxNames; ++i)
+            names += (i == 0 ? "" : ", ") + printable(paths[i]);
+        if (paths.size() > kMaxNames) names += fmt::format(" and {} more", paths.size() - kMaxNames);
+        tell(fmt::format("removed {} ({}): {}", count_of(paths.size(), "file"),
+                         format_size(result.removed->bytes), names));
+    }
     if (!result.sequence)
         tell(fmt::format("to deploy it, run 'shoal rollout {} {}' with a head key", result.channel,
                          result.release));

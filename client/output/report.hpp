@@ -8,15 +8,20 @@
 #include <string>
 #include <string_view>
 
-#include "client/download/get_queue.hpp"
-#include "client/download/progress_sum.hpp"
+#include "client/receive/download/get_queue.hpp"
+#include "client/receive/download/progress_sum.hpp"
 #include "common/base/error.hpp"
-#include "common/posix/progress_line.hpp"
+#include "common/posix/live_lines.hpp"
 
 namespace shoal::client {
 
 /// What `publish` has done.
 struct Published {
+    /// The files and links of the previous release that this one lacks.
+    struct Removed {
+        std::vector<std::string> paths;
+        std::uint64_t bytes = 0;
+    };
     enum class Outcome {
         kNew,
         kThere,    ///< it was the current release before, or waited for a head
@@ -29,6 +34,7 @@ struct Published {
     std::optional<std::int64_t> sequence;   ///< of its head; none: it waits for one
     std::optional<std::uint64_t> to_fetch;  ///< by a machine with the release before; none: not known
     bool snapshot = false;                  ///< the publisher's files may change from now on
+    std::optional<Removed> removed{};       ///< none: the previous release is unknown
 };
 
 /// How a command tells what happens: JSON objects on standard output, or words on it with a progress line and
@@ -78,7 +84,7 @@ class Report final : public GetListener {
     bool quiet_;
     std::size_t torrents_;
     ProgressSum sum_;
-    ProgressLine line_;
+    LiveLines line_;
     std::chrono::steady_clock::time_point last_check_{};
 };
 

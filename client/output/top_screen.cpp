@@ -7,12 +7,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "client/output/table.hpp"
 #include "client/remote/row_order.hpp"
 #include "client/remote/torrent_calls.hpp"
-#include "common/posix/progress_line.hpp"
+#include "common/posix/live_lines.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/text/units.hpp"
 
@@ -62,7 +61,7 @@ class Screen {
         ::tcsetattr(STDIN_FILENO, TCSANOW, &before_);
     }
     static void draw(const std::string& text) {
-        fmt::print("\x1b[H{}\x1b[J", text);
+        fmt::print("\x1b[H{}", overwriting(text));
         std::fflush(stdout);
     }
 
@@ -146,12 +145,7 @@ std::string top_screen(std::vector<TorrentRow> rows, ScreenSize size, const std:
     } else if (end < rows.size()) {
         text += fmt::format("... and {} more", rows.size() - end);
     }
-    if (size.rows == 0) return text;
-    std::string cleared;
-    std::istringstream lines(text);
-    for (std::string one; std::getline(lines, one);)
-        cleared += (cleared.empty() ? "" : "\n") + one + "\x1b[K";
-    return cleared;
+    return text;
 }
 
 void watch_torrents(TopPage page, std::chrono::milliseconds interval,

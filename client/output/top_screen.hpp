@@ -23,9 +23,8 @@ struct TopPage {
     std::size_t first = 0;           ///< in that order
 };
 
-/// One screen of `shoal top`: a line of totals, then the torrents with a bar each, as many as fit. Every line
-/// ends with the code that clears what was behind it where the screen has bounds. @param silent  hosts that
-/// do not answer, named in the first line
+/// One screen of `shoal top`: a line of totals, then the torrents with a bar each, as many as fit.
+/// @param silent  hosts that do not answer, named in the first line
 std::string top_screen(remote::Rows rows, ScreenSize size, const std::vector<std::string>& silent = {},
                        const TopPage& page = {});
 /// Torrents that fit on one.

@@ -17,7 +17,7 @@ constexpr std::size_t kLookAhead = 16;
 PieceBook::PieceBook(std::uint32_t pieces, std::uint64_t seed) : entries_(pieces), order_(pieces) {
     std::iota(order_.begin(), order_.end(), 0U);
     std::mt19937_64 random(seed);
-    std::shuffle(order_.begin(), order_.end(), random);
+    if (seed != kInOrder) std::shuffle(order_.begin(), order_.end(), random);
     own_.assign(order_.begin(), order_.end());
 }
 

@@ -14,7 +14,9 @@ namespace shoal::policy {
 /// that may happen to a piece, and for each question that Ration asks.
 class PieceBook {
   public:
-    /// @param seed  of the order in which pieces are handed out
+    static constexpr std::uint64_t kInOrder = UINT64_MAX;
+
+    /// @param seed  of the order in which pieces are handed out, or kInOrder
     PieceBook(std::uint32_t pieces, std::uint64_t seed);
 
     /// @param proven  by the peer that was sent the whole piece, or of a piece that was safe already

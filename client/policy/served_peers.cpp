@@ -58,7 +58,7 @@ void ServedPeers::starves(PeerId peer) {
     const auto found = peers_.find(peer);
     if (found == peers_.end()) return;
     wants(peer);
-    if (found->second.served || served_ < kEqualSlots) return;
+    if (found->second.served || served_ < slots_) return;
     std::pair<std::uint32_t, PeerId> richest{};
     for (const auto& [id, one] : peers_) {
         if (one.served) richest = std::max(richest, {pieces_(id), id});
@@ -100,7 +100,7 @@ void ServedPeers::tick() {
 }
 
 std::vector<ServedPeers::Change> ServedPeers::take_changes() {
-    if (served_ < kEqualSlots) {
+    if (served_ < slots_) {
         struct Waiting {
             bool silent;
             std::uint32_t pieces;
@@ -115,7 +115,7 @@ std::vector<ServedPeers::Change> ServedPeers::take_changes() {
                     {patience_.pieces_since(peer.spoke) >= kQuietPieces, pieces_(id), random_(), id});
         }
         std::sort(waiting.begin(), waiting.end());
-        for (auto next = waiting.begin(); served_ < kEqualSlots && next != waiting.end(); ++next)
+        for (auto next = waiting.begin(); served_ < slots_ && next != waiting.end(); ++next)
             give(next->id, peers_.at(next->id));
     }
     return std::exchange(changes_, {});

@@ -41,6 +41,8 @@ class ServedPeers {
     ServedPeers(std::uint64_t seed, std::function<std::uint32_t(PeerId)> pieces)
         : random_(seed), pieces_(std::move(pieces)) {}
 
+    /// The whole swarm waits for this host's link, which three peers with other suppliers do not fill.
+    void become_origin() { slots_ = 2 * kEqualSlots; }
     void joined(PeerId peer) { peers_.try_emplace(peer); }
     void left(PeerId peer);
     /// This host has a piece that the peer lacks, or no longer.
@@ -83,6 +85,7 @@ class ServedPeers {
     std::function<std::uint32_t(PeerId)> pieces_;
     std::unordered_map<PeerId, Peer> peers_;
     std::size_t served_ = 0;
+    std::size_t slots_ = kEqualSlots;
     Patience patience_;
     std::vector<Change> changes_;
 };

@@ -1,7 +1,8 @@
-# Statically linked, because it runs before any library of the archive is loaded.
-add_executable(portable_launcher launcher.cpp)
+# Statically linked, because it runs before any library of the archive is loaded. A push sends it to each host without shoal, so it must stay small.
+add_executable(portable_launcher frames.cpp launcher.cpp relay.cpp relay_command.cpp tcp_sockets.cpp "${PROJECT_SOURCE_DIR}/common/posix/poller.cpp")
+target_include_directories(portable_launcher PRIVATE "${PROJECT_SOURCE_DIR}")
 target_link_libraries(portable_launcher PRIVATE shoal_warnings)
-target_compile_options(portable_launcher PRIVATE -fno-exceptions -fno-sanitize=all)
+target_compile_options(portable_launcher PRIVATE -fno-sanitize=all)
 target_link_options(portable_launcher PRIVATE -static -s -Wl,--gc-sections -fno-sanitize=all)
 set_target_properties(portable_launcher PROPERTIES DISABLE_PRECOMPILE_HEADERS ON RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
@@ -11,6 +12,7 @@ add_custom_command(OUTPUT embedded.o
   DEPENDS embedded.s portable_launcher "${PROJECT_SOURCE_DIR}/LICENSE"
   VERBATIM)
 
-add_library(shoal_portable STATIC libraries.cpp portable_archive.cpp system_tool.cpp "${CMAKE_CURRENT_BINARY_DIR}/embedded.o")
+add_library(shoal_portable STATIC archive_file.cpp frames.cpp libraries.cpp portable_archive.cpp relay.cpp system_tool.cpp tcp_sockets.cpp
+  "${CMAKE_CURRENT_BINARY_DIR}/embedded.o")
 target_link_libraries(shoal_portable PUBLIC shoal_common PRIVATE shoal_hashing shoal_warnings)
 target_compile_options(shoal_portable PRIVATE ${SHOAL_FRONT_END})

@@ -1,7 +1,9 @@
 // bin/NAME of a portable archive. It starts lib/shoal/programs/NAME with the archive's dynamic loader and
 // libraries. It needs neither a shell nor /proc, and sets no variable that other programs would inherit.
+// Under another name it fetches the archive for a push; see relay_command.hpp.
 
 #include <sys/auxv.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #include <array>
@@ -10,6 +12,8 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+
+#include "client/portable/relay_command.hpp"
 
 namespace {
 
@@ -29,8 +33,16 @@ int main(int argc, char** argv) {
     char* const root = ::realpath(called, nullptr);
     if (root == nullptr) return fail("shoal", called);
     char* const name = std::strrchr(root, '/') + 1;
+    if (std::string_view(name).starts_with(shoal::client::kRelayCommand) && argc == 2)
+        return shoal::client::run_relay_command(argv[1]);
     name[-1] = '\0';
     if (char* const bin = std::strrchr(root, '/')) *bin = '\0';
+
+    if (char byte = 0; ::getrandom(&byte, 1, GRND_NONBLOCK) < 0 && errno == ENOSYS) {
+        std::fprintf(stderr, "%s: the kernel lacks the system call getrandom: use Linux 3.17 or later\n",
+                     name);
+        return 1;
+    }
 
     Path loader{};
     Path program{};

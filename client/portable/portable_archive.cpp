@@ -1,6 +1,5 @@
 #include "client/portable/portable_archive.hpp"
 
-#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstdlib>
@@ -27,7 +26,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::array<const char*, 3> kPrograms{"shoal", "shoal-tracker", "torrentgen"};
 constexpr std::size_t kIdDigits = 16;
 constexpr std::string_view kSourcesIntroduction =
     "The libraries in this archive are unmodified. Each line below names a package of the system that\n"
@@ -68,10 +66,15 @@ class ArchiveLayout {
     fs::path root_;
 };
 
-void add_running_programs(const ArchiveLayout& layout) {
+std::vector<std::string> programs_in(ArchiveContent content) {
+    if (content == ArchiveContent::kShoalOnly) return {"shoal"};
+    return {"shoal", "shoal-tracker", "torrentgen"};
+}
+
+void add_running_programs(const ArchiveLayout& layout, ArchiveContent content) {
     const fs::path self = fs::read_symlink("/proc/self/exe");
     NamedFiles libraries;
-    for (const std::string name : kPrograms) {
+    for (const std::string& name : programs_in(content)) {
         const fs::path program = name == "shoal" ? self : self.parent_path() / name;
         if (name != "shoal" && !fs::exists(program)) continue;
         libraries.merge(shared_libraries(program));
@@ -81,7 +84,8 @@ void add_running_programs(const ArchiveLayout& layout) {
     }
     layout.link("lib/shoal", libraries);
 
-    const LibraryLicenses licenses = library_licenses(libraries);
+    const LibraryLicenses licenses =
+        content == ArchiveContent::kAll ? library_licenses(libraries) : LibraryLicenses();
     layout.link("lib/shoal/licenses", licenses.files);
     layout.write("lib/shoal/licenses/shoal.copyright", {kLicense, kLicenseSize});
     if (!licenses.sources.empty())
@@ -89,7 +93,7 @@ void add_running_programs(const ArchiveLayout& layout) {
 }
 
 /// Names the members, because `root` may be a directory such as /usr/local.
-PortableArchive pack(const fs::path& root) {
+PortableArchive pack(const fs::path& root, ArchiveContent content) {
     // The time is 2000-01-01, since tar warns about 1970 when it unpacks. gzip's default level is slower,
     // and a push waits for it.
     std::vector<std::string> tar{"tar",
@@ -106,21 +110,48 @@ PortableArchive pack(const fs::path& root) {
                                  "--group=0",
                                  "--numeric-owner",
                                  "--mode=a-s,u=rwX,go=rX"};
-    for (const std::string name : kPrograms)
+    if (content == ArchiveContent::kShoalOnly)
+        tar.insert(tar.end(), {"--exclude=shoal-tracker", "--exclude=torrentgen"});
+    for (const std::string& name : programs_in(content))
         if (fs::exists(root / "lib/shoal/programs" / name)) tar.push_back("bin/" + name);
     tar.emplace_back("lib/shoal");
-    PortableArchive archive{system_tool_output(tar), {}};
-    archive.id = hashing::hex_digest(hashing::Algorithm::kSha256, archive.bytes).substr(0, kIdDigits);
+    PortableArchive archive{system_tool_output(tar),
+                            {},
+                            {kLauncher, kLauncherSize},
+                            fs::exists(root / "lib/shoal/licenses/SOURCES")};
+    archive.id = short_digest(archive.bytes);
     return archive;
 }
 
 }  // namespace
 
-PortableArchive portable_archive() {
-    if (const auto root = portable_root()) return pack(*root);
+std::string short_digest(std::string_view bytes) {
+    return hashing::hex_digest(hashing::Algorithm::kSha256, bytes).substr(0, kIdDigits);
+}
+
+std::string running_program_id() {
+    constexpr std::size_t kMaxBytes = std::size_t{2} << 30;
+    NamedFiles files;
+    if (const auto root = portable_root()) {
+        for (const auto& entry : fs::directory_iterator(*root / "lib/shoal"))
+            if (entry.is_regular_file()) files.emplace(entry.path().filename(), entry.path());
+        files.insert(
+            {{"loader", *root / "lib/shoal/loader/shoal"}, {"shoal", *root / "lib/shoal/programs/shoal"}});
+    } else {
+        files = shared_libraries(fs::read_symlink("/proc/self/exe"));
+        files.insert({{"loader", dynamic_loader()}, {"shoal", "/proc/self/exe"}});
+    }
+    std::string digests;
+    for (const auto& [name, path] : files)
+        digests += hashing::hex_digest(hashing::Algorithm::kSha256, read_file(path, kMaxBytes));
+    return short_digest(digests);
+}
+
+PortableArchive portable_archive(ArchiveContent content) {
+    if (const auto root = portable_root()) return pack(*root, content);
     const ArchiveLayout layout;
-    add_running_programs(layout);
-    return pack(layout.root());
+    add_running_programs(layout, content);
+    return pack(layout.root(), content);
 }
 
 }  // namespace shoal::client

@@ -1,13 +1,22 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace shoal::client {
 
 struct PortableArchive {
-    std::string bytes;  ///< a tar.gz file
-    std::string id;     ///< the first 16 hex digits of its SHA-256
+    std::string bytes;     ///< a tar.gz file
+    std::string id;        ///< its short_digest()
+    std::string launcher;  ///< its bin/shoal
+    bool has_library_licenses = false;
 };
+
+/// The copy that a push puts in a host's cache needs neither the other programs nor the libraries' licenses.
+enum class ArchiveContent { kAll, kShoalOnly };
+
+/// The first 16 hex digits of the SHA-256.
+std::string short_digest(std::string_view bytes);
 
 /// Packs the running shoal, and shoal-tracker and torrentgen if they are in its directory, for any Linux with
 /// the same processor architecture. The same programs and libraries give the same bytes, also when shoal runs
@@ -18,6 +27,9 @@ struct PortableArchive {
 ///     lib/shoal/loader/NAME     the dynamic loader, named so that ps and pkill see the program's name
 ///     lib/shoal/*.so.*          the libraries, where ldconfig does not find them even in /usr/local
 ///     lib/shoal/licenses/
-PortableArchive portable_archive();
+PortableArchive portable_archive(ArchiveContent content = ArchiveContent::kAll);
+
+/// 16 hex digits that identify the running shoal with its loader and libraries. Throws Error.
+std::string running_program_id();
 
 }  // namespace shoal::client

@@ -1,29 +1,15 @@
 #include "client/push/addresses.hpp"
 
-#include <ifaddrs.h>
-#include <net/if.h>
-
 #include <algorithm>
 #include <array>
-#include <bit>
-#include <cstring>
 #include <set>
 #include <string_view>
 #include <utility>
-
-#include "common/net/socket_address.hpp"
 
 namespace shoal::client::push {
 namespace {
 
 enum class Rank { kProven, kSameSubnet, kOther, kContainerBridge, kLoopback };
-
-IpAddress address_in(const sockaddr& address, int family) {
-    sockaddr_storage storage{};
-    std::memcpy(&storage, &address, family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
-    storage.ss_family = static_cast<sa_family_t>(family);
-    return to_endpoint(storage).address;
-}
 
 /// Every host may have the same address on such an interface.
 bool is_container_bridge(std::string_view interface) {
@@ -32,10 +18,6 @@ bool is_container_bridge(std::string_view interface) {
                                                          "lxdbr",  "nodelocaldns", "podman", "virbr"};
     return std::ranges::any_of(kPrefixes,
                                [&](std::string_view prefix) { return interface.starts_with(prefix); });
-}
-
-bool is_link_local(const IpAddress& address) {
-    return IpNetwork::parse(address.is_v6() ? "fe80::/10" : "169.254.0.0/16")->contains(address);
 }
 
 Rank rank_of(const IpAddress& address, const std::vector<InterfaceAddress>& interfaces,
@@ -52,30 +34,16 @@ Rank rank_of(const IpAddress& address, const std::vector<InterfaceAddress>& inte
 
 }  // namespace
 
-std::vector<InterfaceAddress> interface_addresses() {
-    std::vector<InterfaceAddress> found;
-    ifaddrs* list = nullptr;
-    if (::getifaddrs(&list) != 0) return found;
-    for (const ifaddrs* one = list; one != nullptr; one = one->ifa_next) {
-        if (one->ifa_addr == nullptr || one->ifa_netmask == nullptr || (one->ifa_flags & IFF_UP) == 0)
-            continue;
-        const int family = one->ifa_addr->sa_family;
-        if (family != AF_INET && family != AF_INET6) continue;
-        const IpAddress mask = address_in(*one->ifa_netmask, family);
-        int bits = 0;
-        for (const char byte : mask.bytes()) bits += std::popcount(static_cast<unsigned char>(byte));
-        found.push_back({one->ifa_name, address_in(*one->ifa_addr, family), static_cast<unsigned>(bits)});
-    }
-    ::freeifaddrs(list);
-    return found;
-}
-
 std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
                                      const std::vector<InterfaceAddress>& interfaces,
                                      const AddressHints& hints) {
     // The order of addresses is the same on all hosts, so that they agree on one of several networks.
     std::set<std::pair<Rank, std::pair<bool, Endpoint>>> ranked;
+    // Tunnels add loopback to the allowed networks, which does not make it an address for other machines.
+    const bool loopback_allowed =
+        std::ranges::all_of(hints.allowed, &IpAddress::is_loopback, &IpNetwork::address);
     const auto add = [&](const IpAddress& address, std::uint16_t port) {
+        if (address.is_loopback() && !loopback_allowed) return;
         const auto holds = [&](const IpNetwork& network) { return network.contains(address); };
         if (is_link_local(address) || (!hints.allowed.empty() && std::ranges::none_of(hints.allowed, holds)))
             return;

@@ -3,20 +3,11 @@
 #include <string>
 #include <vector>
 
-#include "common/net/ip_address.hpp"
+#include "common/net/interface_addresses.hpp"
 #include "common/net/ip_network.hpp"
 
 /// Chooses the addresses at which other machines should connect to this one.
 namespace shoal::client::push {
-
-struct InterfaceAddress {
-    std::string interface;  ///< "eth0"
-    IpAddress address;
-    unsigned prefix_bits = 0;
-};
-
-/// Returns the addresses of this machine's interfaces that are up.
-std::vector<InterfaceAddress> interface_addresses();
 
 struct AddressHints {
     std::vector<IpAddress> proven;   ///< of this machine, at which an ssh connection ends

@@ -1,21 +1,28 @@
 #include "client/push/agent.hpp"
 
+#include <pwd.h>
+#include <unistd.h>
+#include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <exception>
+#include <future>
 #include <memory>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/verified_note.hpp"
-#include "client/download/download.hpp"
 #include "client/push/addresses.hpp"
 #include "client/push/agent_link.hpp"
 #include "client/push/dry_run.hpp"
-#include "client/receive/destination_checks.hpp"
+#include "client/push/report_pause.hpp"
+#include "client/push/tls_choice.hpp"
+#include "client/receive/download/download.hpp"
+#include "client/receive/replacement/destination_checks.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -29,21 +36,42 @@ std::vector<IpAddress> ssh_address(std::size_t field) {
     return {*address};
 }
 
+std::string home_on_host() {
+    if (const char* const home = std::getenv("HOME"); home != nullptr && *home != '\0') return home;
+    if (const passwd* const user = ::getpwuid(::geteuid())) return user->pw_dir;
+    throw Error(ExitCode::kFileSystem, "~", "the user has no home directory on the host",
+                "give --to an absolute path");
+}
+
 std::filesystem::path destination_of(const Setup& setup) {
     std::string directory = setup.directory;
-    const char* const home = std::getenv("HOME");
-    if (home != nullptr && (directory == "~" || directory.starts_with("~/"))) directory.replace(0, 1, home);
+    if (directory == "~" || directory.starts_with("~/")) directory.replace(0, 1, home_on_host());
     // Normalised as the download does it, so that both mean the same directory.
-    return (std::filesystem::absolute(directory) / setup.name).lexically_normal();
+    const auto path = (std::filesystem::absolute(directory) / setup.name).lexically_normal();
+    return setup.rules.fill ? path.parent_path() : path;
+}
+
+Place place_of(const Setup& setup, const std::filesystem::path& destination) {
+    if (!setup.rules.fill) return {destination.parent_path(), destination.filename()};
+    if (!destination.has_filename())
+        throw Error(ExitCode::kFileSystem, "/", "the root directory cannot be filled",
+                    "push each path by itself");
+    if (is_there(destination) && !is_directory(destination)) throw file_error(destination.string(), ENOTDIR);
+    return {destination, setup.name, true};
+}
+
+/// An index costs a second manifest, and makes both ends cut the changed files into chunks.
+bool is_index_worthwhile(const Replacement& replacement, std::size_t manifest_bytes) {
+    constexpr std::uint64_t kMaxCutPerSavedByte = 64;
+    const std::uint64_t older = replacement.reusable().bytes;
+    const std::uint64_t saving = std::min(older, replacement.existing().missing_bytes());
+    return saving > 2 * (replacement.manifest().piece_size + manifest_bytes) &&
+           saving > older / kMaxCutPerSavedByte;
 }
 
 Failed failure_for_origin(const Error& error) {
     if (error.code() == ExitCode::kInterrupted) return {ExitCode::kFailed, "shoal was stopped on the host"};
-    // The errors of a download name the option with which `get` chooses the directory.
-    std::string message = error.what();
-    constexpr std::string_view kOfGet = " -o";
-    if (message.ends_with(kOfGet)) message.replace(message.size() - kOfGet.size(), kOfGet.size(), " --to");
-    return {error.code(), std::move(message)};
+    return {error.code(), error.what()};
 }
 
 class Agent final : public DownloadListener {
@@ -53,24 +81,30 @@ class Agent final : public DownloadListener {
           stop_(stop),
           setup_(std::move(setup)),
           path_(destination_of(setup_)),
-          destination_(follow_destination(path_)) {}
+          destination_(follow_destination(path_)),
+          place_(place_of(setup_, destination_)) {}
 
     void run() {
-        if (is_the_source(setup_.source, destination_)) return send_done({Outcome::kSource, {}, 0, {}});
+        if (is_the_source(setup_.source, destination_, setup_.rules.named_files))
+            return send_done({Outcome::kSource, {}, 0, {}});
         // The session starts while the origin is still hashing.
         if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
-        std::optional<Content> content = link_.await<Content>();
-        if (!content) return;
+        std::optional<Content> content = await_content();
+        if (!content || (content->draft && !accept_draft(*content))) return;
         origin_reports_changes_ = !content->attributes.empty();
-        replacement_.emplace(destination_, manifest::parse_manifest(content->manifest, setup_.name),
-                             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
-        if (setup_.dry_run)
-            return send_done(predict_outcome(content->manifest, *replacement_, [this](const auto& checked) {
-                return on_checking(checked.bytes_done, checked.bytes_total);
-            }));
-        clean_up();
+        replacement_.emplace(
+            place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
+            content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
+        if (!setup_.dry_run) clean_up(content->manifest);
         replaces_ = is_there(destination_);
-        if (replaces_ && !is_noted_verified(replacement_->manifest(), destination_)) {
+        inspect(content->manifest);
+        if (setup_.dry_run) return send_done(predict_outcome(*replacement_));
+        if (finish_without_torrent(content->manifest)) {
+            swarm_.reset();
+            link_.await<Setup>();  // none comes, but its relay serves other hosts until the push ends
+            return;
+        }
+        if (!content->draft && is_index_worthwhile(*replacement_, content->manifest.size())) {
             link_.send(NeedsIndex{});
             content = link_.await<Content>();
         }
@@ -89,16 +123,24 @@ class Agent final : public DownloadListener {
     void on_progress(const DownloadProgress& progress) override {
         if (progress.done) return;
         const TorrentStatus& status = progress.status;
+        // This is called once a second.
+        const std::uint64_t rate = status.downloaded - std::min(status.downloaded, downloaded_);
+        downloaded_ = status.downloaded;
+        if (Clock::now() < pause_until_) return;
+        const auto pause = report_pause(setup_.hosts, rate, std::chrono::milliseconds(setup_.timeout_ms));
+        pause_until_ = Clock::now() + pause;
         // Rationing is the normal course of a push, and does not explain why one host is slower.
         const bool limited = progress.slow && progress.slow->cause != SlowCause::kRationed;
         link_.send(Progress{Progress::Step::kDownloading, status.bytes_have, status.downloaded, status.peers,
                             status.seeds,
-                            limited && progress.stalled.empty() ? progress.slow->why : progress.stalled});
+                            limited && progress.stalled.empty() ? progress.slow->why : progress.stalled, 0,
+                            static_cast<std::uint16_t>(pause.count())});
     }
     void on_warning(const std::string& message) override { link_.send(Warning{message}); }
     void on_waiting(const std::string&) override {
         link_.send(Progress{Progress::Step::kWaiting, 0, 0, 0, 0, {}});
     }
+    void on_needs_hashes() override { link_.send(NeedsHashes{}); }
     void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
     void on_done(const DownloadResult& result) override {
         const Outcome outcome = result.already_complete ? Outcome::kUnchanged
@@ -111,29 +153,113 @@ class Agent final : public DownloadListener {
     }
 
   private:
+    /// Meanwhile reads the tree that an earlier push delivered, as the origin reads the source.
+    std::optional<Content> await_content() {
+        const Selection& selection = setup_.rules.selection;
+        if (!is_there(push_record_of(place_)) || WorkDirectory(place_).exists() || !selection.only.empty() ||
+            setup_.rules.extra == ExtraFiles::kKeep)
+            return link_.await<Content>();
+        std::atomic<bool> arrived = false;
+        auto scanned = std::async(std::launch::async, [&] {
+            const auto enters = [&](const std::string& path) {
+                return !arrived && (path.empty() || selection.filter.enters_folder(path));
+            };
+            // The origin times a host out only once it has reported progress.
+            scan_.emplace(destination_).read_ahead(destination_, "", enters, [&] {
+                if (arrived) step();
+            });
+            return Clock::now();
+        });
+        std::optional<Content> content = link_.await<Content>();
+        arrived = true;
+        constexpr std::chrono::seconds kMaxScanAge{5};
+        if (scanned.get() + kMaxScanAge < Clock::now()) scan_.reset();
+        return content;
+    }
+
+    /// Existing files can be compared only with the real manifest. Returns false after a stop.
+    bool accept_draft(Content& content) {
+        late_hashes_ = std::make_shared<LateHashes>();
+        if (!is_there(destination_)) return true;
+        const manifest::Manifest draft = manifest::parse_manifest(content.manifest, setup_.name);
+        const auto exists = [this](const manifest::FileEntry& file) {
+            return is_there(destination_ / file.path);
+        };
+        if (place_.fill && setup_.rules.extra == ExtraFiles::kKeep &&
+            std::ranges::none_of(draft.files, exists))
+            return true;
+        on_needs_hashes();
+        const std::optional<Hashes> hashes = link_.await<Hashes>();
+        if (!hashes) return false;
+        scan_.reset();  // it may be old by now
+        late_hashes_->resolve(hashes->pieces);
+        content.manifest = manifest::with_piece_hashes(std::move(content.manifest), hashes->pieces);
+        content.draft = false;
+        return true;
+    }
+
+    void inspect(const std::string& manifest) {
+        replacement_->inspect(
+            manifest,
+            [this](const auto& checked) { return on_checking(checked.bytes_done, checked.bytes_total); },
+            std::exchange(scan_, std::nullopt));
+    }
+
+    /// Handles a destination that is up to date and content without bytes, and returns false for any other.
+    bool finish_without_torrent(const std::string& manifest) {
+        StagingFolder staging(place_.directory, replacement_->manifest().info_hash(),
+                              StagingFolder::Access::kPrivate);
+        if (replacement_->is_up_to_date() && !is_there(staging.folder())) {
+            replacement_->accept_existing(manifest);
+            on_done({.path = destination_, .already_complete = true});
+            return true;
+        }
+        if (replacement_->manifest().total_size > 0) return false;
+        replacement_->require_replaceable();
+        while (!staging.try_lock()) wait();
+        try {
+            staging.open();
+            inspect(manifest);  // another host may share the directory
+            replacement_->prepare(staging);
+            const bool unchanged = replacement_->is_up_to_date();
+            if (unchanged)
+                replacement_->accept_existing(manifest);
+            else
+                replacement_->deliver(staging, manifest, setup_.sync);  // no file is left in place
+            on_done({.path = destination_, .already_complete = unchanged});
+        } catch (const Error&) {
+            staging.remove();
+            clean_up();
+            throw;
+        }
+        staging.remove();
+        return true;
+    }
+
     void send_done(Done done) {
         done.path = path_;
+        done.filled = place_.fill;
         if (destination_ != path_) done.link_target = destination_;
         link_.send(done);
     }
 
+    /// Any number that changes tells the origin that the host makes progress.
+    void step() { on_checking(++steps_, 0); }
+
+    void wait() {
+        on_waiting({});
+        if (stop_.wait_for(std::chrono::milliseconds(100)))
+            throw Error(ExitCode::kInterrupted, setup_.name, "interrupted");
+    }
+
     Replacement::Listener replacement_listener() {
-        // Any number that changes tells the origin that the host makes progress.
-        return {[this] {
-                    constexpr std::uint64_t kStepsPerReport = 100;
-                    if (++steps_ % kStepsPerReport == 0) on_checking(steps_, 0);
-                },
-                [this] {
-                    on_waiting({});
-                    if (stop_.wait_for(std::chrono::milliseconds(100)))
-                        throw Error(ExitCode::kInterrupted, setup_.name, "interrupted");
-                },
+        return {[this] { step(); }, [this] { wait(); },
                 [this](const std::string& message) { on_warning(message); }};
     }
 
-    void clean_up() {
+    void clean_up(std::string_view manifest = {}) {
         try {
-            replacement_->clean_up();
+            replacement_->clean_up(manifest);
         } catch (const Error& error) {
             on_warning(std::string("cannot clean up after an interrupted push: ") + error.what());
         }
@@ -142,11 +268,12 @@ class Agent final : public DownloadListener {
     [[nodiscard]] DownloadOptions download_options() {
         constexpr std::chrono::hours kUntilStopped{24 * 365};
         DownloadOptions options;
-        options.target = destination_.parent_path();
-        options.force = options.believe_verified = true;
+        options.target = place_.directory;
+        options.force = true;
         options.replacement = &*replacement_;
+        options.late_hashes = late_hashes_;
         options.sync = setup_.sync;
-        if (replaces_) options.reuse = destination_;
+        options.advice.other_directory = "choose another directory with --to";
         options.goals.seed_for = kUntilStopped;
         return options;
     }
@@ -159,9 +286,12 @@ class Agent final : public DownloadListener {
                 download.handle(event, Clock::now());
                 if (!download.over()) handle(event);
             }
-            while (const auto request = link_.receive())
+            while (const auto request = link_.receive()) {
+                if (const auto* hashes = std::get_if<Hashes>(&*request))
+                    download.resolve_draft(hashes->pieces, Clock::now());
                 if (const auto* more = std::get_if<Peers>(&*request); more && !download.over())
                     dial(more->peers);
+            }
             if (stop_.requested()) download.interrupt(Clock::now());
             download.tick(Clock::now());
         }
@@ -204,9 +334,12 @@ class Agent final : public DownloadListener {
     AgentLink& link_;
     const StopSignal& stop_;
     const Setup setup_;
-    const std::filesystem::path path_;         ///< DIR/NAME
+    const std::filesystem::path path_;         ///< DIR/NAME, or the DIR that is filled
     const std::filesystem::path destination_;  ///< the same, or its target if it is a link
+    const Place place_;
+    std::optional<ScannedEntry> scan_;
     std::optional<Replacement> replacement_;
+    std::shared_ptr<LateHashes> late_hashes_;  ///< null unless the origin has sent a draft
     bool origin_reports_changes_ = false;
     std::uint64_t steps_ = 0;
     std::uint64_t verified_bytes_ = 0;  ///< 0 until the download is complete
@@ -216,6 +349,8 @@ class Agent final : public DownloadListener {
     std::vector<Endpoint> listening_;
     std::string listen_failure_;
     Clock::time_point next_check_report_{};
+    Clock::time_point pause_until_{};
+    std::uint64_t downloaded_ = 0;
 };
 
 }  // namespace
@@ -224,9 +359,15 @@ void run_agent() {
     StopSignal stop;
     allow_many_open_files(kManyOpenFiles);
     AgentLink link(stop);
-    link.send(Hello{kAgentRevision});
+    link.send(Hello{
+        .revision = kAgentRevision, .supports_tls = true, .is_public = has_public_address(ssh_address(0))});
     try {
-        if (auto setup = link.await<Setup>()) Agent(link, stop, std::move(*setup)).run();
+        std::optional<Setup> setup = link.await<Setup>();
+        if (!setup) return;
+        Agent agent(link, stop, std::move(*setup));
+        agent.run();
+        // Nothing is left to store, and the origin would wait while the sessions and lists are taken apart.
+        std::_Exit(EXIT_SUCCESS);
     } catch (const Error& error) {
         link.send(failure_for_origin(error));
     } catch (const std::exception& failure) {

@@ -6,7 +6,9 @@
 #include <optional>
 #include <thread>
 
+#include "client/portable/relay.hpp"
 #include "client/push/protocol.hpp"
+#include "client/push/tunnel_end.hpp"
 #include "common/base/mutex.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/posix/wake_event.hpp"
@@ -14,7 +16,8 @@
 namespace shoal::client::push {
 
 /// The agent's connection to the origin, on standard input and output. A thread of its own reads requests and
-/// sends heartbeats, so that slow disk operations do not look like a dead host.
+/// sends heartbeats, so that slow disk operations do not look like a dead host. That thread also runs the
+/// host's end of a tunnel, and the Relay through which large requests arrive.
 ///
 /// When the input ends or the origin is silent for the timeout, the link requests a stop. If the agent then
 /// stays blocked for another timeout, the link ends the process.
@@ -47,12 +50,21 @@ class AgentLink {
     void run();
     /// Returns when the connection or the agent ends.
     void read_requests();
-    void enqueue(Request request);
+    void handle(Frame frame);
+    void handle_line(std::string_view line);
+    void step_tunnel_and_relay();
+    void send_line(const std::string& line);
 
     StopSignal& stop_;
     WakeEvent arrived_;
     WakeEvent closing_;
-    std::chrono::milliseconds timeout_ = std::chrono::minutes(1);  ///< used only by the thread
+    // Only the thread uses these five.
+    std::chrono::milliseconds timeout_ = std::chrono::minutes(1);
+    LineBuffer lines_;
+    Poller sockets_;
+    std::optional<TunnelEnd> tunnel_;
+    std::optional<Relay> relay_;
+    std::atomic<Clock::time_point> next_heartbeat_{};
     Mutex output_mutex_;
     Mutex mutex_;
     std::deque<Request> requests_ SHOAL_GUARDED_BY(mutex_);

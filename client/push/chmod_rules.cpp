@@ -5,7 +5,7 @@
 
 #include <charconv>
 
-#include "client/receive/tree_listing.hpp"
+#include "client/receive/replacement/tree_listing.hpp"
 #include "common/base/error.hpp"
 #include "common/text/text.hpp"
 

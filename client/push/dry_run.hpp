@@ -1,16 +1,12 @@
 #pragma once
 
-#include <string>
-
 #include "client/push/protocol.hpp"
-#include "client/receive/replacement.hpp"
-#include "manifest/create.hpp"
+#include "client/receive/replacement/replacement.hpp"
 
 namespace shoal::client::push {
 
-/// Returns what a push would do to the destination, and writes nothing. Throws the Error that the push would
-/// end with if the directory is not writable or has too little space.
-Done predict_outcome(const std::string& manifest_bytes, Replacement& replacement,
-                     const manifest::CreateProgressFunction& progress);
+/// Returns what a push would do to the inspected destination, and writes nothing. Throws the Error that the
+/// push would end with if the directory is not writable or has too little space.
+Done predict_outcome(Replacement& replacement);
 
 }  // namespace shoal::client::push

@@ -31,6 +31,13 @@ void HostStatus::update(Progress next, Clock::time_point now) {
         next.bytes_done = std::max(next.bytes_done, progress.bytes_done);
     if (reported != state || next.bytes_done != progress.bytes_done) enter(reported, now);
     if (next.delivering > 0) next.downloaded = progress.downloaded;
+    constexpr std::chrono::seconds kTimeToConnect{2};
+    if (reported == HostState::kDownloading) had_time_to_share = now - ready >= kTimeToConnect;
+    if (reported == HostState::kDownloading && next.downloaded > 0)
+        rate.add(now, next.bytes_done);
+    else
+        rate = RateMeter();
+    if (next.pause_ms > 0) heard = now + std::chrono::milliseconds(next.pause_ms);
     progress = std::move(next);
 }
 
@@ -43,14 +50,16 @@ std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::tim
                       fmt::format("{} {}", launching() ? "did not start within" : "has not responded for",
                                   format_duration(limit))};
     // A host that waits may share its directory with any other.
-    const Clock::time_point since = state == HostState::kWaiting ? any_progressed : progressed;
+    const Clock::time_point since =
+        state == HostState::kWaiting ? any_progressed : std::max(progressed, passed_over);
     if (state < HostState::kChecking || now - since < limit) return std::nullopt;
     const bool cut_off = state == HostState::kDownloading && progress.seeds == 0;
-    return Failed{ExitCode::kNoPeer,
-                  fmt::format("made no progress for {}: {}{}", format_duration(limit), activity(now),
-                              cut_off ? ": check that the firewalls allow TCP between the machines, on port "
-                                        "6881 or that of --port"
-                                      : ": raise --timeout if the host is only slow")};
+    return Failed{
+        ExitCode::kNoPeer,
+        fmt::format("made no progress for {}: {}{}", format_duration(limit), activity(now),
+                    cut_off ? ": check that the firewalls allow TCP between the machines, on port " +
+                                  std::to_string(port)
+                            : ": raise --timeout if the host is only slow")};
 }
 
 std::string HostStatus::activity(Clock::time_point now) const {
@@ -61,7 +70,8 @@ std::string HostStatus::activity(Clock::time_point now) const {
         case HostState::kInstalling:
             return "installing shoal";
         case HostState::kConnected:
-            return "waiting for the source to be hashed";
+            return in_second_round ? "waiting for the other hosts, because only some use TLS"
+                                   : "waiting for the source to be hashed";
         case HostState::kChecking:
             return progress.delivering > 0 ? "moving the files into place" : "checking existing files";
         case HostState::kWaiting:

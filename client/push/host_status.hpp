@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "client/push/protocol.hpp"
+#include "common/base/rate_meter.hpp"
 
 namespace shoal::client::push {
 
@@ -40,8 +41,17 @@ struct HostStatus {
     Progress progress{};
     Done done{};
     Failed failure{};
-    Clock::time_point heard{};       ///< its last message
-    Clock::time_point progressed{};  ///< the last change of its state or of its bytes
+    Clock::time_point heard{};          ///< its last message, or the end of the pause that it announced
+    Clock::time_point progressed{};     ///< the last change of its state or of its bytes
+    std::string address{};              ///< how the launcher's messages name it
+    std::uint16_t port = kDefaultPort;  ///< on which it accepts peers
+    Clock::time_point ready{};          ///< since when it accepts them
+    bool in_second_round = false;       ///< it waits for that round; see TlsChoice
+    bool had_time_to_share = false;     ///< it has downloaded for long enough to meet other hosts
+    bool tunnelled = false;             ///< it has answered through a tunnel
+    /// When other hosts last made progress while it had to wait for its turn at the origin.
+    Clock::time_point passed_over{};
+    RateMeter rate = RateMeter();  ///< of its download
 
     [[nodiscard]] bool launching() const {
         return state == HostState::kConnecting || state == HostState::kInstalling;

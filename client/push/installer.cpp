@@ -1,44 +1,72 @@
 #include "client/push/installer.hpp"
 
+#include <fmt/format.h>
+#include <sys/utsname.h>
+
 #include <utility>
 
-#include "client/portable/portable_archive.hpp"
-#include "common/posix/file_io.hpp"
-#include "common/posix/portable_root.hpp"
+#include "client/portable/archive_file.hpp"
+#include "client/push/sealed_message.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::client::push {
 namespace {
 
-std::string program_id_line() {
-    constexpr std::size_t kMaxBytes = std::size_t{2} << 30;
-    constexpr std::size_t kDigits = 16;
-    // In a portable archive, the process's executable is the dynamic loader.
-    const auto root = portable_root();
-    const std::string program =
-        read_file(root ? *root / "lib/shoal/programs/shoal" : "/proc/self/exe", kMaxBytes);
-    return hashing::hex_digest(hashing::Algorithm::kSha256, program).substr(0, kDigits) + "\n";
-}
-
-std::string size_line_and_archive() {
-    const std::string bytes = portable_archive().bytes;
-    return std::to_string(bytes.size()) + "\n" + bytes;
+RelayPayload archive_payload(PortableArchive archive) {
+    const std::string relay = gzip_bytes(archive.launcher);
+    const SharedBytes bytes = shared_bytes(std::move(archive.bytes));
+    const std::string line = fmt::format(
+        "{} {} {}\n", bytes->size(), hashing::hex_digest(hashing::Algorithm::kSha256, *bytes), relay.size());
+    return {shared_bytes(line + relay), bytes, shared_bytes(encode_frame({Frame::Kind::kEnd})), bytes};
 }
 
 }  // namespace
 
-const SharedBytes& Installer::program_id() {
-    return prepare(program_id_, program_id_line);
+Installer::Installer(const std::vector<std::string>& archives, const WakeEvent& wake) : wake_(wake) {
+    for (const std::string& path : archives) {
+        ArchiveFile file = read_archive_file(path);
+        Answers& answers = systems_["Linux " + file.machine];
+        if (answers.archive.value)
+            throw Error(ExitCode::kUsage, path, "is the second archive for " + file.machine,
+                        "name one for each architecture");
+        answers.program_id.value = shared_bytes(file.archive.id + "\n");
+        answers.archive.value = archive_payload(std::move(file.archive));
+    }
+    utsname own{};
+    ::uname(&own);
+    systems_.try_emplace(std::string("Linux ") + own.machine);
 }
 
-const SharedBytes& Installer::archive() {
-    return prepare(archive_, size_line_and_archive);
+std::optional<Failed> Installer::refusal(const std::string& system) const {
+    if (systems_.contains(system)) return std::nullopt;
+    std::vector<std::string> known;
+    for (const auto& [name, answers] : systems_) known.push_back(name);
+    return Failed{ExitCode::kFailed, fmt::format("the host runs {}, but --install has shoal only for {}: "
+                                                 "install shoal on the host, or add --install-archive",
+                                                 system, fmt::join(known, " and "))};
 }
 
-const SharedBytes& Installer::prepare(Answer& answer, std::string (*work)()) {
+template <typename Value, typename Work>
+const Value* Installer::prepare(Answer<Value>& answer, Work work) {
+    if (answer.error) throw Error(*answer.error);
+    if (answer.value) return &*answer.value;
     answer.task.start(work, wake_);
-    if (auto bytes = answer.task.take()) answer.bytes = shared_bytes(std::move(*bytes));
-    return answer.bytes;
+    try {
+        answer.value = answer.task.take();
+    } catch (const Error& error) {
+        answer.error = error;
+        throw;
+    }
+    return answer.value ? &*answer.value : nullptr;
+}
+
+const SharedBytes* Installer::program_id(const std::string& system) {
+    return prepare(systems_.at(system).program_id, [] { return shared_bytes(running_program_id() + "\n"); });
+}
+
+const RelayPayload* Installer::archive(const std::string& system) {
+    return prepare(systems_.at(system).archive,
+                   [] { return archive_payload(portable_archive(ArchiveContent::kShoalOnly)); });
 }
 
 }  // namespace shoal::client::push

@@ -1,33 +1,48 @@
 #pragma once
 
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "client/push/background_task.hpp"
-#include "client/push/launcher_process.hpp"
+#include "client/push/broadcasts.hpp"
 
 namespace shoal::client::push {
 
-/// The answers to the installation script. Each is prepared in the background from the first call, and is
-/// null until then. Both throw Error.
+/// The answers to the installation script, for each system as `uname -sm` prints it. Those for the running
+/// program are prepared in the background from the first call, and are null until then. If that has failed,
+/// each call throws Error.
 class Installer {
   public:
-    /// @param wake  signalled when an answer is ready. It outlives this.
-    explicit Installer(const WakeEvent& wake) : wake_(wake) {}
+    /// Throws Error for a bad archive.
+    /// @param archives  files of `shoal portable`, which take precedence over the running program
+    /// @param wake      signalled when an answer is ready. It outlives this.
+    Installer(const std::vector<std::string>& archives, const WakeEvent& wake);
 
-    /// Answers NeedsProgram. The id depends only on the running program, so that a push to hosts that have it
-    /// in their cache does not spend seconds on an archive.
-    const SharedBytes& program_id();
+    /// Why nothing can be installed on that system. Call the other functions only if there is no reason.
+    [[nodiscard]] std::optional<Failed> refusal(const std::string& system) const;
+    /// Answers NeedsProgram. Hosts that have this id in their cache need no archive, which takes seconds.
+    const SharedBytes* program_id(const std::string& system);
     /// Answers NeedsArchive.
-    const SharedBytes& archive();
+    const RelayPayload* archive(const std::string& system);
 
   private:
+    template <typename Value>
     struct Answer {
-        SharedBytes bytes;
-        BackgroundTask<std::string> task;
+        std::optional<Value> value;
+        std::optional<Error> error;
+        BackgroundTask<Value> task;
     };
-    const SharedBytes& prepare(Answer& answer, std::string (*work)());
+    struct Answers {
+        Answer<SharedBytes> program_id;
+        Answer<RelayPayload> archive;
+    };
+    template <typename Value, typename Work>
+    const Value* prepare(Answer<Value>& answer, Work work);
 
     const WakeEvent& wake_;
-    Answer program_id_;
-    Answer archive_;
+    std::map<std::string, Answers> systems_;
 };
 
 }  // namespace shoal::client::push

@@ -23,6 +23,19 @@ std::vector<Endpoint> Introductions::join(std::size_t host, std::vector<Endpoint
     return peers;
 }
 
+std::vector<Endpoint> Introductions::add_addresses(std::size_t host,
+                                                   const std::vector<IpAddress>& addresses) {
+    if (!members_.contains(host)) return {};
+    std::vector<Endpoint>& known = members_.at(host).addresses;
+    std::vector<Endpoint> added;
+    for (const IpAddress& address : addresses) {
+        if (address.is_loopback() || std::ranges::count(known, address, &Endpoint::address) > 0) continue;
+        added.push_back({address, known.front().port});
+        known.push_back(added.back());
+    }
+    return added;
+}
+
 void Introductions::finished(std::size_t host) {
     with_origin_.erase(host);
     without_origin_.erase(host);

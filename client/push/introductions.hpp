@@ -34,6 +34,8 @@ class Introductions {
     /// @param complete   it only serves
     std::vector<Endpoint> join(std::size_t host, std::vector<Endpoint> addresses,
                                std::vector<Endpoint> origin, bool complete, Clock::time_point now);
+    /// Adds addresses that the host did not report itself, and returns the new endpoints.
+    std::vector<Endpoint> add_addresses(std::size_t host, const std::vector<IpAddress>& addresses);
     /// The host has the content, and still serves it.
     void finished(std::size_t host);
     void left(std::size_t host);
@@ -45,6 +47,12 @@ class Introductions {
     /// Returns more peers if a downloading host has too few or receives nothing, at growing intervals.
     Help help(std::size_t host, const Progress& progress, Clock::time_point progressed,
               Clock::time_point now);
+    /// The origin tries to serve this host itself.
+    [[nodiscard]] bool is_with_origin(std::size_t host) const { return with_origin_.contains(host); }
+    /// Hosts that reach no other host may have to wait for their turn.
+    [[nodiscard]] bool origin_is_full() const {
+        return with_origin_.size() + without_origin_.size() > kOriginNeighbours;
+    }
 
   private:
     struct Member {

@@ -2,14 +2,20 @@
 
 #include <fmt/format.h>
 
+#include <netdb.h>
 #include <algorithm>
-#include <cstdlib>
+#include <cstring>
+#include <filesystem>
 
-#include "client/push/host_list.hpp"
+#include "client/portable/relay_command.hpp"
+#include "client/portable/system_tool.hpp"
+#include "common/net/socket_address.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client::push {
 namespace {
+
+constexpr int kSshFailed = 255;
 
 /// One word for sh, csh and fish. Plain words stay as they are, for launchers that use no shell.
 std::string shell_word(std::string_view text) {
@@ -22,86 +28,154 @@ std::string shell_word(std::string_view text) {
 }
 
 /// Runs the program "$1" if it is a current agent, and otherwise a cached or newly unpacked copy. The origin
-/// sends nothing after the archive until the agent answers, so `head` cannot read too much. The script is one
-/// line because csh cannot quote a line break.
+/// sends nothing after the relay or the archive until the host answers, so `head` cannot read too much. The
+/// script is one line because csh cannot quote a line break.
 std::string install_script() {
     const auto say = [](const Reply& reply) { return "echo " + shell_word(trimmed(encode_reply(reply))); };
     return fmt::format(
-        R"("$1" push-agent {3} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {0}; )"
-        R"({1}; read -r id || exit 1; )"
-        R"(cache="${{XDG_CACHE_HOME:-$HOME/.cache}}/shoal"; )"
-        R"([ -x "$cache/$id/bin/shoal" ] || {{ )"
-        R"({2}; read -r size || exit 1; )"
-        R"(mkdir -p "$cache" && new=$(mktemp -d "$cache/.new.XXXXXX") || exit 1; )"
-        R"(head -c "$size" | tar -xzmf - -C "$new" --no-same-owner && "$new/bin/shoal" --version >/dev/null )"
-        R"(|| {{ rm -rf "$new"; exit 1; }}; )"
-        R"(mv -T "$new" "$cache/$id" 2>/dev/null || rm -rf "$new"; }}; )"
-        R"(exec "$cache/$id/bin/shoal" push-agent {0})",
-        kProtocolVersion, say(NeedsProgram{}), say(NeedsArchive{}), kAgentRevision);
+        R"("$1" push-agent {revision} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {version}; )"
+        R"(fail() {{ echo "$*" >&2; exit 1; }}; )"
+        R"sh(printf {needs_program} "$(uname -sm)"; echo; read -r id || exit 1; )sh"
+        R"(home="${{XDG_CACHE_HOME:-${{HOME:-/dev/null}}/.cache}}/shoal"; name=shoal-cache-$(id -u); )"
+        R"(set -- "$home" "${{TMPDIR:-/tmp}}/$name" "/var/tmp/$name"; )"
+        // In a temporary directory, another user could have prepared the cache.
+        R"(trusted() {{ [ "$cache" = "$home" ] || {{ [ ! -L "$cache" ] && [ -O "$cache" ]; }}; }}; )"
+        R"(works() {{ "$cache/$id/bin/shoal" --version </dev/null >/dev/null 2>&1; }}; )"
+        R"(start() {{ exec "$cache/$id/bin/shoal" push-agent {version}; }}; )"
+        R"(for cache; do trusted && works && start; done; )"
+        R"({needs_archive}; read -r size sum relay_size || exit 1; )"
+        // The directory is tested first. The archive and its content take under five times its size.
+        R"(has_room() {{ set -- $(df -Pk "$new" | tail -n 1); ! [ "$4" -lt $((size / 200)) ]; }}; )"
+        R"(executes() {{ echo : >"$new/t" && chmod u+x "$new/t" && "$new/t" && rm "$new/t"; }}; )"
+        R"(new=; for cache; do (umask 077; mkdir -p "$cache") && trusted && )"
+        R"(new=$(mktemp -d "$cache/.new.XXXXXX") || continue; )"
+        R"(has_room && executes && break; rm -rf "$new"; new=; done 2>/dev/null; )"
+        R"([ -n "$new" ] || fail "shoal cannot be stored and run in $1, $2 or $3: )"
+        R"(set XDG_CACHE_HOME on the host, or use --remote-program"; )"
+        // The relay keeps running, so on NFS its file would prevent the removal of the new directory.
+        R"(relay="$cache/{relay}.${{new##*.}}"; )"
+        R"(fetch() {{ head -c "$relay_size" | gzip -d >"$relay" && chmod u+x "$relay" && )"
+        R"(command -v sha256sum >/dev/null && "$relay" "$new/archive" && )"
+        R"sh([ "$(sha256sum <"$new/archive")" = "$sum  -" ]; }}; )sh"
+        // Without a reader, these two replies must not end the script before it has cleaned up.
+        R"(if fetch; then ({verified}); else ({unverified}); head -c "$size" >"$new/archive"; fi; )"
+        R"(rm -f "$relay"; )"
+        R"(tar -xzmf - -C "$new" --no-same-owner <"$new/archive" && "$new/bin/shoal" --version >/dev/null )"
+        R"(|| {{ rm -rf "$new"; exit 1; }}; rm -f "$new/archive"; )"
+        // An existing copy is from a host with the same home, or has lost files to a cleaner of /tmp.
+        R"(mv -T "$new" "$cache/$id" 2>/dev/null || works || )"
+        R"({{ mv -T "$cache/$id" "$new.old"; mv -T "$new" "$cache/$id"; }}; rm -rf "$new" "$new.old"; start)",
+        fmt::arg("version", kProtocolVersion), fmt::arg("revision", kAgentRevision),
+        fmt::arg("relay", kRelayCommand), fmt::arg("verified", say(RelayResult{true})),
+        fmt::arg("unverified", say(RelayResult{false})),
+        fmt::arg("needs_program", shell_word(trimmed(encode_reply(NeedsProgram{"%s"})))),
+        fmt::arg("needs_archive", say(NeedsArchive{})));
 }
 
-std::string remote_command(const Launcher& launcher) {
-    const std::string& path = launcher.remote_program;
-    const std::string program = path.starts_with("~/") ? "~/" + shell_word(path.substr(2)) : shell_word(path);
-    if (!launcher.install) return fmt::format("{} push-agent {}", program, kProtocolVersion);
-    return fmt::format("sh -c {} sh {}", shell_word(install_script()), program);
+std::vector<std::string> ssh_command(const Launcher& launcher, const Host& host) {
+    // ssh uses the first value of each option.
+    std::vector<std::string> command{"ssh", "-T", "-x"};
+    if (!host.port.empty()) command.insert(command.end(), {"-p", host.port});
+    if (!host.identity_file.empty()) command.insert(command.end(), {"-i", host.identity_file});
+    std::vector<std::string> options = launcher.ssh_options;
+    const auto seconds = std::max<std::int64_t>(1, launcher.connect_timeout / std::chrono::seconds(1));
+    // It still uses a shared connection. As the master of one, it could not exit before the user's other
+    // logins.
+    options.insert(options.end(),
+                   {"ControlMaster=no", "BatchMode=yes", fmt::format("ConnectTimeout={}", seconds),
+                    "ServerAliveInterval=30", "ClearAllForwardings=yes", "ForwardAgent=no",
+                    "PermitLocalCommand=no", "RemoteCommand=none"});
+    for (const std::string& option : options) command.insert(command.end(), {"-o", option});
+    command.insert(command.end(), {"--", host.user.empty() ? host.address : host.user + "@" + host.address});
+    return command;
+}
+
+std::vector<IpAddress> resolve_name(const std::string& name) {
+    addrinfo hints{};
+    hints.ai_socktype = SOCK_STREAM;
+    addrinfo* list = nullptr;
+    if (::getaddrinfo(name.c_str(), nullptr, &hints, &list) != 0) return {};
+    std::vector<IpAddress> addresses;
+    for (const addrinfo* one = list; one != nullptr; one = one->ai_next) {
+        sockaddr_storage storage{};
+        std::memcpy(&storage, one->ai_addr, one->ai_addrlen);
+        addresses.push_back(to_endpoint(storage).address);
+    }
+    ::freeaddrinfo(list);
+    return addresses;
+}
+
+bool mentions(std::string_view errors, std::initializer_list<std::string_view> texts) {
+    return std::ranges::any_of(
+        texts, [&](std::string_view text) { return errors.find(text) != std::string_view::npos; });
 }
 
 }  // namespace
 
-std::vector<std::string> Launcher::command_for(const std::string& host) const {
-    const std::string remote = remote_command(*this);
-    // A step for each node: in a common step, one node that hangs would block the input of all others.
-    if (program == "srun")
-        return {program,
-                "--nodes=1",
-                "--ntasks=1",
-                "--ntasks-per-node=1",
-                "--nodelist=" + host,
-                "--overlap",
-                "--whole",
-                "--cpu-bind=none",
-                "--mpi=none",
-                "--quiet",
-                "--job-name=shoal-push",
-                "/bin/sh",
-                "-c",
-                remote};
-    if (program != "ssh") return {program, host, remote};
-    std::vector<std::string> options = ssh_options;  // ssh uses the first value of each option
-    const auto seconds = std::max<std::int64_t>(1, connect_timeout / std::chrono::seconds(1));
-    options.insert(options.end(), {"BatchMode=yes", fmt::format("ConnectTimeout={}", seconds),
-                                   "ServerAliveInterval=30", "ClearAllForwardings=yes", "ForwardAgent=no",
-                                   "PermitLocalCommand=no", "RemoteCommand=none"});
-    std::vector<std::string> command{program, "-T", "-x"};
-    for (const std::string& option : options) command.insert(command.end(), {"-o", option});
-    command.insert(command.end(), {"--", host, remote});
+std::string Launcher::remote_command(bool with_script) const {
+    const std::string path = remote_program.starts_with("~/") ? "~/" + shell_word(remote_program.substr(2))
+                                                              : shell_word(remote_program);
+    const std::string_view prefix = sudo ? "sudo -n -H -- " : "";
+    if (!with_script) return fmt::format("{}{} push-agent {}", prefix, path, kProtocolVersion);
+    return fmt::format("{}sh -c {} sh {}", prefix, shell_word(install_script()), path);
+}
+
+std::vector<std::string> Launcher::command_for(const Host& host, bool with_script) const {
+    std::vector<std::string> command{program, host.name};
+    if (program == "ssh") command = ssh_command(*this, host);
+    if (program == "srun") {
+        command = slurm.srun_for({host.name});
+        command.insert(command.end(), {"/bin/sh", "-c"});
+    }
+    command.push_back(remote_command(with_script));
     return command;
 }
 
-Failed Launcher::explain_exit(int exit_code, bool started, const std::string& errors) const {
-    constexpr int kNotFound = 127;
-    constexpr int kSshFailed = 255;
-    const std::string why =
-        errors.empty() ? fmt::format("{} exited with code {}", program, exit_code) : errors;
-    const auto mentions = [&](std::string_view text) { return errors.find(text) != std::string::npos; };
-    if (started) return {ExitCode::kNoPeer, "the connection was lost: " + why};
-    if (!install && (exit_code == kNotFound || mentions("push-agent") || mentions("Command not found")))
-        return {ExitCode::kFailed,
-                fmt::format("shoal is missing or too old ({}): add --install, or give its path with "
-                            "--remote-program",
-                            why)};
-    if (program == "ssh" && (mentions("Permission denied (") || mentions("Host key verification failed")))
-        return {ExitCode::kNoPeer, why + ": ssh must be able to log in without asking a question"};
-    if (program == "ssh" && mentions("exchange_identification"))
-        return {ExitCode::kNoPeer, why + ": if a jump host limits new connections, lower --parallel"};
-    return {exit_code == kSshFailed ? ExitCode::kNoPeer : ExitCode::kFailed, why};
+std::vector<IpAddress> Launcher::ssh_addresses(const Host& host) const {
+    std::vector<std::string> command = ssh_command(*this, host);
+    command.insert(command.begin() + 1, "-G");  // prints the configuration without connecting
+    const std::string configuration = run_system_tool(command).output;
+    if (mentions(configuration, {"\nproxyjump ", "\nproxycommand "})) return {};
+    for (std::string_view line : split_at(configuration, '\n'))
+        if (take_until(line, ' ') == "hostname") return resolve_name(std::string(line));
+    return {};
 }
 
-std::vector<std::string> slurm_nodes() {
-    const char* const nodes = std::getenv("SLURM_JOB_NODELIST");
-    if (std::getenv("SLURM_JOB_ID") == nullptr || nodes == nullptr) return {};
-    return expand_hosts({nodes});
+bool Launcher::was_dropped(int exit_code, const std::string& errors) const {
+    // Any failure of a jump host also ends with a closed connection. Repeating a refused login could lock the
+    // account.
+    return program == "ssh" && exit_code == kSshFailed &&
+           mentions(errors, {"Connection closed by", "Connection reset by"}) &&
+           !mentions(errors, {"denied", "fail", "expired", "ssh: "});
+}
+
+bool Launcher::lacks_program(int exit_code, const std::string& errors) const {
+    constexpr int kNotFound = 127;
+    // With sudo, that code means that sudo itself is missing.
+    if (sudo) return !install && exit_code != kNotFound && mentions(errors, {"command not found"});
+    return !install && (exit_code == kNotFound || mentions(errors, {"push-agent", "Command not found"}));
+}
+
+Failed Launcher::explain_exit(const Host& host, int exit_code, bool started,
+                              const std::string& errors) const {
+    const std::string why =
+        errors.empty() ? fmt::format("{} exited with code {}", program, exit_code) : errors;
+    if (started) return {ExitCode::kNoPeer, "the connection was lost: " + why};
+    if (lacks_program(exit_code, errors))
+        return {ExitCode::kFailed,
+                fmt::format(
+                    "shoal is missing or too old ({}): add --install, or give its path with --remote-program",
+                    why)};
+    if (sudo && mentions(errors, {"sudo:"}))
+        return {ExitCode::kFailed, why + ": --sudo needs a sudo that works without a password or a terminal"};
+    if (program == "ssh" && mentions(errors, {"Permission denied (", "Host key verification failed"}))
+        return {ExitCode::kNoPeer, why + ": ssh must be able to log in without asking a question"};
+    if (was_dropped(exit_code, errors))
+        return {ExitCode::kNoPeer, why + ": if a jump host limits new connections, lower --parallel"};
+    if (std::error_code unknown;
+        mentions(errors, {"Could not resolve"}) && std::filesystem::is_regular_file(host.name, unknown))
+        return {ExitCode::kNoPeer, why + ": to read the hosts from that file, write --hosts @" + host.name};
+    return {exit_code == kSshFailed ? ExitCode::kNoPeer : ExitCode::kFailed, why};
 }
 
 }  // namespace shoal::client::push

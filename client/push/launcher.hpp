@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "client/push/hosts.hpp"
 #include "client/push/protocol.hpp"
+#include "client/push/slurm.hpp"
 
 namespace shoal::client::push {
 
@@ -16,16 +18,26 @@ struct Launcher {
     std::vector<std::string> ssh_options;  ///< "KEY=VALUE", as ssh's -o takes them
     std::string remote_program = "shoal";
     bool install = false;
+    std::vector<std::string> install_archives;  ///< see Installer
+    bool sudo = false;
+    SlurmJob slurm;
     std::chrono::milliseconds connect_timeout = std::chrono::seconds(30);
 
-    [[nodiscard]] std::vector<std::string> command_for(const std::string& host) const;
-    /// Explains an exit that came before the host's result.
-    /// @param started  the agent had said Hello
-    /// @param errors   the end of the launcher's standard error
-    [[nodiscard]] Failed explain_exit(int exit_code, bool started, const std::string& errors) const;
-};
+    /// @param with_script  through the installation script, which also finds an installed copy
+    [[nodiscard]] std::string remote_command(bool with_script) const;
+    [[nodiscard]] std::vector<std::string> command_for(const Host& host, bool with_script) const;
+    /// The addresses to which ssh connects for this host; none through a proxy. It blocks to resolve the
+    /// name.
+    [[nodiscard]] std::vector<IpAddress> ssh_addresses(const Host& host) const;
 
-/// Returns the nodes of the Slurm job in which this process runs, or nothing outside a job.
-std::vector<std::string> slurm_nodes();
+    // These interpret an exit before the agent's Hello. `errors` is the end of the launcher's output.
+
+    /// The server closed the connection without a reason, as sshd does beyond its MaxStartups.
+    [[nodiscard]] bool was_dropped(int exit_code, const std::string& errors) const;
+    [[nodiscard]] bool lacks_program(int exit_code, const std::string& errors) const;
+    /// @param started  the exit came after the Hello instead
+    [[nodiscard]] Failed explain_exit(const Host& host, int exit_code, bool started,
+                                      const std::string& errors) const;
+};
 
 }  // namespace shoal::client::push

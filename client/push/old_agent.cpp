@@ -35,8 +35,9 @@ std::optional<Failed> OldAgent::refusal(ExtraFiles extra,
                                                  " may be a home directory, and shoal on the host is too old "
                                                  "to check: upgrade it, or add --install"};
     if (extra == ExtraFiles::kKeep)
-        return Failed{ExitCode::kFailed,
-                      "its shoal is too old for --keep-extra: upgrade it, or add --install"};
+        return Failed{
+            ExitCode::kFailed,
+            "its shoal is too old for --keep-extra, --fill or several files: upgrade it, or add --install"};
     if (private_path)
         return Failed{
             ExitCode::kFailed,

@@ -1,176 +1,133 @@
 #include "client/push/origin.hpp"
 
-#include <openssl/rand.h>
-
 #include <algorithm>
-#include <bit>
 #include <utility>
 
-#include "client/content/source_check.hpp"
 #include "client/push/introductions.hpp"
 #include "client/push/source_tree.hpp"
-#include "client/receive/attributes.hpp"
-#include "client/receive/directories.hpp"
-#include "client/seeding/seeding.hpp"
 
 namespace shoal::client::push {
 namespace {
 
-std::string random_key() {
-    constexpr int kBytes = 32;
-    std::string key(kBytes, '\0');
-    if (RAND_bytes(reinterpret_cast<unsigned char*>(key.data()), kBytes) != 1)
-        throw Error(ExitCode::kFailed, "the key of this push", "OpenSSL has no random numbers");
-    return key;
+std::vector<IpNetwork> addresses_to_exempt(const std::vector<InterfaceAddress>& interfaces,
+                                           const std::vector<IpNetwork>& allowed) {
+    const std::vector<Endpoint> all{{IpAddress::v4({}), 0}, {IpAddress::v6({}), 0}};
+    std::vector<IpNetwork> exempt;
+    if (rank_addresses(all, interfaces, {{}, {}, allowed}).empty())
+        for (const Endpoint& own : rank_addresses(all, interfaces, {}))
+            exempt.push_back(
+                *IpNetwork::parse(own.address.to_string() + (own.address.is_v6() ? "/128" : "/32")));
+    return exempt;
 }
+
+SessionProfile origin_profile(const PushOptions& options, const Setup& setup, bool exempt) {
+    SessionProfile profile = closed_profile(options.network, setup.key);
+    profile.membership = [&setup] { return push_membership(setup.network, setup.key); };
+    profile.origin = true;
+    if (exempt) profile.peers_from.clear();  // the hosts' addresses in other networks are unknown
+    // This machine may be one of the hosts, which needs the port of --port.
+    for (Endpoint& endpoint : profile.listen) endpoint.port = 0;
+    if (!options.listen.empty()) profile.listen = options.listen;
+    return profile;
+}
+
+constexpr int kMaxRechecks = 2;
 
 }  // namespace
 
-std::uint64_t piece_size_for(std::uint64_t bytes) {
-    constexpr std::uint64_t kPieces = 512;
-    return std::clamp<std::uint64_t>(std::bit_floor(bytes / kPieces), 128u << 10, 5u << 20);
-}
-
 Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
-    : options_(options), job_(job), wake_(wake) {
-    setup_ = {options.directory,
-              options.create.name,
-              random_key(),
-              identify_source(options.create.content),
-              options.network,
-              {},
-              options.timeout.count(),
-              options.dry_run,
-              options.keep_old,
-              options.sync,
-              replacement_rules(options)};
+    : options_(options),
+      wake_(wake),
+      exempt_(addresses_to_exempt(interfaces_, options.network.peers_from)),
+      setup_{options.directory,
+             options.create.name,
+             random_key(),
+             identify_source(options.create.content),
+             options.network,
+             {},
+             options.timeout.count(),
+             options.dry_run,
+             options.keep_old,
+             options.sync,
+             replacement_rules(options),
+             options.hosts.size()},
+      profile_(origin_profile(options, setup_, !exempt_.empty())),
+      seeder_({.profile = profile_, .max_rechecks = kMaxRechecks}, *this),
+      content_(options, job.facts, wake) {
     for (const InterfaceAddress& own : interfaces_) setup_.origin_addresses.push_back(own.address);
+    setup_.network.peers_from.insert(setup_.network.peers_from.end(), exempt_.begin(), exempt_.end());
+    if (!exempt_.empty())
+        job.warn()(
+            "this machine has no address in the networks of --peers-from, so they apply only between the "
+            "hosts");
     setup_message_ = shared_bytes(encode_request(setup_));
-    profile_ = closed_profile(options.network, setup_.key);
-    profile_.origin = true;
-    // This machine may be one of the hosts, which needs the port of --port.
-    for (Endpoint& endpoint : profile_.listen) endpoint.port = 0;
-    if (!options.listen.empty()) profile_.listen = options.listen;
-    if (!options.dry_run) swarm_ = open_swarm(profile_);
-    hashing_.start([this] { return hash_source(); }, wake_);
 }
 
-manifest::CreateProgressFunction Origin::hash_progress() {
-    return [this](const manifest::CreateProgress& progress) {
-        bytes_hashed_ = progress.bytes_done;
-        return !cancelled_;
-    };
-}
-
-manifest::CreatedManifest Origin::hash(bool with_index) {
-    manifest::CreateOptions create = options_.create;
-    create.chunk_index = with_index;
-    if (!create.piece_size) create.piece_size = piece_size_for(bytes_);
-    return manifest::create_manifest(create, hash_progress());
-}
-
-Origin::Hashed Origin::hash_source() {
-    const std::filesystem::path& source = options_.create.content;
-    walk_ = manifest::walk_content(source, manifest::walk_options(options_.create));
-    Hashed hashed;
-    hashed.warnings = walk_.warnings;
-    SourceCheck({}).run(walk_, [&](const std::string& warning) { hashed.warnings.push_back(warning); });
-    for (const manifest::WalkedFile& file : walk_.files) bytes_ += file.size;
-    hashed.seed = {hash(false).bytes, source};
-    hashed.manifest = manifest::parse_manifest(hashed.seed.manifest, options_.create.name);
-    // The watch begins before the times are compared with the walk's, so no write is missed between them.
-    hashed.seed.watch.emplace(hashed.manifest, source);
-    const TreeListing listing = read_attributes(options_, hashed.manifest, walk_);
-    if (const auto path = first_path_exposed_by(ACCESSPERMS, listing))
-        private_path_ = path_below(options_.create.name, *path);
-    hashed.message = shared_bytes(encode_request(Content{hashed.seed.manifest, encode_attributes(listing)}));
-    return hashed;
-}
-
-SharedBytes Origin::index_source() {
-    manifest::CreatedManifest indexed = hash(true);
-    if (indexed.info_hash_v1 != job_.facts.info_hash) {
-        try {
-            manifest::check_unchanged(options_.create, walk_);
-        } catch (const Error& named) {
-            throw Error(ExitCode::kMismatch, named.what(), {});
-        }
-        throw source_changed("its content differs");
-    }
-    return shared_bytes(encode_request(Content{std::move(indexed.bytes)}));
-}
-
-Error Origin::source_changed(const std::string& how) const {
-    return {ExitCode::kMismatch, options_.create.content.string(), "changed during the push: " + how,
-            "push again when nothing writes to it, or leave the file out with --exclude"};
-}
-
-void Origin::begin_recheck(std::string change) {
-    constexpr int kMaxRechecks = 2;
-    if (change.empty()) return;
-    if (++rechecks_ > kMaxRechecks) throw source_changed(change);
-    change_ = std::move(change);
-    swarm_->pause(torrent_);
-    rechecking_.emplace().start([this] { return served_->recheck(hash_progress()); }, wake_);
-}
-
-const SharedBytes& Origin::indexed_content() {
-    if (content_) indexing_.start([this] { return index_source(); }, wake_);
-    return indexed_content_;
+const SharedBytes& Origin::content_without_draft() {
+    if (!content_.has_draft()) return content_.message();
+    content_.finish_hashing();
+    if (unserved_) without_draft_ = shared_bytes(encode_request(Content{unserved_->manifest}));
+    serve(unserved_);
+    return without_draft_;
 }
 
 std::vector<std::string> Origin::step(std::chrono::milliseconds timeout, int wake_fd) {
-    if (swarm_)
-        for (const Event& event : swarm_->wait(timeout, wake_fd)) handle(event);
-    else
-        wake_.wait_for(timeout, wake_fd);
+    // These two act only the first time, while the first hosts log in.
+    if (!options_.dry_run) seeder_.swarm();
+    content_.start();
+    seeder_.step(timeout, wake_fd);
     wake_.take();
-    std::vector<std::string> warnings;
-    if (auto hashed = hashing_.take()) {
-        warnings = hashed->warnings;
-        serve(std::move(*hashed));
+    SourceContent::Results results = content_.take_results();
+    serve(results.draft);
+    if (results.seed && !options_.dry_run && results.seed->facts.bytes > 0) {
+        unserved_ = std::move(results.seed);
+        if (content_.has_draft())
+            seeder_.resolve_draft(torrents_.front(), unserved_->manifest);
+        else if (content_.has_changes())
+            serve(unserved_);
     }
-    if (auto indexed = indexing_.take()) indexed_content_ = std::move(*indexed);
-    if (auto result = rechecking_ ? rechecking_->take() : std::nullopt) {
-        if (!result->difference.empty()) throw source_changed(change_ + ", " + result->difference);
-        rechecking_.reset();
-        resumed_ = true;
-        warnings.push_back(change_ + ": the source was rechecked, and its content is the same");
-        served_->resume(*swarm_, torrent_, std::move(*result));
-    } else if (const auto now = Clock::now(); served_ && !rechecking_ && now >= next_look_) {
-        next_look_ = now + std::chrono::seconds(1);
-        begin_recheck(served_->poll_change());
-    }
-    return warnings;
+    warnings_.insert(warnings_.end(), results.warnings.begin(), results.warnings.end());
+    return std::exchange(warnings_, {});
 }
 
-void Origin::serve(Hashed hashed) {
-    job_.facts = facts_of(hashed.manifest);
-    hashed_content_ = hashed.message;
-    if (!swarm_) {
-        content_ = hashed_content_;
-        return;
-    }
-    served_.emplace(job_, std::move(hashed.seed), hashed.manifest);
-    torrent_ = served_->add_to(*swarm_, {});
+void Origin::serve(std::optional<Seed>& seed) {
+    if (!seed) return;
+    torrents_.push_back(seeder_.add(*std::exchange(seed, std::nullopt)));
     // A session opens a third of its connections itself.
-    swarm_->limit_peers(torrent_, 3 * Introductions::kOriginNeighbours);
+    seeder_.swarm().limit_peers(torrents_.back(), 3 * Introductions::kOriginNeighbours);
 }
 
-void Origin::handle(const Event& event) {
+void Origin::on_event(const Event& event) {
     if (!options_.listen.empty()) require_listeners(event, profile_);
-    if (const auto* listening = std::get_if<Listening>(&event)) listening_.push_back(listening->endpoint);
-    if (std::holds_alternative<ContentChecked>(event)) content_ = hashed_content_;
-    if (const auto* failure = std::get_if<TorrentFailed>(&event); failure && !rechecking_)
-        begin_recheck(served_->change_behind(*failure));
+    if (const auto* listening = std::get_if<Listening>(&event)) {
+        // use_tls() reopens the ports, whose numbers may change.
+        std::erase_if(listening_,
+                      [&](const Endpoint& old) { return old.address == listening->endpoint.address; });
+        listening_.push_back(listening->endpoint);
+    }
+    if (std::holds_alternative<ContentChecked>(event)) ++checked_torrents_;
+}
+
+void Origin::on_rechecked(const Seed&, const std::string& change) {
+    resumed_ = true;
+    warnings_.push_back(change + ": the source was rechecked, and its content is the same");
+}
+
+void Origin::use_tls(bool tls) {
+    if (std::exchange(setup_.network.tls, tls) != tls) setup_message_ = shared_bytes(encode_request(setup_));
 }
 
 void Origin::dial(const std::vector<Endpoint>& peers) {
-    if (served_ && !rechecking_ && !peers.empty()) swarm_->dial(torrent_, peers);
+    if (rechecking()) return;
+    undialled_.insert(undialled_.end(), peers.begin(), peers.end());
+    if (undialled_.empty() || checked_torrents_ < torrents_.size()) return;
+    for (const TorrentId torrent : torrents_) seeder_.swarm().dial(torrent, undialled_);
+    undialled_.clear();
 }
 
-std::vector<Endpoint> Origin::addresses_for(const Ready& host) const {
-    AddressHints hints{host.ssh_client, {}, options_.network.peers_from};
+std::vector<Endpoint> Origin::addresses_for(const Ready& host) {
+    if (torrents_.empty()) serve(unserved_);
+    AddressHints hints{host.ssh_client, {}, profile_.peers_from};
     for (const Endpoint& endpoint : host.addresses) hints.remote.push_back(endpoint.address);
     return rank_addresses(listening_, interfaces_, hints);
 }

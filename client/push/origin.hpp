@@ -1,48 +1,41 @@
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "client/output/report.hpp"
 #include "client/push/addresses.hpp"
-#include "client/push/background_task.hpp"
-#include "client/push/launcher_process.hpp"
-#include "client/push/push_options.hpp"
-#include "client/seeding/served_content.hpp"
+#include "client/push/source_content.hpp"
+#include "client/send/seeder.hpp"
 
 namespace shoal::client::push {
 
-/// The piece size for content of this size. A fan-out approaches the time of one copy only with many pieces.
-std::uint64_t piece_size_for(std::uint64_t bytes);
-
-/// The source of a push: hashes it in the background, then serves it. Its functions throw Error if the source
-/// cannot be read or changes.
-class Origin {
+/// The session that serves the source of a push. Its functions throw Error if the source cannot be read or
+/// changes.
+class Origin final : private SeedListener {
   public:
     /// @param wake  signalled when step() has work. It outlives this, as `options` and `job` do.
     Origin(const PushOptions& options, Job& job, const WakeEvent& wake);
     Origin(const Origin&) = delete;
     Origin& operator=(const Origin&) = delete;
-    ~Origin() { cancel(); }
 
     /// What every agent is told first.
     [[nodiscard]] const Setup& setup() const { return setup_; }
     [[nodiscard]] const SharedBytes& setup_message() const { return setup_message_; }
-    /// The Content message; null until the source is hashed and served.
-    [[nodiscard]] const SharedBytes& content() const { return content_; }
-    /// The same with a chunk index, and without the attributes. That needs further passes over the source, so
-    /// only the first call starts it.
-    const SharedBytes& indexed_content();
-    [[nodiscard]] std::uint64_t bytes_hashed() const { return bytes_hashed_; }
-    [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
-    /// A path that not everyone may read on the hosts. Call it only once there is content().
-    [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
+    /// Changes the setup, and with the next step() the session.
+    void use_tls(bool tls);
+    SourceContent& content() { return content_; }
+    /// The Content message for version 0.2.0, or null. If the others get a draft, such hosts have a swarm of
+    /// their own.
+    const SharedBytes& content_without_draft();
+    [[nodiscard]] std::uint64_t uploaded() const {
+        return seeder_.size() > 0 ? seeder_.status().uploaded : 0;
+    }
     /// It has dropped its peers, and reads the source again because a file was touched.
-    [[nodiscard]] bool rechecking() const { return rechecking_.has_value(); }
+    [[nodiscard]] bool rechecking() const { return seeder_.rechecking(); }
     /// Returns true once after each recheck.
     bool take_resumed() { return std::exchange(resumed_, false); }
 
@@ -50,54 +43,39 @@ class Origin {
     /// @return warnings
     std::vector<std::string> step(std::chrono::milliseconds timeout, int wake_fd);
     void dial(const std::vector<Endpoint>& peers);
-    /// The origin's addresses, best first for that host.
-    [[nodiscard]] std::vector<Endpoint> addresses_for(const Ready& host) const;
-    void cancel() { cancelled_ = true; }
+    /// The origin's addresses, best first for that host. The source is served from now on.
+    [[nodiscard]] std::vector<Endpoint> addresses_for(const Ready& host);
 
   private:
-    struct Hashed {
-        Seed seed;
-        manifest::Manifest manifest;
-        SharedBytes message;
-        std::vector<std::string> warnings;
-    };
-    manifest::CreateProgressFunction hash_progress();
-    manifest::CreatedManifest hash(bool with_index);
-    Hashed hash_source();
-    SharedBytes index_source();
-    [[nodiscard]] Error source_changed(const std::string& how) const;
-    /// @param change  names the file; empty: there is nothing to check
-    void begin_recheck(std::string change);
-    void serve(Hashed hashed);
-    void handle(const Event& event);
+    /// Takes the seed, if there is one.
+    void serve(std::optional<Seed>& seed);
+
+    void on_event(const Event& event) override;
+    void on_rechecked(const Seed& seed, const std::string& change) override;
+    void on_changed(const Seed&, const std::string& change) override {
+        throw content_.source_changed(change);
+    }
+    void on_failed(const Seed&, const Error& error) override { throw error; }
 
     const PushOptions& options_;
-    Job& job_;
     const WakeEvent& wake_;
     const std::vector<InterfaceAddress> interfaces_ = interface_addresses();
-    SessionProfile profile_;
+    /// Its own addresses, if none is in the networks of --peers-from. The hosts then admit these too.
+    const std::vector<IpNetwork> exempt_;
     Setup setup_;
+    SessionProfile profile_;
     SharedBytes setup_message_;
-    // hash_source() writes these two on its thread, and they are read only after it has ended.
-    manifest::Walk walk_;
-    std::optional<std::string> private_path_;
-    SharedBytes hashed_content_;
-    SharedBytes content_;
-    SharedBytes indexed_content_;
-    std::unique_ptr<Swarm> swarm_;  ///< none in a dry run
-    std::optional<ServedContent> served_;
-    TorrentId torrent_ = 0;
+    /// If nothing has changed, or a draft is served, the hosts may never need it.
+    std::optional<Seed> unserved_;
+    SharedBytes without_draft_;
+    Seeder seeder_;  ///< has no session in a dry run
+    std::vector<TorrentId> torrents_;
+    std::size_t checked_torrents_ = 0;  ///< those that accept peers
+    std::vector<Endpoint> undialled_;
     std::vector<Endpoint> listening_;
-    Clock::time_point next_look_{};
-    std::string change_;  ///< the reason for the last recheck
-    int rechecks_ = 0;
+    std::vector<std::string> warnings_;  ///< for the next step() to return
     bool resumed_ = false;
-    std::atomic<bool> cancelled_ = false;
-    std::atomic<std::uint64_t> bytes_hashed_ = 0;
-    std::atomic<std::uint64_t> bytes_ = 0;
-    BackgroundTask<Hashed> hashing_;
-    BackgroundTask<SharedBytes> indexing_;
-    std::optional<BackgroundTask<ServedContent::Recheck>> rechecking_;
+    SourceContent content_;
 };
 
 }  // namespace shoal::client::push

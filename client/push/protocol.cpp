@@ -15,101 +15,12 @@ namespace {
 using nlohmann::json;
 
 // In the order of the variants.
-constexpr std::array<std::string_view, std::variant_size_v<Request>> kRequestTypes{"heartbeat", "setup",
-                                                                                   "content", "peers"};
+constexpr std::array<std::string_view, std::variant_size_v<Request>> kRequestTypes{
+    "heartbeat", "setup", "content", "hashes", "peers", "open_tunnel", "tunnel"};
 constexpr std::array<std::string_view, std::variant_size_v<Reply>> kReplyTypes{
-    "heartbeat", "needs_program", "needs_archive", "hello", "needs_index",
-    "ready",     "progress",      "warning",       "done",  "failed"};
-
-/// A string that need not be UTF-8, and travels as Base64.
-struct Binary {
-    std::string& bytes;
-};
-
-/// Version 0.2.0 does not send an added field. Its member then keeps its default.
-enum class Presence { kRequired, kAdded };
-
-/// Calls `field(key, member)` for each member. Reading and writing share this one list.
-template <typename Message, typename Field>
-void for_each_field(Message& m, const Field& field) {
-    if constexpr (std::is_same_v<Message, FileIdentity>) {
-        field("device", m.device);
-        field("inode", m.inode);
-        field("modified_ns", m.modified_ns);
-        field("local", m.local);
-    } else if constexpr (std::is_same_v<Message, SourceIdentity>) {
-        field("boot", m.boot);
-        field("root", m.root);
-        field("ancestors", m.ancestors);
-    } else if constexpr (std::is_same_v<Message, NetworkSettings>) {
-        field("profile", m.profile);
-        field("encryption", m.encryption);
-        field("limit_up", m.limit_up);
-        field("limit_down", m.limit_down);
-        field("network_threads", m.network_threads);
-        field("port", m.port);
-        field("first_extra_port", m.first_extra_port);
-        field("peers_from", m.peers_from);
-    } else if constexpr (std::is_same_v<Message, ReplacementRules>) {
-        field("include", m.selection.filter.include);
-        field("exclude", m.selection.filter.exclude);
-        field("hidden", m.selection.filter.hidden);
-        field("only", m.selection.only);
-        field("links", m.selection.links);
-        field("whole_tree", m.selection.whole_tree);
-        field("extra", m.extra);
-        field("chosen_modes", m.chosen_modes);
-    } else if constexpr (std::is_same_v<Message, TreeChanges>) {
-        field("moved", m.moved);
-        field("moved_to", m.moved_to);
-        field("deleted", m.deleted);
-        field("attributes", m.attributes);
-    } else if constexpr (std::is_same_v<Message, Hello>) {
-        field("revision", m.revision, Presence::kAdded);
-    } else if constexpr (std::is_same_v<Message, Setup>) {
-        field("directory", Binary{m.directory});
-        field("name", m.name);
-        field("key", Binary{m.key});
-        field("source", m.source);
-        field("network", m.network);
-        field("origin_addresses", m.origin_addresses);
-        field("timeout_ms", m.timeout_ms);
-        field("dry_run", m.dry_run);
-        field("keep_old", m.keep_old);
-        field("sync", m.sync);
-        field("rules", m.rules, Presence::kAdded);
-    } else if constexpr (std::is_same_v<Message, Content>) {
-        field("manifest", Binary{m.manifest});
-        field("attributes", Binary{m.attributes}, Presence::kAdded);
-    } else if constexpr (std::is_same_v<Message, Peers>) {
-        field("peers", m.peers);
-    } else if constexpr (std::is_same_v<Message, Ready>) {
-        field("addresses", m.addresses);
-        field("ssh_client", m.ssh_client);
-    } else if constexpr (std::is_same_v<Message, Progress>) {
-        field("step", m.step);
-        field("bytes_done", m.bytes_done);
-        field("downloaded", m.downloaded);
-        field("peers", m.peers);
-        field("seeds", m.seeds);
-        field("reason", m.reason);
-        field("delivering", m.delivering, Presence::kAdded);
-    } else if constexpr (std::is_same_v<Message, Warning>) {
-        field("message", m.message);
-    } else if constexpr (std::is_same_v<Message, Done>) {
-        field("outcome", m.outcome);
-        field("path", m.path);
-        field("downloaded", m.downloaded);
-        field("difference", m.difference);
-        field("changes", m.changes, Presence::kAdded);
-        field("link_target", m.link_target, Presence::kAdded);
-    } else if constexpr (std::is_same_v<Message, Failed>) {
-        field("code", m.code);
-        field("message", m.message);
-    } else {
-        static_assert(std::is_empty_v<Message>);
-    }
-}
+    "heartbeat",    "needs_program", "needs_archive",  "hello",        "needs_index",
+    "needs_hashes", "ready",         "progress",       "warning",      "done",
+    "failed",       "relay_ready",   "relay_progress", "relay_result", "tunnel"};
 
 Error damaged_message(std::string_view why) {
     return {ExitCode::kFailed, "a message between push and its agent is damaged", why,
@@ -227,29 +138,47 @@ std::optional<Variant> decode_line(std::string_view line, const Types& types) {
     }
 }
 
-}  // namespace
+// The JSON library takes a string byte by byte and copies it several times. The two strings of Content can
+// have many megabytes, so they are put into and cut out of the line directly. The library sorts the keys.
+constexpr std::array<std::pair<std::string_view, std::string Content::*>, 2> kLargeFields{
+    {{R"("attributes":")", &Content::attributes}, {R"("manifest":")", &Content::manifest}}};
 
-SessionProfile closed_profile(const NetworkSettings& settings, const std::string& key) {
-    SessionProfile profile;
-    profile.network = settings.profile;
-    profile.encryption = settings.encryption;
-    profile.limit_up = settings.limit_up;
-    profile.limit_down = settings.limit_down;
-    profile.network_threads = settings.network_threads;
-    profile.first_extra_port = settings.first_extra_port;
-    profile.peers_from = settings.peers_from;
-    if (settings.port != 0)
-        profile.listen = {{IpAddress::v4({}), settings.port}, {IpAddress::v6({}), settings.port}};
-    profile.dht = profile.lsd = profile.pex = false;
-    profile.membership = [key] {
-        Membership membership;
-        membership.peer_keys = {key};
-        return membership;
-    };
-    return profile;
+std::string encode_content(const Content& content, std::string_view type) {
+    std::string line = encode_line(Request(Content{{}, {}, content.draft}), type);
+    for (const auto& [key, member] : kLargeFields)
+        line.insert(line.rfind(key) + key.size(), encode_base64(content.*member));
+    return line;
 }
 
+/// Returns nothing for a line that does not have the form of encode_content().
+std::optional<Request> decode_content(std::string_view line) {
+    if (!line.starts_with(std::string(kMarker).append("{").append(kLargeFields.front().first)))
+        return std::nullopt;
+    Content large;
+    std::string rest;
+    for (const auto& [key, member] : kLargeFields) {
+        const std::size_t at = line.find(key);
+        if (at == std::string_view::npos) return std::nullopt;
+        rest += line.substr(0, at + key.size());
+        line.remove_prefix(at + key.size());
+        const std::string_view digits = line.substr(0, line.find('"'));
+        std::optional<std::string> bytes = decode_base64(digits);
+        if (!bytes) return std::nullopt;
+        large.*member = std::move(*bytes);
+        line.remove_prefix(digits.size());
+    }
+    std::optional<Request> request = decode_line<Request>(rest.append(line), kRequestTypes);
+    Content* const content = request ? std::get_if<Content>(&*request) : nullptr;
+    if (content == nullptr) return std::nullopt;
+    for (const auto& [key, member] : kLargeFields) content->*member = std::move(large.*member);
+    return request;
+}
+
+}  // namespace
+
 std::string encode_request(const Request& request) {
+    if (const auto* content = std::get_if<Content>(&request))
+        return encode_content(*content, kRequestTypes[request.index()]);
     return encode_line(request, kRequestTypes[request.index()]);
 }
 
@@ -258,6 +187,7 @@ std::string encode_reply(const Reply& reply) {
 }
 
 std::optional<Request> decode_request(std::string_view line) {
+    if (auto content = decode_content(line)) return content;
     return decode_line<Request>(line, kRequestTypes);
 }
 
@@ -268,7 +198,8 @@ std::optional<Reply> decode_reply(std::string_view line) {
 std::vector<std::string> LineBuffer::add(std::string_view bytes) {
     std::vector<std::string> lines;
     for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
-        lines.push_back(std::exchange(partial_, {}).append(bytes.substr(0, end)));
+        partial_ += bytes.substr(0, end);
+        lines.push_back(std::exchange(partial_, {}));
         bytes.remove_prefix(end + 1);
     }
     if (partial_.size() > max_bytes_) partial_.clear();

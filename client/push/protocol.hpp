@@ -9,84 +9,80 @@
 #include <variant>
 #include <vector>
 
-#include "client/push/source_identity.hpp"
-#include "client/receive/replacement_rules.hpp"
-#include "client/swarm/session_profile.hpp"
+#include "client/push/addresses.hpp"
+#include "client/push/content_messages.hpp"
 #include "common/base/error.hpp"
 
 /// What `shoal push` and the agent on each host exchange through the launcher's standard input and output.
 /// A message is one line: kMarker and a JSON object with a "type". Other lines, such as login banners, and
-/// unknown types and fields are ignored.
+/// unknown types and fields are ignored. The origin also sends each Frame there.
 namespace shoal::client::push {
 
 using Clock = std::chrono::steady_clock;
 
 /// The agent's only argument. It changes when old and new programs would misunderstand each other.
 inline constexpr int kProtocolVersion = 1;
-/// What an agent can do within that version; revision 2 has ReplacementRules and attributes. An agent also
-/// accepts its revision as its argument, which is how the installation script asks for one.
+/// What an agent can do within that version; revision 2 has ReplacementRules, attributes, tunnels and frames.
+/// An agent also accepts its revision as its argument, which is how the installation script asks for one.
 inline constexpr int kAgentRevision = 2;
 inline constexpr std::string_view kMarker = "@shoal ";
 
 /// Both sides send it regularly.
 struct Heartbeat {};
 
-/// The part of a SessionProfile that all machines of a push share.
-struct NetworkSettings {
-    Network profile = Network::kFleet;
-    Encryption encryption = Encryption::kAllowed;
-    std::uint64_t limit_up = 0;
-    std::uint64_t limit_down = 0;
-    int network_threads = 0;
-    std::uint16_t port = 0;  ///< of the hosts; 0: kDefaultPort or a free one
-    std::uint16_t first_extra_port = 0;
-    std::vector<IpNetwork> peers_from;
+/// Both sides send it; see TunnelEnd. The origin sends the bytes as a Frame instead.
+struct TunnelData {
+    std::uint64_t id = 0;
+    std::string bytes{};
+    std::uint64_t acknowledged = 0;  ///< further bytes of the other side that have left the tunnel
+    bool closed = false;
 };
 
-/// A session that finds no peers by itself, and admits only those that have `key`.
-SessionProfile closed_profile(const NetworkSettings& settings, const std::string& key);
-
-// From the origin to an agent, in this order.
-
-struct Setup {
-    std::string directory;  ///< any bytes; "~" and relative paths are resolved on the host
-    std::string name;
-    std::string key;  ///< see Membership
-    SourceIdentity source;
-    NetworkSettings network;
-    std::vector<IpAddress> origin_addresses;
-    std::int64_t timeout_ms = 0;  ///< the agent exits after so long without a message
-    bool dry_run = false;
-    bool keep_old = false;
-    bool sync = false;
-    ReplacementRules rules{};
-};
-
-struct Content {
-    std::string manifest;
-    std::string attributes{};  ///< see encode_attributes(); an origin of version 0.2.0 sends none
-};
+// From the origin to an agent.
 
 struct Peers {
     std::vector<Endpoint> peers;
 };
 
-using Request = std::variant<Heartbeat, Setup, Content, Peers>;
+/// The agent connects to its own session, and closes any earlier tunnel; see Tunnels.
+struct OpenTunnel {
+    std::uint64_t id = 0;
+    Endpoint source;         ///< a loopback address
+    std::uint16_t port = 0;  ///< that of Ready
+};
+
+using Request = std::variant<Heartbeat, Setup, Content, Hashes, Peers, OpenTunnel, TunnelData>;
 
 // From a host to the origin.
 
 /// From the installation script: there is no usable shoal. It then reads a line with the program's id.
-struct NeedsProgram {};
-/// From the same script: that version is not in the cache. It then reads a line with a size, and
-/// an archive of that size.
+struct NeedsProgram {
+    std::string system{};  ///< as `uname -sm` prints it
+};
+/// From the same script: that version is not in the cache. It then reads a line with the archive's size and
+/// SHA-256 and the size of the compressed relay program, and then that program; see RelayPayload.
 struct NeedsArchive {};
+
+/// A Relay writes this message and the next without the code of this file.
+struct RelayReady {
+    std::uint16_t port = 0;                    ///< 0: it cannot listen
+    std::string ssh_connection;                ///< "CLIENT PORT SERVER PORT", or empty
+    std::vector<InterfaceAddress> interfaces;  ///< without prefixes
+};
+struct RelayProgress {
+    std::uint64_t bytes = 0;
+    bool connected = false;  ///< to another relay
+};
+struct RelayResult {
+    bool verified = false;
+};
+
 /// The agent's first message.
 struct Hello {
     int revision = 1;
+    bool supports_tls = false;
+    bool is_public = false;  ///< the host, or the other end of its ssh connection, has a public address
 };
-/// The host has an older version, and asks for the Content again, with a chunk index.
-struct NeedsIndex {};
-
 /// The host accepts peers.
 struct Ready {
     std::vector<Endpoint> addresses;    ///< best first; at least one
@@ -102,22 +98,11 @@ struct Progress {
     int seeds = 0;
     std::string reason;            ///< what limits its rate; may be empty
     std::uint64_t delivering = 0;  ///< with kChecking: the size of the content, once all of it is verified
+    std::uint16_t pause_ms = 0;    ///< the next message may come so much later than usual; see report_pause()
 };
 
 struct Warning {
     std::string message;
-};
-
-/// What happened to DIR/NAME, or in a dry run what would happen.
-enum class Outcome { kCreated, kReplaced, kUnchanged, kSource, kNotInstalled };
-
-struct Done {
-    Outcome outcome = Outcome::kCreated;
-    std::string path;
-    std::uint64_t downloaded = 0;
-    std::string difference;  ///< in a dry run: why it would be replaced
-    TreeChanges changes{};
-    std::string link_target{};  ///< if `path` is a symbolic link
 };
 
 struct Failed {
@@ -125,8 +110,94 @@ struct Failed {
     std::string message;
 };
 
-using Reply = std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, Ready, Progress, Warning,
-                           Done, Failed>;
+using Reply =
+    std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, NeedsHashes, Ready, Progress,
+                 Warning, Done, Failed, RelayReady, RelayProgress, RelayResult, TunnelData>;
+
+template <typename Field>
+void for_each_field(TunnelData& m, const Field& field) {
+    field("id", m.id);
+    field("bytes", Binary{m.bytes});
+    field("acknowledged", m.acknowledged);
+    field("closed", m.closed);
+}
+
+template <typename Field>
+void for_each_field(OpenTunnel& m, const Field& field) {
+    field("id", m.id);
+    field("source", m.source);
+    field("port", m.port);
+}
+
+template <typename Field>
+void for_each_field(NeedsProgram& m, const Field& field) {
+    field("system", m.system, Presence::kAdded);
+}
+
+template <typename Field>
+void for_each_field(InterfaceAddress& m, const Field& field) {
+    field("interface", m.interface);
+    field("address", m.address);
+}
+
+template <typename Field>
+void for_each_field(RelayReady& m, const Field& field) {
+    field("port", m.port);
+    field("ssh_connection", m.ssh_connection);
+    field("interfaces", m.interfaces);
+}
+
+template <typename Field>
+void for_each_field(RelayProgress& m, const Field& field) {
+    field("bytes", m.bytes);
+    field("connected", m.connected);
+}
+
+template <typename Field>
+void for_each_field(RelayResult& m, const Field& field) {
+    field("verified", m.verified);
+}
+
+template <typename Field>
+void for_each_field(Hello& m, const Field& field) {
+    field("revision", m.revision, Presence::kAdded);
+    field("supports_tls", m.supports_tls, Presence::kAdded);
+    field("is_public", m.is_public, Presence::kAdded);
+}
+
+template <typename Field>
+void for_each_field(Peers& m, const Field& field) {
+    field("peers", m.peers);
+}
+
+template <typename Field>
+void for_each_field(Ready& m, const Field& field) {
+    field("addresses", m.addresses);
+    field("ssh_client", m.ssh_client);
+}
+
+template <typename Field>
+void for_each_field(Progress& m, const Field& field) {
+    field("step", m.step);
+    field("bytes_done", m.bytes_done);
+    field("downloaded", m.downloaded);
+    field("peers", m.peers);
+    field("seeds", m.seeds);
+    field("reason", m.reason);
+    field("delivering", m.delivering, Presence::kAdded);
+    field("pause_ms", m.pause_ms, Presence::kAdded);
+}
+
+template <typename Field>
+void for_each_field(Warning& m, const Field& field) {
+    field("message", m.message);
+}
+
+template <typename Field>
+void for_each_field(Failed& m, const Field& field) {
+    field("code", m.code);
+    field("message", m.message);
+}
 
 /// These return a whole line.
 std::string encode_request(const Request& request);

@@ -10,11 +10,15 @@
 #include <set>
 #include <utility>
 
-#include "client/push/host_list.hpp"
+#include "client/push/broadcasts.hpp"
 #include "client/push/installer.hpp"
 #include "client/push/introductions.hpp"
+#include "client/push/launches.hpp"
 #include "client/push/old_agent.hpp"
 #include "client/push/origin.hpp"
+#include "client/push/tls_choice.hpp"
+#include "client/push/tunnels.hpp"
+#include "common/net/host_list.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/units.hpp"
 
@@ -24,10 +28,14 @@ namespace {
 constexpr std::chrono::milliseconds kTick{200};
 /// For an agent to save its state and exit.
 constexpr std::chrono::seconds kStopGrace{10};
+/// A host without data and without a seed has by then tried direct connections in both directions.
+constexpr std::chrono::seconds kTunnelAfter{2};
+/// An agent that has no Setup yet gives up after a minute.
+constexpr std::chrono::seconds kMaxHeartbeatGap{15};
 constexpr std::size_t kNoHost = std::numeric_limits<std::size_t>::max();
 
 void require_open_files(std::size_t hosts) {
-    constexpr std::size_t kOwn = 256;  // for peers and the source
+    constexpr std::size_t kOwn = 256;  // for peers, tunnels and the source
     const std::size_t needed = kOwn + hosts * LauncherProcess::kDescriptors;
     allow_many_open_files(std::max(kManyOpenFiles, needed));
     if (open_files_allowed() < needed)
@@ -37,7 +45,7 @@ void require_open_files(std::size_t hosts) {
             "raise the hard limit (ulimit -Hn), or push to fewer hosts at a time");
 }
 
-/// The event loop of the origin. A host is its index in `hosts_` and `processes_`.
+/// The event loop of the origin. A host is its index in `hosts_` and `connections_`.
 class Push {
   public:
     Push(const PushOptions& options, PushReport::Style style, Job& job)
@@ -45,10 +53,10 @@ class Push {
           job_(job),
           report_(style, job.facts, Clock::now()),
           origin_(options, job, wake_),
-          processes_(options.hosts.size()) {
-        for (const std::string& name : options.hosts) hosts_.push_back({name});
-        poller_.watch_readable(wake_.file_descriptor(), kNoHost);
-        poller_.watch_changes(job.stop.file_descriptor(), kNoHost);
+          connections_(options.hosts.size()) {
+        for (const Host& host : options.hosts) hosts_.push_back({.name = host.name, .address = host.address});
+        poller_.add(wake_.file_descriptor(), kNoHost);
+        poller_.add(job.stop.file_descriptor(), kNoHost, Poller::Trigger::kChange);
     }
 
     void run() {
@@ -60,21 +68,22 @@ class Push {
         }
         end_agents(options_.timeout);  // they remove their staging directories before they exit
         warn_about_old_agents();
-        report_.summary(hosts_, Clock::now());
+        if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
+        report_.summary(hosts_, origin_.uploaded(), Clock::now());
         throw_failures();
     }
 
   private:
     /// Something that a host has asked for, and that may still be in preparation.
-    enum class Awaited { kContent, kIndexedContent, kProgramId, kArchive };
+    enum class Awaited { kContent, kHashes, kIndexedContent, kProgramId, kArchive };
 
     /// A host that holds the source itself is done before the source is hashed.
     [[nodiscard]] bool needs_source_facts() const {
-        return !origin_.content() && std::ranges::count(hosts_, HostState::kDone, &HostStatus::state) > 0;
+        return !content_.is_hashed() && std::ranges::count(hosts_, HostState::kDone, &HostStatus::state) > 0;
     }
 
     void step() {
-        launch_more();
+        launches_.launch_more();
         for (const std::string& warning : origin_.step(kTick, poller_.file_descriptor()))
             report_.warning(warning);
         if (job_.stop.requested())
@@ -82,90 +91,109 @@ class Push {
                         "run the same command again to resume");
         for (const std::size_t host : poller_.ready())
             if (host != kNoHost) exchange(host);
+        launches_.accept_nodes();
+        start_second_round();
         std::erase_if(waiting_, [this](const auto& entry) { return try_to_send(entry.first, entry.second); });
+        if (std::ranges::all_of(hosts_, &HostStatus::finished)) content_.finish_hashing();
+        if (content_.is_hashed()) report_.source_hashed(Clock::now());
+        broadcasts_.step(Clock::now());
+        tunnels_.step();
         if (origin_.take_resumed()) introductions_.origin_restarted();
         origin_.dial(introductions_.next_for_origin());
+        for (auto& [host, lookup] : ssh_addresses_)
+            if (const auto addresses = lookup.take())
+                origin_.dial(introductions_.add_addresses(host, *addresses));
         if (Clock::now() >= next_tick_) tick(Clock::now());
     }
 
-    void launch_more() {
-        auto launching = static_cast<std::size_t>(std::ranges::count_if(hosts_, &HostStatus::launching));
-        for (auto& [host, agent] : old_agents_) {
-            if (launching >= options_.parallel || !agent.needs_restart() || !processes_[host]->exit_code() ||
-                hosts_[host].finished())
-                continue;
-            agent.restarted();
-            launch(host);
-            ++launching;
-        }
-        for (; launched_ < hosts_.size() && launching < options_.parallel; ++launched_, ++launching)
-            launch(launched_);
-    }
-
-    void launch(std::size_t host) {
-        try {
-            processes_[host] = std::make_unique<LauncherProcess>(
-                options_.launcher.command_for(hosts_[host].name), poller_, host);
-            hosts_[host].enter(HostState::kConnecting, Clock::now());
-        } catch (const Error& error) {
-            if (launched_ == 0) throw;  // it would be the same for every host
-            fail(host, {error.code(), error.what()}, {});
-        }
+    /// The launcher has exited before the host's result.
+    void handle_exit(std::size_t host, int code, const std::string& errors) {
+        std::erase_if(waiting_, [host](const auto& entry) { return entry.first == host; });
+        const auto old = old_agents_.find(host);
+        if (old == old_agents_.end() || !old->second.needs_restart())
+            return launches_.handle_exit(host, code, errors);
+        old->second.restarted();
+        launches_.relaunch(host, Clock::now());
+        hosts_[host].enter(HostState::kQueued, Clock::now());
     }
 
     bool try_to_send(std::size_t host, Awaited what) {
         HostStatus& status = hosts_[host];
         if (status.finished()) return true;
-        const SharedBytes& bytes = what == Awaited::kContent          ? origin_.content()
-                                   : what == Awaited::kIndexedContent ? origin_.indexed_content()
-                                   : what == Awaited::kProgramId      ? installer_.program_id()
-                                                                      : installer_.archive();
-        // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
-        if (status.launching()) status.heard = Clock::now();
+        if (what == Awaited::kProgramId || what == Awaited::kArchive) return try_to_install(host, what);
+        if (!content_.message()) return false;
+        if (what == Awaited::kHashes && !content_.has_draft()) return true;
+        const SharedBytes& bytes = what == Awaited::kHashes           ? content_.hashes()
+                                   : what == Awaited::kIndexedContent ? content_.indexed_message()
+                                   : old_agents_.contains(host)       ? origin_.content_without_draft()
+                                                                      : content_.message();
         if (!bytes) return false;
         if (what == Awaited::kContent && old_agents_.contains(host)) {
-            if (const auto refusal = old_agents_.at(host).refusal(options_.extra, origin_.private_path())) {
+            if (const auto refusal = old_agents_.at(host).refusal(options_.extra, content_.private_path())) {
                 fail(host, *refusal, kStopGrace);
                 return true;
             }
         }
-        processes_[host]->send(bytes);
-        if (!status.launching()) status.enter(HostState::kChecking, Clock::now());
+        old_agents_.contains(host) ? connections_[host]->send(bytes)
+                                   : broadcasts_.send_message(host, bytes, job_.facts.bytes);
+        if (status.state == HostState::kConnected) status.enter(HostState::kChecking, Clock::now());
+        return true;
+    }
+
+    bool try_to_install(std::size_t host, Awaited what) try {
+        // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
+        hosts_[host].heard = Clock::now();
+        if (what == Awaited::kArchive) {
+            const RelayPayload* const archive = installer_.archive(systems_.at(host));
+            if (archive != nullptr) broadcasts_.send_payload(host, *archive);
+            return archive != nullptr;
+        }
+        const SharedBytes* const id = installer_.program_id(systems_.at(host));
+        if (id != nullptr) connections_[host]->send(*id);
+        return id != nullptr;
+    } catch (const Error&) {
+        // Without --install, the other hosts do not depend on the search for an installed copy.
+        const auto missing = launches_.missing_program(host);
+        if (what != Awaited::kProgramId || !missing) throw;
+        fail(host, *missing, kStopGrace);
         return true;
     }
 
     void tick(Clock::time_point now) {
         next_tick_ = now + kTick;
+        if (content_.is_reading()) excused_until_ = now + options_.timeout;
         const bool beat = now >= next_heartbeat_;
-        if (beat)
-            next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, std::chrono::seconds(5));
-        for (std::size_t host = 0; host < launched_; ++host) {
-            if (!processes_[host]) continue;
-            LauncherProcess& process = *processes_[host];
+        if (beat) next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, kMaxHeartbeatGap);
+        for (std::size_t host = 0; host < hosts_.size(); ++host) {
+            if (!connections_[host]) continue;
+            HostConnection& connection = *connections_[host];
             HostStatus& status = hosts_[host];
             // The installation script would take a heartbeat for a part of the archive.
-            if (beat && status.state >= HostState::kConnected) process.send(heartbeat_);
+            if (beat && status.state >= HostState::kConnected) connection.send(heartbeat_);
             if (status.state == HostState::kInstalling)
-                status.heard = std::max(status.heard, process.last_write());
+                status.heard = std::max(status.heard, connection.last_write());
             if (origin_.rechecking()) status.progressed = any_progressed_ = now;
-            if (!process.exit_wakes_poller() || timed_out(status, now)) exchange(host);
+            if (!connection.exit_wakes_poller() || timed_out(status, now)) exchange(host);
             if (const auto failure = timed_out(status, now)) fail_by_timeout(host, *failure, now);
-            process.enforce_deadline(now);
+            connection.enforce_deadline(now);
         }
-        const bool hashing = !origin_.content() || std::ranges::any_of(waiting_, [](const auto& entry) {
-            return entry.second == Awaited::kIndexedContent;
-        });
-        const double hashed = static_cast<double>(origin_.bytes_hashed()) /
-                              static_cast<double>(std::max<std::uint64_t>(origin_.bytes(), 1));
-        report_.progress(hosts_, hashing ? std::optional(hashed) : std::nullopt, now);
+        const bool hashing = (!content_.is_hashed() &&
+                              std::ranges::count(hosts_, HostState::kDownloading, &HostStatus::state) == 0) ||
+                             std::ranges::any_of(waiting_, [](const auto& entry) {
+                                 return entry.second == Awaited::kIndexedContent;
+                             });
+        report_.progress(hosts_, hashing ? std::optional(content_.fraction_hashed()) : std::nullopt, now);
     }
 
     [[nodiscard]] std::optional<Failed> timed_out(const HostStatus& host, Clock::time_point now) const {
+        if (host.state == HostState::kDownloading && now < excused_until_ &&
+            now - host.heard < options_.timeout)
+            return std::nullopt;
         return host.timed_out({options_.launcher.connect_timeout, options_.timeout}, any_progressed_, now);
     }
 
     void fail_by_timeout(std::size_t host, Failed failure, Clock::time_point now) {
-        if (const std::string errors = processes_[host]->last_errors(); !errors.empty())
+        if (const std::string errors = connections_[host]->last_errors(); !errors.empty())
             failure.message += " (" + errors + ")";
         fail(host, std::move(failure), is_responsive(hosts_[host], now) ? kStopGrace : Clock::duration());
     }
@@ -174,10 +202,16 @@ class Push {
         return host.state != HostState::kConnecting && now - host.heard < kSilentAfter;
     }
 
+    void forget(std::size_t host) {
+        introductions_.left(host);
+        broadcasts_.left(host);
+        tunnels_.left(host);
+    }
+
     void fail(std::size_t host, Failed failure, Clock::duration grace) {
         HostStatus& status = hosts_[host];
-        introductions_.left(host);
-        if (processes_[host]) processes_[host]->end(Clock::now() + grace);
+        forget(host);
+        if (connections_[host]) connections_[host]->end(Clock::now() + grace);
         if (status.state == HostState::kDone)
             report_.warning(status.name + " stopped serving: " + failure.message);
         if (status.finished()) return;
@@ -187,9 +221,10 @@ class Push {
     }
 
     void exchange(std::size_t host) {
-        LauncherProcess& process = *processes_[host];
+        if (!connections_[host] || connections_[host]->exit_code()) return;
+        HostConnection& connection = *connections_[host];
         HostStatus& status = hosts_[host];
-        for (const std::string& line : process.exchange()) {
+        for (const std::string& line : connection.exchange()) {
             std::optional<Reply> reply;
             try {
                 reply = decode_reply(line);
@@ -200,38 +235,86 @@ class Push {
             status.heard = Clock::now();
             std::visit([this, host](const auto& message) { this->handle(host, message); }, *reply);
         }
-        if (!process.exit_code()) return;
-        introductions_.left(host);
-        if (!status.finished() && status.state != HostState::kQueued)
-            fail(host,
-                 options_.launcher.explain_exit(*process.exit_code(), !status.launching(),
-                                                process.last_errors()),
-                 {});
+        if (!connection.exit_code()) return;
+        forget(host);
+        if (!status.finished()) handle_exit(host, *connection.exit_code(), connection.last_errors());
     }
 
     void handle(std::size_t, const Heartbeat&) {}
 
-    void handle(std::size_t host, const NeedsProgram&) {
+    void handle(std::size_t host, const NeedsProgram& needs) {
+        if (const auto refusal = installer_.refusal(needs.system))
+            return fail(host, launches_.missing_program(host).value_or(*refusal), kStopGrace);
+        systems_[host] = needs.system;
         hosts_[host].enter(HostState::kInstalling, Clock::now());
         waiting_.emplace_back(host, Awaited::kProgramId);
     }
 
     void handle(std::size_t host, const NeedsArchive&) {
+        if (!systems_.contains(host)) return;
+        if (const auto missing = launches_.missing_program(host)) return fail(host, *missing, kStopGrace);
         if (!options_.dry_run) {
             waiting_.emplace_back(host, Awaited::kArchive);
             return;
         }
         handle(host, Done{Outcome::kNotInstalled, {}, 0, {}});
-        processes_[host]->end(Clock::now() + kStopGrace);
+        connections_[host]->end(Clock::now() + kStopGrace);
+    }
+
+    void handle(std::size_t host, const RelayReady& ready) { broadcasts_.handle(host, ready); }
+    void handle(std::size_t host, const RelayResult& result) { broadcasts_.handle(host, result); }
+
+    void handle(std::size_t host, const RelayProgress& progress) {
+        hosts_[host].progressed = Clock::now();  // a relay that stalls gets another source
+        broadcasts_.handle(host, progress);
+    }
+
+    void handle(std::size_t host, const TunnelData& data) {
+        if (!data.bytes.empty() && !hosts_[host].finished()) has_tunnel_ = hosts_[host].tunnelled = true;
+        tunnels_.handle(host, data);
     }
 
     void handle(std::size_t host, const Hello& hello) {
         hosts_[host].enter(HostState::kConnected, Clock::now());
-        processes_[host]->forget_errors();  // those of the login do not explain a later failure
-        processes_[host]->send(hello.revision >= kAgentRevision
-                                   ? origin_.setup_message()
-                                   : shared_bytes(encode_request(old_agents_[host].start(origin_.setup()))));
+        connections_[host]->forget_errors();  // those of the login do not explain a later failure
+        if (const auto refusal = tls_.add(host, hello.supports_tls, hello.is_public))
+            return fail(host, *refusal, kStopGrace);
+        if (hello.revision < kAgentRevision) old_agents_.try_emplace(host);
+        hosts_[host].in_second_round = tls_.waits(host);
+        if (!tls_.waits(host)) send_setup(host);
+    }
+
+    void start_second_round() {
+        if (!tls_.start_second_round(hosts_)) return;
+        for (std::size_t host = 0; host < hosts_.size(); ++host) {
+            introductions_.left(host);
+            hosts_[host].in_second_round = false;
+            hosts_[host].had_time_to_share = false;  // no firewall separates the two rounds
+            if (!hosts_[host].finished()) send_setup(host);
+        }
+    }
+
+    void send_setup(std::size_t host) {
+        origin_.use_tls(tls_.uses_tls());
         waiting_.emplace_back(host, Awaited::kContent);
+        if (const auto old = old_agents_.find(host); old != old_agents_.end())
+            return connections_[host]->send(
+                shared_bytes(encode_request(old->second.start(setup_without_tunnels()))));
+        connections_[host]->send(origin_.setup_message());
+        waiting_.emplace_back(host, Awaited::kHashes);
+    }
+
+    void handle(std::size_t host, const NeedsHashes&) {
+        if (!content_.is_hashed()) hosts_[host].enter(HostState::kConnected, Clock::now());
+        content_.finish_hashing();
+    }
+
+    [[nodiscard]] Setup setup_without_tunnels() const {
+        Setup setup = origin_.setup();
+        std::vector<IpNetwork>& networks = setup.network.peers_from;
+        if (const auto added = std::ranges::find(networks, Tunnels::network()); added != networks.end())
+            networks.erase(added);
+        return setup;
     }
 
     void handle(std::size_t host, const NeedsIndex&) {
@@ -244,7 +327,11 @@ class Push {
         HostStatus& status = hosts_[host];
         const auto now = Clock::now();
         if (!status.finished()) status.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
+        status.port = ready.addresses.front().port;
+        status.ready = now;
         introductions_.left(host);  // in case it has started over
+        ssh_addresses_.erase(host);
+        if (!old_agents_.contains(host)) tunnels_.join(host, status.port);
         introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready),
                                             status.finished(), now));
         report_.host_ready(status, ready.addresses.front(), now);
@@ -256,10 +343,24 @@ class Push {
         const auto now = Clock::now();
         status.update(progress, now);
         any_progressed_ = std::max(any_progressed_, status.progressed);
-        if (status.state != HostState::kDownloading) return;
+        // A host that has all bytes is waiting for their hashes.
+        if (status.state != HostState::kDownloading ||
+            (!content_.is_hashed() && progress.bytes_done >= job_.facts.bytes))
+            return;
         Introductions::Help help = introductions_.help(host, progress, status.progressed, now);
         introduce(host, std::move(help.for_host));
         origin_.dial(help.for_origin);
+        // A host behind address translation does not know the address at which the origin reaches it.
+        if (!help.for_origin.empty() && progress.downloaded == 0 && options_.launcher.program == "ssh")
+            ssh_addresses_[host].start(
+                [this, host] { return options_.launcher.ssh_addresses(options_.hosts[host]); }, wake_);
+        const bool takes_turns =
+            progress.seeds == 0 ? introductions_.origin_is_full() : status.tunnelled || progress.peers == 1;
+        if (takes_turns) status.passed_over = any_progressed_;
+        // The origin offers each peer only a few pieces at a time, so one tunnel would not fill its link.
+        const Clock::time_point cut_off_since = has_tunnel_ ? status.ready : status.progressed;
+        if (progress.seeds == 0 && introductions_.is_with_origin(host) && now - cut_off_since >= kTunnelAfter)
+            origin_.dial(tunnels_.offer(host));
     }
 
     void handle(std::size_t host, const Warning& warning) {
@@ -269,7 +370,7 @@ class Push {
     void handle(std::size_t host, const Done& done) {
         HostStatus& status = hosts_[host];
         if (const auto old = old_agents_.find(host); old != old_agents_.end() && old->second.finish(done)) {
-            processes_[host]->end(Clock::now() + kStopGrace);
+            connections_[host]->end(Clock::now() + kStopGrace);
             return status.enter(HostState::kQueued, Clock::now());
         }
         status.done = done;
@@ -282,33 +383,37 @@ class Push {
     void handle(std::size_t host, const Failed& failed) { fail(host, failed, kStopGrace); }
 
     void introduce(std::size_t host, std::vector<Endpoint> peers) {
-        if (!peers.empty()) processes_[host]->send(shared_bytes(encode_request(Peers{std::move(peers)})));
+        if (!peers.empty()) connections_[host]->send(shared_bytes(encode_request(Peers{std::move(peers)})));
     }
 
     /// Returns when all launchers have exited.
     void end_agents(Clock::duration grace) {
-        report_.clear();
-        origin_.cancel();
+        report_.flush();
+        content_.cancel();
+        steps_.close();
+        tunnels_.close();
         std::set<std::size_t> running;
-        for (std::size_t host = 0; host < launched_; ++host) {
-            if (!processes_[host] || processes_[host]->exit_code()) continue;
+        for (std::size_t host = 0; host < hosts_.size(); ++host) {
+            if (!connections_[host] || connections_[host]->exit_code()) continue;
             const auto now = Clock::now();
-            processes_[host]->end(is_responsive(hosts_[host], now) ? now + grace : now);
+            connections_[host]->end(is_responsive(hosts_[host], now) ? now + grace : now);
             running.insert(host);
         }
         for (;;) {
             const std::vector<std::size_t> ready = poller_.ready();
             std::erase_if(running, [&](std::size_t host) {
-                LauncherProcess& process = *processes_[host];
-                const bool has_work = !process.exit_wakes_poller() || std::ranges::count(ready, host) > 0;
+                HostConnection& connection = *connections_[host];
+                const bool has_work = !connection.exit_wakes_poller() || std::ranges::count(ready, host) > 0;
                 if (has_work && hosts_[host].finished())
                     exchange(host);  // it may warn that it cannot remove its staging directory
                 else if (has_work)
-                    process.exchange();
-                process.enforce_deadline(Clock::now());
-                return process.exit_code().has_value();
+                    connection.exchange();
+                connection.enforce_deadline(Clock::now());
+                return connection.exit_code().has_value();
             });
-            if (running.empty()) return;
+            if (running.empty()) steps_.end(Clock::now() + std::chrono::seconds(2));
+            steps_.poll(Clock::now());
+            if (running.empty() && !steps_.running()) return;
             wake_.take();
             wake_.wait_for(kTick, poller_.file_descriptor());
         }
@@ -352,15 +457,26 @@ class Push {
     WakeEvent wake_;
     Poller poller_;
     Origin origin_;
+    SourceContent& content_ = origin_.content();
     Introductions introductions_{std::random_device()()};
     std::vector<HostStatus> hosts_;
-    std::vector<std::unique_ptr<LauncherProcess>> processes_;  ///< null unless it was started
-    std::size_t launched_ = 0;
+    HostConnections connections_;
+    Broadcasts broadcasts_{connections_, options_.network.peers_from, wake_};
+    Tunnels tunnels_{connections_, poller_, kNoHost};
+    bool has_tunnel_ = false;
+    SharedSteps steps_{options_.launcher, poller_, kNoHost};
+    Launches launches_{
+        options_, hosts_, connections_,
+        poller_,  steps_, [this](std::size_t host, Failed failure) { fail(host, std::move(failure), {}); }};
+    std::map<std::size_t, BackgroundTask<std::vector<IpAddress>>> ssh_addresses_;
     std::map<std::size_t, OldAgent> old_agents_;
+    TlsChoice tls_{options_.network, has_public_address()};
     std::vector<std::pair<std::size_t, Awaited>> waiting_;
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
-    Installer installer_{wake_};
+    Installer installer_{options_.launcher.install_archives, wake_};
+    std::map<std::size_t, std::string> systems_;  ///< see NeedsProgram
     Clock::time_point any_progressed_{};
+    Clock::time_point excused_until_{};  ///< a slow source is not the fault of a host
     Clock::time_point next_tick_{};
     Clock::time_point next_heartbeat_{};
 };
@@ -369,7 +485,9 @@ class Push {
 
 void run_push(const PushOptions& options, PushReport::Style style, Job& job) {
     require_open_files(options.hosts.size());
-    Push(options, style, job).run();
+    PushOptions with_tunnels = options;
+    if (!options.network.peers_from.empty()) with_tunnels.network.peers_from.push_back(Tunnels::network());
+    Push(with_tunnels, style, job).run();
 }
 
 }  // namespace shoal::client::push

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -10,12 +11,25 @@
 #include "client/push/protocol.hpp"
 #include "manifest/create.hpp"
 
+namespace shoal::client {
+class LocalCopy;
+}
+
 namespace shoal::client::push {
 
+/// Whether the entries of the source go into DIR itself.
+enum class Fill {
+    kNo,
+    kAdd,
+    kMirror,      ///< DIR's other entries are deleted
+    kNamedFiles,  ///< the source is the directory of several files that the user named
+};
+
 struct PushOptions {
-    manifest::CreateOptions create;  ///< with a name, and a canonical path as its content
+    manifest::CreateOptions create;   ///< with a name, and a canonical path as its content
+    std::shared_ptr<LocalCopy> copy;  ///< holds the content if the source is a URL; otherwise null
     std::string directory;
-    std::vector<std::string> hosts;
+    std::vector<Host> hosts;
     Launcher launcher;
     NetworkSettings network;
     std::vector<Endpoint> listen;  ///< of the origin alone
@@ -23,10 +37,12 @@ struct PushOptions {
     /// A host fails after so long without a message or without progress.
     std::chrono::milliseconds timeout = std::chrono::minutes(1);
     ExtraFiles extra = ExtraFiles::kMove;
+    Fill fill = Fill::kNo;  ///< any other goes with ExtraFiles::kKeep, for which 0.2.0 is refused
     ChmodRules chmod;
     bool dry_run = false;
     bool keep_old = false;
     bool sync = false;
+    bool checksum = false;  ///< read everything, at both ends
 };
 
 }  // namespace shoal::client::push

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "client/output/print.hpp"
-#include "client/push/host_list.hpp"
-#include "common/posix/progress_line.hpp"
+#include "common/net/host_list.hpp"
 #include "common/posix/standard_error.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -54,6 +55,12 @@ void print_event(std::string_view name, const ContentFacts& content, const Event
     print_line(object.dump(-1, ' ', false, EventFields::error_handler_t::replace));
 }
 
+/// Such a terminal cannot move its cursor up to redraw several lines.
+bool is_dumb_terminal() {
+    const char* const terminal = std::getenv("TERM");
+    return terminal != nullptr && std::string_view(terminal) == "dumb";
+}
+
 double fraction_of(std::uint64_t done, std::uint64_t total) {
     return total == 0 ? 0 : std::min(1.0, static_cast<double>(done) / static_cast<double>(total));
 }
@@ -66,7 +73,9 @@ std::string describe_result(const Done& done, bool dry_run) {
     const OutcomeWords& words = words_for(done.outcome);
     std::string text = done.path.empty() ? "" : done.path + " ";
     if (!done.link_target.empty()) text += fmt::format("(a link to {}) ", done.link_target);
-    text += dry_run ? words.predicted : words.done;
+    text += done.filled && done.outcome == Outcome::kReplaced ? (dry_run ? "would be updated" : "updated")
+            : dry_run                                         ? words.predicted
+                                                              : words.done;
     const TreeChanges& changes = done.changes;
     if (!done.difference.empty()) return text + " (" + done.difference + ")";
     if (changes.attributes > 0)
@@ -76,6 +85,17 @@ std::string describe_result(const Done& done, bool dry_run) {
     if (changes.moved > 0)
         text += fmt::format("; {} moved to {}", count_of(changes.moved, "extra path"), changes.moved_to);
     return text;
+}
+
+/// The failure with "HOST" in place of each word that is the host's name.
+std::string common_text(const HostStatus& host) {
+    std::vector<std::string_view> words = split_at(host.failure.message, ' ');
+    for (std::string_view& word : words) {
+        const std::string_view name = word.substr(word.rfind('@') + 1);
+        if (name == host.address || name == host.address + ":")
+            word = name == host.address ? "HOST" : "HOST:";
+    }
+    return fmt::format("{}", fmt::join(words, " "));
 }
 
 struct Totals {
@@ -115,7 +135,7 @@ PushReport::PushReport(Style style, const ContentFacts& content, Clock::time_poi
     : style_(style),
       content_(content),
       started_(now),
-      lines_(!style.json && !style.quiet),
+      lines_(!style.json && !style.quiet && !is_dumb_terminal()),
       next_print_(style.json || lines_.enabled() ? now : now + kPlainLineEvery) {}
 
 double PushReport::seconds_at(Clock::time_point now) const {
@@ -125,11 +145,18 @@ double PushReport::seconds_at(Clock::time_point now) const {
 void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<double> hashed,
                           Clock::time_point now) {
     const Totals totals = add_up(hosts, content_.bytes);
+    const bool all_started = totals.connected + totals.failed == hosts.size();
+    if (!failures_.empty() &&
+        now - first_failure_ >= (all_started ? std::chrono::seconds(1) : kPlainLineEvery))
+        flush();
     if (totals.downloaded == 0) rate_ = RateMeter();  // the time before the first byte would lower the rate
     rate_.add(now, totals.downloaded);
     if (now < next_print_ || (style_.quiet && !style_.json)) return;
     if (!lines_.enabled()) next_print_ = now + (style_.json ? std::chrono::seconds(1) : kPlainLineEvery);
-    const auto left = rate_.time_left(totals.bytes - totals.bytes_done);
+    auto left = rate_.time_left(totals.bytes - totals.bytes_done);
+    for (const HostStatus* host : totals.slowest)
+        left = std::max(
+            left, host->rate.time_left(content_.bytes - std::min(content_.bytes, bytes_present(*host))));
     const double fraction = fraction_of(totals.bytes_done, totals.bytes);
     if (style_.json) {
         EventFields slowest = EventFields::array();
@@ -186,8 +213,8 @@ void PushReport::host_finished(const HostStatus& host, Clock::time_point now) {
     const bool failed = host.state == HostState::kFailed;
     if (!style_.json) {
         if (!failed) return;
-        lines_.clear();
-        return print_error(printable(host.name + ": " + host.failure.message));
+        if (failures_.empty()) first_failure_ = now;
+        return failures_[common_text(host)].push_back(host);
     }
     EventFields fields = {{"host", host.name}, {"elapsed", seconds_at(now)}};
     if (failed)
@@ -201,6 +228,7 @@ void PushReport::host_finished(const HostStatus& host, Clock::time_point now) {
                                   {"attributes_changed", host.done.changes.attributes}});
     if (!host.done.changes.moved_to.empty()) fields["moved_to"] = host.done.changes.moved_to;
     if (!host.done.link_target.empty()) fields["link_target"] = host.done.link_target;
+    if (host.tunnelled) fields["tunnelled"] = true;
     if (!host.done.difference.empty()) fields["difference"] = host.done.difference;
     print_event(failed ? "host_failed" : "host_done", content_, fields);
 }
@@ -211,8 +239,38 @@ void PushReport::warning(const std::string& message) {
     print_warning(printable(message));
 }
 
-void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point now) {
+void PushReport::flush() {
     lines_.clear();
+    for (const auto& [text, hosts] : std::exchange(failures_, {})) {
+        std::vector<std::string> names;
+        for (const HostStatus& host : hosts) names.push_back(host.name);
+        std::ranges::sort(names, {}, [](const std::string& name) { return std::pair(name.size(), name); });
+        print_error(
+            printable(compress_hosts(names) + ": " + (hosts.size() == 1 ? hosts[0].failure.message : text)));
+    }
+}
+
+void PushReport::warn_about_isolation(const std::vector<HostStatus>& hosts, std::uint64_t uploaded) {
+    std::vector<std::string> names;
+    std::set<std::uint16_t> ports;
+    std::uint64_t downloaded = 0;
+    for (const HostStatus& host : hosts) {
+        downloaded += std::max(host.done.downloaded, host.progress.downloaded);
+        if (!host.had_time_to_share || host.done.downloaded == 0) continue;
+        names.push_back(host.name);
+        ports.insert(host.port);
+    }
+    if (names.size() < 2 || fraction_of(uploaded, downloaded) < 0.95) return;
+    warning(
+        fmt::format("{} shared almost nothing, so the origin sent the data to each: allow TCP port {} "
+                    "between the hosts, or choose an open one with --port",
+                    compress_hosts(names), fmt::join(ports, ", ")));
+}
+
+void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
+                         Clock::time_point now) {
+    flush();
+    warn_about_isolation(hosts, uploaded);
     const Totals totals = add_up(hosts, content_.bytes);
     if (style_.json)
         return print_event("done", content_,
@@ -222,7 +280,19 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, Clock::time_point
                             {"failed", totals.failed},
                             {"downloaded", totals.downloaded},
                             {"elapsed", seconds_at(now)},
+                            {"uploaded", uploaded},
+                            {"hashed_after", seconds_at(hashed_.value_or(now))},
                             {"dry_run", style_.dry_run}});
+    if (!style_.quiet && uploaded > 0 && hosts.size() > 1)
+        print_line(fmt::format("the origin sent {:.2f} copies ({})",
+                               static_cast<double>(uploaded) / static_cast<double>(content_.bytes),
+                               format_size(uploaded)));
+    std::vector<std::string> tunnelled;
+    for (const HostStatus& host : hosts)
+        if (host.tunnelled) tunnelled.push_back(host.name);
+    if (!style_.quiet && !tunnelled.empty())
+        print_line(printable("the origin had no direct connection to " + compress_hosts(tunnelled) +
+                             ", and used a tunnel"));
     std::map<std::string, std::vector<std::string>> by_result;
     // Even a quiet push says where the host's own files went.
     for (const HostStatus& host : hosts)

@@ -2,14 +2,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "client/download/download_types.hpp"
 #include "client/push/host_status.hpp"
-#include "client/push/live_lines.hpp"
+#include "client/receive/download/download_types.hpp"
 #include "common/base/rate_meter.hpp"
+#include "common/posix/live_lines.hpp"
 
 namespace shoal::client::push {
 
@@ -29,22 +30,29 @@ class PushReport {
     /// Call it often; it prints at its own pace.
     /// @param hashed  the fraction of the source that is hashed, while hosts wait for that
     void progress(const std::vector<HostStatus>& hosts, std::optional<double> hashed, Clock::time_point now);
+    void source_hashed(Clock::time_point now) { hashed_ = hashed_.value_or(now); }
     void host_ready(const HostStatus& host, const Endpoint& address, Clock::time_point now);
-    /// The host is done or has failed.
+    /// The host is done or has failed. The text of a failure waits briefly for equal ones.
     void host_finished(const HostStatus& host, Clock::time_point now);
     void warning(const std::string& message);
-    void summary(const std::vector<HostStatus>& hosts, Clock::time_point now);
-    void clear() { lines_.clear(); }
+    /// @param uploaded  by the origin
+    void summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded, Clock::time_point now);
+    /// Erases the progress display, and prints the failures that wait.
+    void flush();
 
   private:
+    void warn_about_isolation(const std::vector<HostStatus>& hosts, std::uint64_t uploaded);
     [[nodiscard]] double seconds_at(Clock::time_point now) const;
 
     Style style_;
     const ContentFacts& content_;
     Clock::time_point started_;
+    std::optional<Clock::time_point> hashed_;
     LiveLines lines_;
     RateMeter rate_;
     Clock::time_point next_print_;
+    std::map<std::string, std::vector<HostStatus>> failures_;  ///< not yet printed, by their common text
+    Clock::time_point first_failure_;
 };
 
 }  // namespace shoal::client::push

@@ -53,7 +53,7 @@ SourceIdentity identify_source(const std::filesystem::path& source) {
     return identity;
 }
 
-bool is_the_source(const SourceIdentity& source, const std::filesystem::path& destination) {
+bool is_the_source(const SourceIdentity& source, const std::filesystem::path& destination, bool files_only) {
     const bool same_machine = source.boot == boot_of_machine();
     const auto overlap = [&](std::string_view why) {
         return Error(ExitCode::kFileSystem, destination.string(), why, "choose another directory with --to");
@@ -62,6 +62,7 @@ bool is_the_source(const SourceIdentity& source, const std::filesystem::path& de
     const Sameness root = compare(source.root, here, same_machine);
     if (root == Sameness::kSame) return true;
     if (root == Sameness::kPossible) throw overlap("seems to be the source, on a shared file system");
+    if (files_only) return false;
     for (const FileIdentity& ancestor : source.ancestors)
         if (compare(ancestor, here, same_machine) != Sameness::kDifferent)
             throw overlap("contains the source, which replacing it would delete");

@@ -27,6 +27,8 @@ SourceIdentity identify_source(const std::filesystem::path& source);
 
 /// Returns whether `destination` is the source itself. Throws Error (kFileSystem) if it contains the source
 /// or is inside it.
-bool is_the_source(const SourceIdentity& source, const std::filesystem::path& destination);
+/// @param files_only  no subdirectory is read or replaced, so that one may contain the other
+bool is_the_source(const SourceIdentity& source, const std::filesystem::path& destination,
+                   bool files_only = false);
 
 }  // namespace shoal::client::push

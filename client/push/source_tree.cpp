@@ -1,43 +1,67 @@
 #include "client/push/source_tree.hpp"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <cerrno>
 #include <system_error>
 
-#include "client/receive/directories.hpp"
+#include "client/receive/replacement/directories.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client::push {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+/// A directory that is filled keeps its mode, so its entries must keep out those whom the source's root does.
+void restrict_like_root(TreeListing& listing) {
+    const mode_t root = listing.at("").mode;
+    const mode_t denied = ((root & S_IXGRP) == 0 ? S_IRWXG : 0) | ((root & S_IXOTH) == 0 ? S_IRWXO : 0);
+    for (auto& [path, entry] : listing)
+        if (parent_of(path).empty()) entry.mode &= ~denied;
+}
+
+}  // namespace
+
 ReplacementRules replacement_rules(const PushOptions& options) {
     const manifest::WalkOptions walk = manifest::walk_options(options.create);
     Selection selection{walk.filter, walk.only.value_or(std::vector<std::string>()),
                         walk.symlinks != manifest::Symlinks::kSkip, walk.whole_tree};
     for (std::string& path : selection.only) path = (fs::path(path) / "").lexically_normal().parent_path();
-    return {std::move(selection), options.extra, !options.chmod.empty()};
+    return {std::move(selection),
+            options.fill == Fill::kMirror ? ExtraFiles::kDelete : options.extra,
+            !options.chmod.empty(),
+            options.fill != Fill::kNo,
+            options.fill == Fill::kNamedFiles,
+            options.checksum};
 }
 
 TreeListing read_attributes(const PushOptions& options, const manifest::Manifest& manifest,
                             const manifest::Walk& walk) {
     TreeListing listing = list_tree(manifest);
+    std::vector<const manifest::WalkedFile*> files(listing.size());
+    ListingCursor cursor(listing);
+    for (const manifest::WalkedFile& file : walk.files)
+        files[cursor.find(walk.single_file ? std::string_view() : file.path)->number] = &file;
     for (auto& [path, entry] : listing) {
-        const fs::path on_disk = path_below(options.create.content, path);
-        struct stat status {};
-        if ((entry.type == S_IFLNK ? ::lstat(on_disk.c_str(), &status) : ::stat(on_disk.c_str(), &status)) !=
-            0)
-            throw file_error(on_disk.string(), errno);
-        const mode_t dropped = entry.type == S_IFREG && !options.create.executable ? 0111 : 0;
-        entry.mode = options.chmod.apply(status.st_mode & kSentModeBits & ~dropped, entry.type == S_IFDIR);
-        entry.modified_ns = nanoseconds_of(status.st_mtim);
+        if (entry.type == S_IFREG) {
+            entry.mode = files[entry.number]->mode & (options.create.executable ? ~0U : ~0111U);
+            entry.modified_ns = files[entry.number]->modified;
+        } else {
+            const fs::path on_disk = path_below(options.create.content, path);
+            struct stat status {};
+            if (::fstatat(AT_FDCWD, on_disk.c_str(), &status,
+                          entry.type == S_IFLNK ? AT_SYMLINK_NOFOLLOW : 0) != 0)
+                throw file_error(on_disk.string(), errno);
+            entry.mode = status.st_mode;
+            entry.modified_ns = nanoseconds_of(status.st_mtim);
+        }
+        entry.mode = options.chmod.apply(entry.mode & kSentModeBits, entry.type == S_IFDIR);
     }
-    for (const manifest::WalkedFile& file : walk.files) {
-        const auto entry = listing.find(walk.single_file ? "" : file.path);
-        if (file.symlink.empty() && (entry == listing.end() || entry->second.modified_ns != file.modified))
-            manifest::check_unchanged(options.create, walk);
-    }
+    if (options.fill == Fill::kAdd || options.fill == Fill::kMirror) restrict_like_root(listing);
+    if (options.fill != Fill::kNo) listing.at("").mode = ACCESSPERMS;  // it is not set, and hides nothing
     return listing;
 }
 

@@ -4,16 +4,15 @@
 #include <vector>
 
 #include "client/push/push_options.hpp"
-#include "client/receive/replacement_rules.hpp"
-#include "client/receive/tree_listing.hpp"
+#include "client/receive/replacement/replacement_rules.hpp"
+#include "client/receive/replacement/tree_listing.hpp"
 
 /// What the hosts need to know about the source besides its manifest.
 namespace shoal::client::push {
 
 ReplacementRules replacement_rules(const PushOptions& options);
 
-/// Returns the modes and times that the hosts are to set. Throws Error (kFileSystem), also if a file has
-/// changed since `walk`.
+/// Returns the modes and times that the hosts are to set. Throws Error (kFileSystem).
 TreeListing read_attributes(const PushOptions& options, const manifest::Manifest& manifest,
                             const manifest::Walk& walk);
 

@@ -1,12 +1,23 @@
-add_library(shoal_receive STATIC
-  abandoned_staging.cpp
-  attributes.cpp
-  destination_checks.cpp
-  directories.cpp
-  file_set.cpp
-  replacement.cpp
-  tree_exchange.cpp
-  tree_listing.cpp
-  tree_survey.cpp
-  work_directory.cpp)
-target_link_libraries(shoal_receive PUBLIC shoal_content PRIVATE shoal_hashing shoal_warnings)
+add_library(shoal_staging STATIC
+  staging/finish_move.cpp
+  staging/finish_tree.cpp
+  staging/free_space.cpp
+  staging/legacy_staging.cpp
+  staging/letter_case.cpp
+  staging/link_check.cpp
+  staging/mount_points.cpp
+  staging/overlap.cpp
+  staging/private_directory.cpp
+  staging/remove_content.cpp
+  staging/staging_folder.cpp)
+target_link_libraries(shoal_staging PUBLIC shoal_content PRIVATE shoal_warnings)
+
+add_library(shoal_reuse STATIC reuse/chunk_layout.cpp reuse/chunk_reuse.cpp reuse/reuse.cpp reuse/shared_files.cpp)
+target_link_libraries(shoal_reuse PUBLIC shoal_content PRIVATE shoal_warnings)
+
+add_subdirectory(replacement)
+
+add_library(shoal_receive STATIC destination.cpp transfer.cpp)
+target_link_libraries(shoal_receive PUBLIC shoal_replacement shoal_reuse shoal_swarm shoal_webseed PRIVATE shoal_warnings)
+
+add_subdirectory(download)

@@ -3,8 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "client/content/file_selection.hpp"
-#include "client/source/magnet.hpp"
-#include "client/source/torrent_source.hpp"
+#include "client/metainfo/magnet.hpp"
+#include "client/metainfo/torrent_source.hpp"
+#include "common/net/url.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
 
@@ -42,7 +43,7 @@ json request_for(const AddOptions& options, const std::string& torrent) {
     const std::string magnet = local ? "" : client::as_magnet(torrent);
     const std::string path = magnet.empty() ? client::path_of(torrent) : "";
     if (!local && magnet.empty()) client::require_known_scheme(torrent);
-    if (!magnet.empty() || (!local && path.find("://") != std::string::npos)) {
+    if (!magnet.empty() || (!local && split_url(path))) {
         if (!options.files.empty())
             throw Error(ExitCode::kUsage, "--files", "needs the torrent's file list",
                         "pass a local .torrent file instead of " + torrent);

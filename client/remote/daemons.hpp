@@ -16,10 +16,8 @@
 /// Several daemons asked side by side.
 namespace shoal::remote {
 
-/// The daemons that --rpc names: addresses as parse_rpc_address takes them, several with commas between, and
-/// "@FILE" or a path for a file with one address a line, behind which its site may stand ('#' begins a
-/// comment). Each once, in their order.
-/// Throws Error: kUsage, kFileSystem.
+/// The daemons that --rpc names, each once and in their order: lists for read_hosts(), of addresses for
+/// parse_rpc_address(). The path of a file needs no '@'. Throws Error: kUsage, kFileSystem.
 std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts);
 
 /// Which daemons are asked, and with which credentials.

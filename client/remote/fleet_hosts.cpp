@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/net/ip_address.hpp"
+#include "common/net/url.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/parse_json.hpp"
 
@@ -20,25 +21,25 @@ using Hosts = std::vector<RpcAddress>;
 
 /// "http://tracker:6969" of its announce URL.
 std::string root_of(const std::string& tracker) {
-    const std::string url = tracker.find("://") == std::string::npos ? "http://" + tracker : tracker;
+    const std::string url = split_url(tracker) ? tracker : "http://" + tracker;
     if (!fetch::is_http(url))
         throw Error(ExitCode::kUsage, "--tracker " + tracker,
                     "not an HTTP(S) URL, which the tracker's API needs",
                     "use a URL such as http://tracker:6969/announce");
-    return url.substr(0, url.find('/', url.find("://") + 3));
+    return std::string(split_url(url).value().server);
 }
 
 /// Every entry of `list` of the pages of one path.
 template <typename Take>
-void read_pages(const std::string& path, const char* list, std::chrono::milliseconds patience,
-                const Take& take) {
+void read_pages(const std::string& path, const char* list, const FleetHosts& options, const Take& take) {
     constexpr std::size_t kMost = 256u << 20;
     json next = 0;
     while (!next.is_null()) {
         fetch::HttpRequest request;
         request.url = fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>());
         request.route = fetch::Route::kTrackerApi;
-        request.timeout = patience;
+        request.timeout = options.patience;
+        options.fleet.authorize(request);
         const json page = parse_json(fetch::get_text(request, kMost));
         for (const json& one : page.at(list)) take(one);
         next = page.at("next");
@@ -51,10 +52,10 @@ Hosts tracked_hosts(const FleetHosts& options) {
     std::map<std::string, std::string> sites;
     try {
         std::vector<std::string> hashes;
-        read_pages(torrents, "torrents", options.patience,
+        read_pages(torrents, "torrents", options,
                    [&](const json& one) { hashes.push_back(one.at("info_hash").get<std::string>()); });
         for (const std::string& hash : hashes) {
-            read_pages(torrents + "/" + hash, "peers", options.patience, [&](const json& peer) {
+            read_pages(torrents + "/" + hash, "peers", options, [&](const json& peer) {
                 const json& site = peer.at("site");
                 sites[peer.at("host").get<std::string>()] = site.is_null() ? "" : site.get<std::string>();
             });

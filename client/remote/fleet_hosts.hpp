@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "client/fleet/fleet_access.hpp"
 #include "client/remote/daemons.hpp"
 
 namespace shoal::remote {
@@ -12,6 +13,7 @@ namespace shoal::remote {
 /// Which hosts of the fleet are asked, and how.
 struct FleetHosts {
     RpcTargets rpc;
+    client::FleetAccess fleet;
     std::string tracker;  ///< instead of addresses: all hosts that this shoal-tracker knows, lost ones too
     std::vector<std::string> sites;
     std::vector<std::string> except;

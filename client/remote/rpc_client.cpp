@@ -11,6 +11,7 @@
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
+#include "common/net/url.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
 
@@ -51,7 +52,7 @@ RpcAddress parse_rpc_address(const std::string& text) {
         address.url = std::string("http://localhost") + kPath;
     } else if (fetch::is_http(text)) {
         address.url = text;
-        if (text.find('/', text.find("://") + 3) == std::string::npos) address.url += kPath;
+        if (split_url(text).value().target.empty()) address.url += kPath;
     } else if (const auto host = host_and_port(text)) {
         address.url = "http://" + *host + kPath;
     } else {

@@ -1,5 +1,17 @@
 add_subdirectory(disk)
 
+# These use private members of libtorrent and Asio, among them a bit field, to which no pointer can be formed.
+add_library(shoal_session_private STATIC
+  internals/dial_now.cpp
+  internals/payload_totals.cpp
+  internals/ssl_torrents.cpp
+  internals/tls_batches.cpp
+  internals/tls_connection.cpp)
+target_link_libraries(shoal_session_private
+  PUBLIC shoal_common LibtorrentRasterbar::torrent-rasterbar OpenSSL::SSL
+  PRIVATE shoal_warnings)
+target_compile_options(shoal_session_private PRIVATE -fno-access-control)
+
 add_library(shoal_session_plugins STATIC
   abuse/damage_watch.cpp
   abuse/place_keeper.cpp
@@ -13,6 +25,7 @@ add_library(shoal_session_plugins STATIC
   fanout/receive_window.cpp
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
+  fanout/streamed_origin.cpp
   fanout/torrent_policy.cpp
   internals/connection_state.cpp
   internals/handshake.cpp
@@ -28,9 +41,11 @@ add_library(shoal_session_plugins STATIC
   interop/utp_refusal.cpp
   interop/utp_window.cpp
   items/item_talk.cpp
+  membership/member_certificates.cpp
   membership/member_check.cpp
   membership/member_keys.cpp
   membership/member_proof.cpp
+  membership/member_tls.cpp
   membership/tracker_urls.cpp
   small_torrents/first_dial.cpp
   small_torrents/known_supplier.cpp
@@ -40,14 +55,16 @@ add_library(shoal_session_plugins STATIC
   transport/no_delay.cpp
   transport/own_address.cpp
   transport/plain_handshake.cpp
+  transport/request_batches.cpp
   wire/connection.cpp
   wire/wire.cpp)
 target_link_libraries(shoal_session_plugins
-  PUBLIC shoal_policy shoal_common LibtorrentRasterbar::torrent-rasterbar
+  PUBLIC shoal_policy shoal_session_private shoal_common LibtorrentRasterbar::torrent-rasterbar
   PRIVATE OpenSSL::Crypto shoal_warnings)
 # libtorrent hides the type information of the classes that internals/ uses.
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_plugins PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)
+  target_compile_options(shoal_session_private PRIVATE -fno-sanitize=vptr)
 endif()
 # It needs the kernel's own TCP header, which clashes with the C library's.
 set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -81,5 +98,5 @@ add_library(shoal_session STATIC
   trust.cpp)
 target_link_libraries(shoal_session
   PUBLIC shoal_swarm
-  PRIVATE shoal_disk shoal_fetch shoal_magnet shoal_source shoal_session_plugins OpenSSL::Crypto shoal_warnings)
+  PRIVATE shoal_disk shoal_fetch shoal_magnet shoal_metainfo shoal_session_plugins OpenSSL::Crypto shoal_warnings)
 target_precompile_headers(shoal_session PRIVATE <libtorrent/session.hpp> <libtorrent/alert_types.hpp>)

@@ -17,10 +17,10 @@
 #include <utility>
 #include <vector>
 
+#include "client/metainfo/tracker_words.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/wire/endpoint.hpp"
-#include "client/source/tracker_words.hpp"
 
 namespace shoal::client {
 namespace {

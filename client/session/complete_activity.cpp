@@ -29,7 +29,7 @@ void add_stripes(std::vector<TorrentActivity>& changed, const Sessions& sessions
         if (!id || (found == changed.end() && view.stripes.empty())) continue;
         const TorrentActivity now = activity_of(*id, view.whole.status({}));
         if (found == changed.end()) found = changed.insert(found, now);
-        // Both parts of a total must be of the same moment, or it could seem to decrease.
+        // An earlier report may have had newer totals than the alert, and they must not decrease.
         found->downloaded = now.downloaded;
         found->uploaded = now.uploaded;
         view.add_to(*found);

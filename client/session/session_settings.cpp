@@ -14,7 +14,6 @@
 #include <libtorrent/settings_pack.hpp>
 #include <limits>
 #include <string>
-#include <thread>
 
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
@@ -27,6 +26,7 @@
 #include "client/swarm/network_profile.hpp"
 #include "common/base/version.hpp"
 #include "common/posix/open_files.hpp"
+#include "common/posix/usable_cores.hpp"
 
 namespace shoal::client {
 namespace {
@@ -188,7 +188,7 @@ void set_disk(pack& s) {
     // Received and not yet written: the default of 1 MiB stops the sockets at every hiccup of the disk.
     s.set_int(pack::max_queued_disk_bytes, 8 * kMiB);
     s.set_int(pack::aio_threads, 4);
-    const int cores = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
+    const int cores = usable_cores();
     s.set_int(pack::hashing_threads, cores);
     // In blocks of 16 KiB: pieces of a check under way, no memory (client/session/disk). Each thread hashes
     // sixteen side by side, of 5 MiB here, and as many wait for it. In bytes it must fit 31 bits.
@@ -237,7 +237,6 @@ lt::session_params make_stripe_params(SessionProfile profile, int index, int cou
     profile.origin = true;  // a stripe that is complete must still connect to a new peer of its torrent
     NetworkProfile network = network_profile(profile.network);
     network.utp = network.map_ports = false;
-    network.torrent_connect_boost = std::numeric_limits<std::uint8_t>::max();  // each DialNow uses one up
     pack s = make_settings(profile, network);
     s.set_bool(pack::enable_incoming_utp, false);
     s.set_int(pack::tick_interval, 100);  // see set_rates(); a limit may be set later

@@ -11,6 +11,7 @@
 #include "client/session/session_settings.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_threads.hpp"
+#include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/open_files.hpp"
 
@@ -45,13 +46,35 @@ Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::ato
     if (stripes_) stripes_->attach(main_, disk_);
 }
 
+void Sessions::add_member_tls(lt::session_params& params) {
+    if (!members_) return;
+    const auto membership = members_->current();
+    if (profile_.certificate.empty())
+        member_tls_.push_back(MemberTls::add_to(params, *membership));
+    else if (membership->tls)
+        throw Error(ExitCode::kUsage, "certificate", "a fleet with TLS has its own certificates",
+                    "leave it out, or set SHOAL_FLEET=none to work outside the fleet");
+}
+
+bool Sessions::update_membership() {
+    if (!members_) return false;
+    const bool had_tls = members_->current()->tls;
+    if (!members_->refresh(Clock::now())) return false;
+    const auto membership = members_->current();
+    if (const auto refusal = utp_refusal_.lock();
+        refusal && !member_tls_.empty() && membership->tls != had_tls)
+        refusal->release_ports();
+    for (const auto& plugin : member_tls_) plugin->update(*membership);
+    return true;
+}
+
 void Sessions::add_plugins(lt::session& session) const {
     reset_peer_classes(session, network_);
     session.set_ip_filter(filter_for(profile_.peers_from));
     add_torrent_plugins(session, network_, profile_.encryption, news_);
 }
 
-std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() const {
+std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
     const int count = network_threads(profile_);
     if (count < 2) return nullptr;
     StripeContext context;
@@ -64,6 +87,7 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() const {
     for (int index = 0; index < count; ++index) {
         lt::session_params params = make_stripe_params(profile_, index, count);
         if (members_) require_membership(params, members_);
+        add_member_tls(params);
         add_plugins(sessions->add(std::move(params), disk_times_));
     }
     return sessions;
@@ -71,10 +95,13 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() const {
 
 lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refused) {
     lt::session_params params = make_session_params(profile_, refused, members_);
+    add_member_tls(params);
+    for (const auto& plugin : params.extensions)
+        if (const auto refusal = std::dynamic_pointer_cast<UtpRefusal>(plugin)) utp_refusal_ = refusal;
     disk_ = disk::use_disk_io(params, disk_times_);
     params.settings.set_int(lt::settings_pack::connections_limit,
                             session_limit(network_, network_.session_connections, open_files_allowed()));
-    const CertificateLookup lookup;
+    const CertificateLookup lookup(profile_.contacts_servers);
     return lt::session(std::move(params));
 }
 

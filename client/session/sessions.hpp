@@ -11,7 +11,9 @@
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/disk_times.hpp"
 #include "client/session/fanout/fan_out.hpp"
+#include "client/session/interop/utp_refusal.hpp"
 #include "client/session/membership/member_keys.hpp"
+#include "client/session/membership/member_tls.hpp"
 #include "client/session/stripes/stripe_sessions.hpp"
 #include "client/session/torrent_plugins.hpp"
 #include "client/swarm/session_profile.hpp"
@@ -39,6 +41,9 @@ class Sessions {
     /// Includes those of stripes, which write through the files of the main session.
     std::vector<disk::Disk::LostWrite> take_lost_writes() { return (*disk_)->take_lost_writes(); }
 
+    /// For the main network thread.
+    void expect_draft(DraftHooks hooks) { (*disk_)->expect_draft(std::move(hooks)); }
+
     [[nodiscard]] std::vector<StripeView> stripe_views() const {
         return stripes_ ? stripes_->views() : std::vector<StripeView>();
     }
@@ -53,17 +58,22 @@ class Sessions {
     /// Blocks the addresses that the plugins have reported, in all sessions, and unblocks those whose time is
     /// up.
     void update_ip_filter();
+    /// Applies a change of the membership to all sessions, and returns whether there was one.
+    bool update_membership();
 
   private:
     using Clock = std::chrono::steady_clock;
 
+    void add_member_tls(libtorrent::session_params& params);
     void add_plugins(libtorrent::session& session) const;
-    [[nodiscard]] std::unique_ptr<StripeSessions> start_stripe_sessions() const;
+    [[nodiscard]] std::unique_ptr<StripeSessions> start_stripe_sessions();
     libtorrent::session start_main(const std::shared_ptr<std::atomic<bool>>& refused);
 
     const SessionProfile profile_;
     const NetworkProfile& network_;
     std::shared_ptr<MemberKeys> members_;
+    std::vector<std::shared_ptr<MemberTls>> member_tls_;  ///< one for each session, or none
+    std::weak_ptr<UtpRefusal> utp_refusal_;
     std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
     std::shared_ptr<disk::Disk*> disk_;
     FanOut fan_out_;

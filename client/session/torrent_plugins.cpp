@@ -3,6 +3,8 @@
 #include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_info.hpp>
 
+#include "client/session/internals/dial_now.hpp"
+#include "client/session/internals/tls_batches.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/transmission_nudge.hpp"
 #include "client/session/small_torrents/first_dial.hpp"
@@ -10,7 +12,7 @@
 #include "client/session/small_torrents/passive_close.hpp"
 #include "client/session/transport/no_delay.hpp"
 #include "client/session/transport/plain_handshake.hpp"
-#include "client/session/wire/dial_now.hpp"
+#include "client/session/transport/request_batches.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -21,6 +23,8 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
     using Data = lt::client_data_t;
     session.add_extension([one = std::make_shared<DialNow>()](Torrent, Data) { return one; });
     session.add_extension([one = std::make_shared<NoDelay>()](Torrent, Data) { return one; });
+    session.add_extension([one = std::make_shared<internals::TlsBatches>()](Torrent, Data) { return one; });
+    session.add_extension([one = std::make_shared<RequestBatches>()](Torrent, Data) { return one; });
     session.add_extension([one = std::make_shared<PassiveClose>()](Torrent, Data) { return one; });
     session.add_extension([](Torrent, Data) { return std::make_shared<TransmissionNudge>(); });
     session.add_extension([between_hosts = network.request_queue](Torrent, Data) {

@@ -22,6 +22,7 @@
 #include "client/session/alert_translation.hpp"
 #include "client/session/complete_activity.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
+#include "client/session/internals/dial_now.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
 #include "client/session/membership/tracker_urls.hpp"
@@ -33,8 +34,8 @@
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/torrent/torrent_params.hpp"
 #include "client/session/trust.hpp"
-#include "client/session/wire/dial_now.hpp"
 #include "client/session/wire/endpoint.hpp"
+#include "client/session/wire/piece_index.hpp"
 #include "client/swarm/network_profile.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -83,8 +84,10 @@ class TorrentSession final : public Swarm {
         // Before libtorrent has it: it takes the layers out.
         const bool lacks_layers = info && lacks_piece_layers(*info);
         lt::error_code error;
-        const lt::torrent_handle handle =
-            on_network_thread(session_, [&] { return session_.add_torrent(std::move(params), error); });
+        const lt::torrent_handle handle = on_network_thread(session_, [&] {
+            sessions_.expect_draft(spec.draft);
+            return session_.add_torrent(std::move(params), error);
+        });
         if (error == lt::errors::duplicate_torrent)
             throw Error(ExitCode::kFailed, spec.label, "this torrent has already been added");
         if (error) throw refused(spec, error);
@@ -133,6 +136,7 @@ class TorrentSession final : public Swarm {
     }
 
     std::vector<Event> wait(std::chrono::milliseconds timeout, int wake_fd) override {
+        if (sessions_.update_membership()) torrents_.update_tracker_keys(tracker_urls_);
         std::vector<lt::alert*> alerts;
         session_.pop_alerts(&alerts);
         if (alerts.empty() && told_.empty()) {
@@ -146,8 +150,6 @@ class TorrentSession final : public Swarm {
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
         sessions_.update_ip_filter();
-        if (sessions_.members() && sessions_.members()->refresh(Clock::now()))
-            torrents_.update_tracker_keys(tracker_urls_);
         for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
             stripes->step({profile_.limit_down, profile_.limit_up},
@@ -172,7 +174,10 @@ class TorrentSession final : public Swarm {
     TorrentStatus status(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return dormant_status();
         const lt::torrent_handle& handle = torrents_.at(torrent);
-        TorrentStatus status = on_network_thread(session_, [&] { return status_of(handle); });
+        TorrentStatus status = on_network_thread(session_, [&] {
+            if (const StripeSessions* const stripes = sessions_.stripes()) stripes->count_payload();
+            return status_of(handle);
+        });
         status.rationing_origins = sessions_.fan_out().rationing_origins(handle.info_hashes());
         status.seeds += status.rationing_origins;
         if (status.rationing_origins > 0)
@@ -214,6 +219,14 @@ class TorrentSession final : public Swarm {
     void hold(TorrentId torrent) override {
         at(torrent).set_flags(lt::torrent_flags::upload_mode);
         if (StripeSessions* const stripes = sessions_.stripes()) stripes->stop(at(torrent));
+    }
+
+    void add_piece(TorrentId torrent, std::uint32_t piece, std::vector<char> bytes) override {
+        at(torrent).add_piece(to_libtorrent(piece), std::move(bytes));
+    }
+
+    void prefer_pieces(TorrentId torrent, std::uint32_t first, std::uint32_t end) override {
+        for (; first < end; ++first) at(torrent).piece_priority(to_libtorrent(first), lt::top_priority);
     }
 
     void put_item(const std::string& item) override { client::put_item(session_, item); }

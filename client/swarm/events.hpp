@@ -164,4 +164,14 @@ using Event =
                  Listening, ListenFailed, ActivityChanged, ContentMoved, MoveFailed, ResumeDataFailed,
                  FilePlaced, FilePlaceFailed, ItemReceived, BecameDormant>;
 
+/// Returns 0 for an event that concerns the session.
+inline TorrentId torrent_of(const Event& event) {
+    return std::visit(
+        [](const auto& one) {
+            if constexpr (requires { one.torrent; }) return one.torrent;
+            return TorrentId{0};
+        },
+        event);
+}
+
 }  // namespace shoal::client

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
@@ -19,11 +20,16 @@ struct Membership {
     /// It returns an empty string for a tracker that must not learn of the torrent. If it is not set, all
     /// URLs are used as they are.
     std::function<std::string(const std::string& url)> announce_url;
-    /// Increases whenever one of the other members changes.
+    /// All peer connections use TLS, with certificates that follow from `peer_keys`. When this changes, a
+    /// session opens its ports again, and reports them with new Listening events.
+    bool tls = false;
+    /// Changes whenever one of the other members changes.
     int version = 0;
+    /// A session asks its source again after this time.
+    std::chrono::milliseconds max_age{1000};
 };
 
-/// Returns the current credentials. A session calls it about once a second, from the thread of its owner.
+/// Returns the current credentials. A session calls it from the thread of its owner.
 using MembershipSource = std::function<Membership()>;
 
 }  // namespace shoal::client

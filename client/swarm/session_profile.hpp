@@ -42,6 +42,7 @@ struct SessionProfile {
     bool dht = true;
     bool lsd = true;
     bool pex = true;
+    bool contacts_servers = true;  ///< trackers or web seeds, for which it needs certificate authorities
     std::vector<std::string> dht_bootstrap;  ///< "HOST:PORT"; without one the DHT knows who the swarm knows
     std::vector<IpNetwork> peers_from;       ///< other peers are not talked to; empty: everybody
     /// If set, peers must prove their membership, and neither the DHT nor local discovery is used.

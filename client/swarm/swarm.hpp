@@ -59,6 +59,10 @@ class Swarm {
     virtual void retry(TorrentId torrent) = 0;
     /// Downloads nothing until approved or retried; what is there is checked and uploaded.
     virtual void hold(TorrentId torrent) = 0;
+    /// Stores a piece that came from elsewhere than a peer. Call it only after ContentChecked.
+    virtual void add_piece(TorrentId torrent, std::uint32_t piece, std::vector<char> bytes) = 0;
+    /// Downloads the pieces from `first` up to `end` before others that are about as rare.
+    virtual void prefer_pieces(TorrentId torrent, std::uint32_t first, std::uint32_t end) = 0;
 
     // Mutable items of BEP 44, each a bencoded dictionary with the keys k, salt, seq, sig and v. ItemReceived
     // brings those of others.

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "client/swarm/draft_hooks.hpp"
 #include "common/net/ip_address.hpp"
 
 namespace shoal::client {
@@ -47,6 +48,7 @@ struct TorrentSpec {
     /// Gives `manifest` again, from any thread. With it the torrent may become dormant, see
     /// SessionProfile::dormant_after.
     std::function<std::string()> read_manifest;
+    DraftHooks draft;
     bool dormant = false;  ///< it is complete, and may begin so: BecameDormant tells whether it does
 };
 

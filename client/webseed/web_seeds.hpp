@@ -21,12 +21,13 @@ namespace shoal::client {
 class WebSeeds {
   public:
     using TimePoint = std::chrono::steady_clock::time_point;
+    using OnFailure = std::function<void(const std::string& url, const webseed::Finding& finding)>;
     /// What the owner does with a web seed.
     struct Actions {
         std::function<void()> hold;                          ///< ask none of the manifest's
         std::function<void(const std::string& url)> add;     ///< ask it from now on
         std::function<void(const std::string& url)> remove;  ///< ask it no more
-        std::function<void(const std::string& url, const webseed::Finding& finding)> failed;
+        OnFailure failed;
     };
 
     /// @param torrent  marks the reports of `watch` that are for this one

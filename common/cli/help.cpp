@@ -182,7 +182,8 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
     const std::string hint =
         fmt::format("Run '{} help {}{}' for details. Options: {}", command.program,
                     command.name.empty() ? "" : command.name + " ", word, fmt::join(options, ", "));
-    return usage(command) + paragraph(command.description) + "\n" + rows_text(rows) + "\n" + paragraph(hint) +
+    const char* const gap = command.name.empty() ? "\n" : "";  // a command's page must fit one screen
+    return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap + paragraph(hint) +
            examples(command);
 }
 

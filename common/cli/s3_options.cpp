@@ -6,22 +6,34 @@
 
 namespace shoal {
 
+constexpr const char* kStoreGroup = "Object store";
+
 void add_s3_options(CLI::App& command, S3Options& options) {
-    const char* const group = "Object store";
     command
         .add_option("--s3-endpoint", options.endpoint,
                     "Endpoint for s3:// URLs [AWS_ENDPOINT_URL, the AWS profile, or Amazon S3]")
         ->type_name("URL")
-        ->group(group);
+        ->group(kStoreGroup);
     command
         .add_option("--s3-region", options.region,
                     "Region of the bucket [AWS_REGION, the AWS profile, or us-east-1]")
         ->type_name("NAME")
-        ->group(group);
+        ->group(kStoreGroup);
+}
+
+void add_md5_option(CLI::App& command, S3Options& options) {
+    command
+        .add_flag(
+            "--s3-no-md5", options.no_md5,
+            "Do not check downloads against their ETags, for a store whose ETags only look like MD5 digests")
+        ->group(kStoreGroup);
+}
+
+void add_presign_option(CLI::App& command, S3Options& options) {
     add_duration(command, "--presign", options.presign,
                  "Use a signed URL as the web seed; anyone with the torrent can read the S3 object for this "
                  "long (at most 7d)")
-        ->group(group);
+        ->group(kStoreGroup);
 }
 
 }  // namespace shoal

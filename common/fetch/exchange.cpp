@@ -10,7 +10,6 @@
 
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
-#include "common/fetch/request_filter.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
 
@@ -18,16 +17,6 @@ namespace shoal::fetch {
 namespace {
 
 using Kind = TransferError::Kind;
-
-void allow_only_http(CURL* curl) {
-#if LIBCURL_VERSION_NUM >= 0x075500
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
-#else
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-    curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-}
 
 std::pair<Kind, ExitCode> classify(CURLcode result) {
     switch (result) {
@@ -64,12 +53,13 @@ std::shared_ptr<CURL> open_curl(const std::string& url) {
 }
 
 Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> curl)
-    : request_(filtered(std::move(request))), sink_(std::move(sink)), curl_(std::move(curl)) {
+    : request_(std::move(request)), sink_(std::move(sink)), curl_(std::move(curl)) {
     for (const std::string& header : request_.headers) add_header(header);
     // Otherwise libcurl asks first whether a large body may come, and waits a second for the answer.
     if (request_.method != "GET" && !request_.expect_continue) add_header("Expect:");
     const auto set = [this](CURLoption option, auto value) { curl_easy_setopt(curl_.get(), option, value); };
-    allow_only_http(curl_.get());
+    set(CURLOPT_PROTOCOLS_STR, "http,https");
+    set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
     // libcurl keeps copies of these texts.
     set(CURLOPT_URL, request_.url.c_str());
     set(CURLOPT_USERAGENT, ("shoal/" + std::string(version())).c_str());
@@ -82,7 +72,9 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     }
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_HTTPHEADER, headers_.get());
-    if (request_.method != "GET") {
+    if (request_.method == "HEAD") {
+        set(CURLOPT_NOBODY, 1L);
+    } else if (request_.method != "GET") {
         set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
         set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_.body.size()));
         set(CURLOPT_POSTFIELDS, request_.body.data());

@@ -24,7 +24,8 @@ constexpr long kFound = 200;
 
 class HttpLoop::Worker {
   public:
-    explicit Worker(long connections) : connections_(connections) {}
+    Worker(long connections, Authorize authorize)
+        : connections_(connections), authorize_(std::move(authorize)) {}
     Worker(const Worker&) = delete;
     Worker& operator=(const Worker&) = delete;
     ~Worker() {
@@ -119,8 +120,9 @@ class HttpLoop::Worker {
         if (running->order.streams) sink.head = [](const HttpHead& head) { return head.status == kFound; };
         sink.body = [this, one = running.get()](std::string_view bytes) { return take_body(*one, bytes); };
         const Id id = running->order.id;
-        const HttpRequest& request = running->order.request;
+        HttpRequest& request = running->order.request;
         try {
+            if (authorize_) authorize_(request);
             running->exchange = std::make_unique<Exchange>(request, std::move(sink), open_curl(request.url));
         } catch (const Error& failure) {
             return tell({id, {}, true, {}, failure});
@@ -189,6 +191,7 @@ class HttpLoop::Worker {
     }
 
     long connections_;
+    Authorize authorize_;
     WakeEvent event_;
     std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{nullptr, &curl_multi_cleanup};
     std::map<Id, std::unique_ptr<Running>> running_;  ///< of the thread
@@ -200,7 +203,8 @@ class HttpLoop::Worker {
     std::thread thread_;  ///< from the first request on
 };
 
-HttpLoop::HttpLoop(long connections) : worker_(std::make_unique<Worker>(connections)) {}
+HttpLoop::HttpLoop(long connections, Authorize authorize)
+    : worker_(std::make_unique<Worker>(connections, std::move(authorize))) {}
 
 HttpLoop::~HttpLoop() = default;
 

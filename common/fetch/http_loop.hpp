@@ -40,7 +40,8 @@ class HttpLoop final : public HttpRequests {
     };
 
     /// @param connections  to one server at a time, what is asked beyond waits; 0: as many as are asked for
-    explicit HttpLoop(long connections = 0);
+    /// @param authorize  is called on the loop's thread as each request starts
+    explicit HttpLoop(long connections = 0, Authorize authorize = {});
     HttpLoop(const HttpLoop&) = delete;
     HttpLoop& operator=(const HttpLoop&) = delete;
     ~HttpLoop() override;  ///< abandons what is under way

@@ -44,6 +44,9 @@ struct HttpRequest {
     std::chrono::milliseconds timeout{0};  ///< for the whole request; zero: none
 };
 
+/// Adds credentials to a request if they belong to its server, or throws Error to refuse it. May be empty.
+using Authorize = std::function<void(HttpRequest&)>;
+
 /// What stands before the body of the last answer, behind all redirects.
 struct HttpHead {
     long status = 0;

@@ -1,15 +1,14 @@
 #include "common/fetch/route.hpp"
 
-#include <curl/curl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>
 #include <initializer_list>
-#include <memory>
 #include <sstream>
 
 #include "common/net/ip_network.hpp"
+#include "common/net/url.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::fetch {
@@ -22,28 +21,15 @@ std::string first_variable(std::initializer_list<const char*> names) {
     return {};
 }
 
-std::string url_part(const std::string& url, CURLUPart part) {
-    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(curl_url(), &curl_url_cleanup);
-    char* text = nullptr;
-    if (!parsed || curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK ||
-        curl_url_get(parsed.get(), part, &text, 0) != CURLUE_OK)
-        return {};
-    const std::unique_ptr<char, decltype(&curl_free)> owner(text, &curl_free);
-    return text;
-}
-
-bool is_encrypted(const std::string& url) {
-    return url_part(url, CURLUPART_SCHEME) == "https";
-}
-
 std::string own_proxy() {
     return first_variable({"SHOAL_PROXY"});
 }
 
 /// The same variables in the same order as libcurl, which ignores HTTP_PROXY.
 std::string standard_proxy(const std::string& url) {
-    return is_encrypted(url) ? first_variable({"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"})
-                             : first_variable({"http_proxy", "all_proxy", "ALL_PROXY"});
+    return parse_url(url).value_or(Url()).scheme == "https"
+               ? first_variable({"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"})
+               : first_variable({"http_proxy", "all_proxy", "ALL_PROXY"});
 }
 
 /// Whether no_proxy lists the host. Only messages depend on this: libcurl before 8.7 does not report whether
@@ -51,8 +37,7 @@ std::string standard_proxy(const std::string& url) {
 bool is_exempt(const std::string& url) {
     std::string list = lower_case(first_variable({"no_proxy", "NO_PROXY"}));
     if (list == "*") return true;
-    std::string host = lower_case(url_part(url, CURLUPART_HOST));
-    if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+    std::string host = parse_url(url).value_or(Url()).host;
     if (host.ends_with('.')) host.pop_back();
     const auto address = IpAddress::parse(host);
     std::replace(list.begin(), list.end(), ',', ' ');
@@ -73,8 +58,8 @@ bool is_exempt(const std::string& url) {
 std::string without_credentials(std::string proxy) {
     const std::size_t at = proxy.rfind('@');
     if (at == std::string::npos) return proxy;
-    const std::size_t scheme = proxy.find("://");
-    const std::size_t begin = scheme < at ? scheme + 3 : 0;
+    const auto url = split_url(std::string_view(proxy).substr(0, at));
+    const std::size_t begin = url ? at - url->rest.size() : 0;
     return proxy.erase(begin, at + 1 - begin);
 }
 
@@ -88,9 +73,9 @@ std::optional<std::string> proxy_setting(Route route, const std::string& url) {
     if (route == Route::kDirect) return "";
     std::string own = own_proxy();
     if (route == Route::kTrackerApi || !own.empty()) return own;
-    const bool has_secret =
-        !url_part(url, CURLUPART_USER).empty() || !url_part(url, CURLUPART_PASSWORD).empty();
-    if (has_secret && !is_encrypted(url)) return "";
+    const auto parsed = parse_url(url);
+    if (parsed ? parsed->has_credentials && parsed->scheme != "https" : url.find('@') != std::string::npos)
+        return "";
     return std::nullopt;
 }
 

@@ -11,6 +11,7 @@
 #include "common/base/error.hpp"
 #include "common/cli/config_settings.hpp"
 #include "common/fleet/secret_text.hpp"
+#include "common/net/url.hpp"
 #include "common/posix/text_file.hpp"
 #include "common/text/text.hpp"
 
@@ -18,6 +19,8 @@ namespace shoal::fleet {
 namespace {
 
 constexpr std::string_view kFormat = "1";
+/// Adds `tls`. Only a file that uses it has this format, for which older programs ask for an upgrade.
+constexpr std::string_view kTlsFormat = "2";
 constexpr std::string_view kClientTable = "client.";
 constexpr std::string_view kCopyAgain = "correct it, or copy the file that 'shoal init' wrote";
 constexpr std::size_t kSha256Digits = 64;
@@ -50,6 +53,7 @@ class FleetFileParser {
         for (auto& [name, entry] : clients_) {
             line_ = entry.line;
             if (!entry.address || entry.key.empty()) refuse("a client needs an 'address' and a 'key'");
+            if (file_.tls) refuse("a standard client cannot join a fleet with TLS");
             file_.clients.push_back({name, *entry.address, entry.key});
         }
         return std::move(file_);
@@ -89,8 +93,9 @@ class FleetFileParser {
         const auto format = std::ranges::find(settings, "format", &ConfigSetting::key);
         require(format != settings.end(), "format");
         line_ = format->line;
-        if (single(*format) != kFormat)
-            refuse(fmt::format("this version of shoal reads only format {}", kFormat), "upgrade shoal");
+        if (single(*format) != kFormat && single(*format) != kTlsFormat)
+            refuse(fmt::format("this version of shoal reads only formats {} and {}", kFormat, kTlsFormat),
+                   "upgrade shoal");
     }
 
     [[nodiscard]] const std::string& single(const ConfigSetting& setting) const {
@@ -127,6 +132,9 @@ class FleetFileParser {
                     !is_alphanumeric_or(key, "+/"))
                     refuse("a root key must be the second line of a .pub file");
             file_.root_keys = setting.values;
+        } else if (setting.key == "tls") {
+            file_.tls = single(setting) == "true";
+            if (!file_.tls && single(setting) != "false") refuse("'tls' must be true or false");
         } else if (setting.key != "format") {
             refuse("this key is unknown");
         }
@@ -191,10 +199,11 @@ std::string fleet_file_text(const FleetFile& file) {
         "# A shoal fleet. Keep this file secret: anyone who can read it can join the fleet.\n"
         "# 'shoal init' rewrites it, and does not keep other comments.\n"
         "format = {}\ntrackers = {}\nsecrets = {}\nroot-keys = {}\noperator-token-sha256 = \"{}\"\n",
-        kFormat, toml_array(file.trackers), toml_array(file.secrets), toml_array(file.root_keys),
-        file.operator_token_sha256);
+        file.tls ? kTlsFormat : kFormat, toml_array(file.trackers), toml_array(file.secrets),
+        toml_array(file.root_keys), file.operator_token_sha256);
     if (!file.read_token_sha256.empty())
         text += fmt::format("read-token-sha256 = \"{}\"\n", file.read_token_sha256);
+    if (file.tls) text += "tls = true\n";
     for (const StandardClient& client : file.clients)
         text += fmt::format("\n[{}{}]\naddress = \"{}\"\nkey = \"{}\"\n", kClientTable, client.name,
                             client.address.to_string(), client.key);
@@ -202,11 +211,10 @@ std::string fleet_file_text(const FleetFile& file) {
 }
 
 std::optional<std::string> normalized_tracker(std::string_view url) {
-    if (!url.starts_with("http://") && !url.starts_with("https://")) return std::nullopt;
-    const std::size_t host = url.find("://") + 3;
-    const std::size_t end = std::min(url.find('/', host), url.size());
-    const std::string_view authority = url.substr(host, end - host);
-    const std::string_view path = url.substr(end);
+    const auto parts = split_url(url);
+    if (!parts || (parts->scheme != "http" && parts->scheme != "https")) return std::nullopt;
+    const std::string_view authority = parts->authority;
+    const std::string_view path = parts->target;
     if (authority.empty() || authority.starts_with(':') || !is_alphanumeric_or(authority, ".-_:[]"))
         return std::nullopt;
     const std::size_t colon = authority.rfind(':');
@@ -214,13 +222,11 @@ std::optional<std::string> normalized_tracker(std::string_view url) {
         parse_port(authority.substr(colon + 1)).value_or(0) == 0)
         return std::nullopt;
     if (!path.empty() && path != "/" && path != "/announce") return std::nullopt;
-    return std::string(url.substr(0, end)) + "/announce";
+    return std::string(parts->server) + "/announce";
 }
 
 std::string url_origin(std::string_view url) {
-    const std::size_t scheme = url.find("://");
-    if (scheme == std::string_view::npos) return {};
-    std::string origin = lower_case(url.substr(0, url.find_first_of("/?#", scheme + 3)));
+    std::string origin = lower_case(split_url(url).value_or(UrlText()).server);
     if ((origin.starts_with("http:") && origin.ends_with(":80")) ||
         (origin.starts_with("https:") && origin.ends_with(":443")))
         origin.erase(origin.rfind(':'));

@@ -34,6 +34,7 @@ struct FleetFile {
     std::string read_token_sha256;       ///< empty: there is no such token
     std::vector<std::string> root_keys;  ///< minisign public keys that are trusted to sign a channel's root
     std::vector<StandardClient> clients;
+    bool tls = false;  ///< peer connections use TLS, which rules out `clients`
 };
 
 /// Throws Error: kFileSystem, or kUsage for wrong permissions and, with the line number, for wrong content.

@@ -106,6 +106,10 @@ void Connection<Stream>::run() {
                 break;
             case Parsed::kRequest:
                 answer();
+                if constexpr (!Stream::kTls) {
+                    if (auto& take_over = buffers_->response.take_over)
+                        return std::exchange(take_over, nullptr)(stream_.release());
+                }
                 break;
         }
     } while (write() && finish());
@@ -190,7 +194,8 @@ template <class Stream>
 void Connection<Stream>::prepare(bool keep_alive, bool with_body) {
     Response& response = buffers_->response;
     const int version = parser_->is_header_done() ? buffers_->storage.version : 11;
-    write_response_head(response, version, keep_alive, worker_.date(), buffers_->head);
+    const auto length = response.events ? std::nullopt : std::optional<std::uint64_t>(response.body.size());
+    write_response_head(response, length, version, keep_alive, worker_.date(), buffers_->head);
     // To HEAD the headers are those of a GET, its Content-Length included.
     if (!with_body) {
         response.body.clear();

@@ -23,6 +23,7 @@ void Response::clear() {
     headers.clear();
     close = false;
     events.reset();
+    take_over = nullptr;
 }
 
 }  // namespace shoal::http

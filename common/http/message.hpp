@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "common/net/ip_address.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::http {
 
@@ -43,6 +45,9 @@ struct Response {
     /// Server-sent events: after `body` (what a new client should know) the connection stays and gets
     /// whatever is published on the channel.
     std::shared_ptr<EventChannel> events;
+    /// For an answer that waits or streams: the server sends nothing, and passes the non-blocking socket to
+    /// this function, which must not throw. Not for TLS.
+    std::function<void(FileDescriptor)> take_over;
 
     void clear();
 };

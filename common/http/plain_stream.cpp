@@ -54,6 +54,12 @@ void PlainStream::shut_down_write() const {
     ::shutdown(fd_, SHUT_WR);
 }
 
+FileDescriptor PlainStream::release() {
+    error_code ignored;
+    if (socket_.is_open()) socket_.release(ignored);
+    return FileDescriptor(std::exchange(fd_, -1));
+}
+
 void PlainStream::close() {
     const int fd = std::exchange(fd_, -1);
     error_code ignored;

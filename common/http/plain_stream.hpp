@@ -7,6 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <boost/system/error_code.hpp>
 #include <cstddef>
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal::http {
 
@@ -50,6 +51,8 @@ class PlainStream {
     void shut_down_write() const;
     /// Pending operations end with an error.
     void close();
+    /// Gives up the socket without closing it. No operation may be pending.
+    FileDescriptor release();
 
     static constexpr bool kTls = false;
 

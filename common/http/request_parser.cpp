@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "common/net/url.hpp"
+
 namespace shoal::http {
 
 namespace http = beast::http;
@@ -17,10 +19,9 @@ constexpr std::size_t kSpareBody = 64 * 1024;
 /// RFC 9112, 3.2.2: a server must also take the absolute form, `http://host/path?query`.
 std::string_view origin_form(std::string_view target) {
     if (target.starts_with('/')) return target;
-    const auto authority = target.find("://");
-    if (authority == std::string_view::npos) return target;
-    const auto path = target.find('/', authority + 3);
-    return path == std::string_view::npos ? std::string_view("/") : target.substr(path);
+    const auto url = split_url(target);
+    if (!url) return target;
+    return url->target.starts_with('/') ? url->target : "/";
 }
 
 }  // namespace

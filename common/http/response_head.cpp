@@ -20,8 +20,8 @@ void add_number(std::string& out, std::uint64_t number) {
 
 }  // namespace
 
-void write_response_head(const Response& response, int version, bool keep_alive, std::string_view date,
-                         std::string& out) {
+void write_response_head(const Response& response, std::optional<std::uint64_t> length, int version,
+                         bool keep_alive, std::string_view date, std::string& out) {
     out.clear();
     const auto reason = boost::beast::http::obsolete_reason(
         boost::beast::http::int_to_status(static_cast<unsigned>(response.status)));
@@ -33,9 +33,9 @@ void write_response_head(const Response& response, int version, bool keep_alive,
     out += "\r\nDate: ";
     out += date;
     out += "\r\n";
-    if (!response.events) {
+    if (length) {
         out += "Content-Length: ";
-        add_number(out, response.body.size());
+        add_number(out, *length);
         out += "\r\n";
     }
     if (!response.content_type.empty()) {

@@ -2,7 +2,6 @@
 
 #include <openssl/evp.h>
 
-#include <algorithm>
 #include <iterator>
 
 namespace shoal {
@@ -17,9 +16,9 @@ std::string encode_base64(std::string_view bytes) {
 
 std::optional<std::string> decode_base64(std::string_view text) {
     // OpenSSL needs whole groups without white space, and accepts '=' anywhere and '-' at the end.
-    std::string digits;
-    std::copy_if(text.begin(), text.end(), std::back_inserter(digits),
-                 [](char c) { return c != '\n' && c != '\r' && c != ' ' && c != '\t'; });
+    std::string digits(text);
+    for (const char blank : {'\n', '\r', ' ', '\t'})
+        if (digits.find(blank) != std::string::npos) std::erase(digits, blank);
     const std::size_t count = digits.find_last_not_of('=') + 1;
     const std::size_t missing = (4 - count % 4) % 4;
     // One digit left over holds no byte; padding may be missing but not wrong.

@@ -51,8 +51,10 @@ std::string tail_of(std::size_t chunks) {
 }  // namespace
 
 ChunkId id_of(std::span<const std::byte> bytes) {
+    // OpenSSL would otherwise look the algorithm up in each call, which takes longer than hashing a path.
+    static const EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA512-256", nullptr);
     ChunkId id{};
-    EVP_Digest(bytes.data(), bytes.size(), id.data(), nullptr, EVP_sha512_256(), nullptr);
+    EVP_Digest(bytes.data(), bytes.size(), id.data(), nullptr, algorithm, nullptr);
     return id;
 }
 

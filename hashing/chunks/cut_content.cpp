@@ -9,7 +9,7 @@
 #include <span>
 
 #include "common/base/error.hpp"
-#include "hashing/piece_hasher.hpp"
+#include "hashing/hash_worker.hpp"
 
 namespace shoal::chunks {
 namespace {
@@ -121,7 +121,9 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
             Cutter cutter(content, edges, options, policy);
             for (std::size_t section = next++; section < sections.size() && !stop; section = next++) {
                 const std::uint64_t begin = section * kSection;
-                sections[section] = cutter.cut(begin, std::min(begin + kSection, content.size()), done, stop);
+                const std::uint64_t end = std::min(begin + kSection, content.size());
+                sections[section] = cutter.cut(begin, end, done, stop);
+                if (options.on_section && !stop) options.on_section(end);
             }
         }));
     }
@@ -146,6 +148,26 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
         }
     }
     return all;
+}
+
+std::pair<hashing::PieceHashes, std::vector<Chunk>> hash_and_cut(const hashing::Content& content,
+                                                                 const hashing::HashOptions& hash,
+                                                                 CutOptions cut,
+                                                                 const CutProgress& progress) {
+    std::vector<hashing::ContentFile> files = content.files();
+    for (hashing::ContentFile& file : files)
+        if (file.pad) file.size = 0;
+    const hashing::Content plain(std::move(files));
+    hashing::HashJob job(content, hash, 1);
+    job.read_policy().drop_behind = false;  // another thread may not have cut those pages yet
+    cut.threads = hash.threads;
+    cut.on_section = [&](std::uint64_t end) {
+        const std::size_t file = plain.file_at(end);
+        hashing::HashWorker(job).run(content.offset(file) + end - plain.offset(file));
+    };
+    std::vector<Chunk> chunks = cut_content(plain, cut, progress);
+    if (progress) progress(plain.size());
+    return {job.finish(), std::move(chunks)};
 }
 
 }  // namespace shoal::chunks

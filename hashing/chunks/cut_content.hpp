@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "hashing/chunks/chunk_index.hpp"
-#include "hashing/content.hpp"
+#include "hashing/piece_hasher.hpp"
 
 namespace shoal::chunks {
 
@@ -17,6 +17,8 @@ struct CutOptions {
     /// Called by all threads. Null: all are.
     std::function<bool(std::uint64_t size)> wants;
     std::vector<std::uint64_t> edges;  ///< further offsets at which a chunk must end
+    /// Called by each thread with the end of the section that it has just read. May be null.
+    std::function<void(std::uint64_t end)> on_section;
 };
 
 /// Called a few times a second on the calling thread; returning false ends the work with Error
@@ -28,5 +30,11 @@ using CutProgress = std::function<bool(std::uint64_t bytes_done)>;
 /// own: so it has the same chunks wherever it lies. Memory: some 5 MiB a thread, more for large chunks.
 std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions& options,
                                const CutProgress& progress);
+
+/// hash_pieces() and cut_content() in one pass over the disk: the pieces of each section are hashed while it
+/// is in the page cache. The offsets of chunks, edges and progress do not count padding.
+std::pair<hashing::PieceHashes, std::vector<Chunk>> hash_and_cut(const hashing::Content& content,
+                                                                 const hashing::HashOptions& hash,
+                                                                 CutOptions cut, const CutProgress& progress);
 
 }  // namespace shoal::chunks

@@ -1,7 +1,6 @@
 #include "manifest/each/blob_list.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -9,7 +8,6 @@
 #include <system_error>
 #include <utility>
 
-#include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/path_rules.hpp"
@@ -24,16 +22,17 @@ constexpr std::int64_t kClockStep = 2'000'000'000;
 
 class Finder {
   public:
-    Finder(const manifest::CreateOptions& options, const fs::path& manifests, std::int64_t now)
-        : options_(options),
-          inside_(manifest::walk_options(options)),
+    Finder(const EachOptions& each, std::int64_t now)
+        : options_(each.create),
+          inspect_(each.inspect),
+          inside_(manifest::walk_options(options_)),
           whole_(inside_),
-          filter_{options.include, options.exclude, true},
+          filter_{options_.include, options_.exclude, true},
           now_(now) {
         whole_.filter.include.clear();
         std::error_code ignored;
-        const fs::path folder = fs::weakly_canonical(options.content, ignored);
-        const fs::path target = fs::weakly_canonical(manifests, ignored);
+        const fs::path folder = fs::weakly_canonical(options_.content, ignored);
+        const fs::path target = fs::weakly_canonical(each.manifests, ignored);
         beside_ = folder == target;
         if (target.parent_path() == folder) manifests_ = target.filename().string();
     }
@@ -81,60 +80,49 @@ class Finder {
                       "other clients would change the name, so rename it or skip it with --exclude");
         }
         blob.name = std::move(name);
-        if (!blob.trouble && !(folder ? look_inside(blob) : look_at_file(blob))) return;
+        if (!blob.trouble && !folder && !entry.is_regular_file(gone) && entry.exists(gone)) {
+            if (!options_.whole_tree) return special_.add(blob.name);
+            blob.trouble = manifest::special_file_error(blob.path);
+        }
+        try {
+            if (!blob.trouble && !describe(blob)) return;
+        } catch (const Error& error) {
+            if (!folder && error.error_number() == ENOENT) return;
+            blob.trouble = error;
+        }
         list_.blobs.push_back(std::move(blob));
     }
 
-    /// @return false where it is no blob
-    bool look_at_file(Blob& blob) {
-        struct stat status {};
-        if (::stat(blob.path.c_str(), &status) != 0) {
-            if (errno == ENOENT) return false;
-            blob.trouble = file_error(blob.path, errno);
-            return true;
-        }
-        if (!S_ISREG(status.st_mode)) {
-            if (options_.whole_tree)
-                blob.trouble = manifest::special_file_error(blob.path);
-            else
-                special_.add(blob.name);
-            return options_.whole_tree;
-        }
-        blob.executable = (status.st_mode & S_IXUSR) != 0;
-        blob.size = static_cast<std::uint64_t>(status.st_size);
-        blob.modified = nanoseconds_of(status.st_mtim);
-        if (blob.modified < now_ - kClockStep) {
-            blob.stamp = fmt::format("{}-{}-{}{}", blob.size, blob.modified, status.st_ino,
-                                     blob.executable && options_.executable ? "-x" : "");
-        }
-        return true;
-    }
-
     /// @return false where the filter takes nothing of it
-    bool look_inside(Blob& blob) {
-        try {
-            const manifest::WalkOptions& inside = blob.whole ? whole_ : inside_;
-            const manifest::Walk walk = manifest::walk_content(blob.path, inside);
-            if (walk.files.empty() && !inside.filter.include.empty()) return false;
-            std::string all;
-            std::int64_t newest = 0;
-            for (const manifest::WalkedFile& file : walk.files) {
-                blob.size += file.size;
-                newest = std::max(newest, file.modified);
-                fmt::format_to(std::back_inserter(all), "{} {} {} {} {}\n", file.path, file.size,
-                               file.modified, file.inode, file.executable);
-                if (!file.symlink.empty()) fmt::format_to(std::back_inserter(all), "-> {}\n", file.symlink);
-            }
-            for (const manifest::TreeEntry& one : walk.tree_entries)
-                fmt::format_to(std::back_inserter(all), "{} => {}\n", one.path, one.link);
-            if (newest < now_ - kClockStep) blob.stamp = hashing::hex_digest(hashing::Algorithm::kSha1, all);
-        } catch (const Error& error) {
-            blob.trouble = error;
+    bool describe(Blob& blob) const {
+        const manifest::WalkOptions& inside = blob.whole ? whole_ : inside_;
+        manifest::Walk walk = manifest::walk_content(blob.path, inside);
+        if (walk.files.empty() && !inside.filter.include.empty()) return false;
+        std::string all;
+        std::int64_t newest = 0;
+        for (const manifest::WalkedFile& file : walk.files) {
+            blob.size += file.size;
+            newest = std::max(newest, file.modified);
+            fmt::format_to(std::back_inserter(all), "{} {} {} {} {}\n", file.path, file.size, file.modified,
+                           file.inode, file.executable);
+            if (!file.symlink.empty()) fmt::format_to(std::back_inserter(all), "-> {}\n", file.symlink);
         }
+        for (const manifest::TreeEntry& one : walk.tree_entries)
+            fmt::format_to(std::back_inserter(all), "{} => {}\n", one.path, one.link);
+        if (walk.single_file) {
+            blob.executable = walk.files.front().executable;
+            blob.modified = walk.files.front().modified;
+            all = fmt::format("{}-{}-{}{}", blob.size, blob.modified, walk.files.front().inode,
+                              blob.executable && options_.executable ? "-x" : "");
+        }
+        if (newest < now_ - kClockStep)
+            blob.stamp = walk.single_file ? all : hashing::hex_digest(hashing::Algorithm::kSha1, all);
+        if (inspect_) inspect_(std::move(walk));
         return true;
     }
 
     const manifest::CreateOptions& options_;
+    const std::function<void(manifest::Walk)>& inspect_;
     const manifest::WalkOptions inside_;
     manifest::WalkOptions whole_;        // of Blob::whole
     const manifest::PathFilter filter_;  // takes dot files, so that look_at() can count them
@@ -149,8 +137,8 @@ class Finder {
 
 }  // namespace
 
-BlobList find_blobs(const manifest::CreateOptions& options, const fs::path& manifests, std::int64_t now) {
-    return Finder(options, manifests, now).run();
+BlobList find_blobs(const EachOptions& options, std::int64_t now) {
+    return Finder(options, now).run();
 }
 
 }  // namespace shoal::each

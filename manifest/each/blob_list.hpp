@@ -1,13 +1,12 @@
 #pragma once
 
 #include <cstdint>
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "manifest/create.hpp"
+#include "manifest/each/create_each.hpp"
 
 namespace shoal::each {
 
@@ -31,12 +30,10 @@ struct BlobList {
     std::vector<std::string> warnings;
 };
 
-/// What is in the folder `options.content`. The globs of `options` choose among the names in it, and among
-/// the paths inside each folder. Manifests that were made before are no blobs.
-/// @param manifests  the folder that the manifests go to
-/// @param now        nanoseconds since 1970
+/// What is in the folder `options.create.content`. The globs of `options` choose among the names in it, and
+/// among the paths inside each folder. Manifests that were made before are no blobs.
+/// @param now  nanoseconds since 1970
 /// Throws Error (kFileSystem) where the folder cannot be read; what is wrong with one blob is its `trouble`.
-BlobList find_blobs(const manifest::CreateOptions& options, const std::filesystem::path& manifests,
-                    std::int64_t now);
+BlobList find_blobs(const EachOptions& options, std::int64_t now);
 
 }  // namespace shoal::each

@@ -40,10 +40,8 @@ class Run {
 
     void run() {
         take_notes();
-        BlobList list = find_blobs(options_.create, options_.manifests, nanoseconds_now());
+        BlobList list = find_blobs(options_, nanoseconds_now());
         for (const std::string& warning : list.warnings) reports_.warning(warning);
-        for (Blob& blob : list.blobs)
-            if (options_.inspect && !blob.trouble) inspect(blob);
         progress_.blobs_total = list.blobs.size();
         choose_work(std::move(list.blobs));
         hash_side_by_side();
@@ -65,16 +63,6 @@ class Run {
         std::string first;
         std::uint64_t blobs = 0;
     };
-
-    void inspect(Blob& blob) const {
-        manifest::WalkOptions inside = manifest::walk_options(options_.create);
-        if (blob.whole) inside.filter.include.clear();
-        try {
-            options_.inspect(manifest::walk_content(blob.path, inside));
-        } catch (const Error& error) {
-            blob.trouble = error;
-        }
-    }
 
     /// Called by several threads while nobody changes the record.
     [[nodiscard]] bool is_ours(const std::string& manifest) const {
@@ -253,8 +241,9 @@ class Run {
 
 }  // namespace
 
-void create_each(const EachOptions& options, const EachReports& reports) {
+void create_each(EachOptions options, const EachReports& reports) {
     manifest::check_options(options.create);
+    options.create.warn_unmatched = false;  // a pattern need not match in every entry
     Run(options, reports).run();
 }
 

@@ -19,7 +19,7 @@ struct EachOptions {
     std::filesystem::path manifests;  ///< the folder for NAME.torrent; made where there is none
     bool force = false;  ///< hash all again, and replace manifests that no run like this one wrote
     /// Sees the files of each blob, also of an unchanged one, and throws Error to refuse it. May be null.
-    std::function<void(const manifest::Walk&)> inspect = nullptr;
+    std::function<void(manifest::Walk)> inspect = nullptr;
 };
 
 enum class Outcome {
@@ -59,6 +59,6 @@ struct EachReports {
 /// with is its result, and the others go on. A run that was killed is gone on with by the next one. Throws
 /// Error: kUsage for options that no manifest can have, kFileSystem where one of the two folders cannot be
 /// used, kInterrupted where `progress` said so: what was done until then is in its place.
-void create_each(const EachOptions& options, const EachReports& reports);
+void create_each(EachOptions options, const EachReports& reports);
 
 }  // namespace shoal::each

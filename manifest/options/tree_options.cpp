@@ -3,7 +3,6 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
-#include "common/base/error.hpp"
 #include "common/cli/choice.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/text_file.hpp"
@@ -84,23 +83,15 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
                          whole_tree_by_default ? "keep" : "skip");
 }
 
-void apply_tree_options(const TreeOptions& options, Selects selects, manifest::CreateOptions& create) {
-    const bool listed = !options.from_list.empty();
-    if (selects == Selects::kEach && listed)
-        throw Error(ExitCode::kUsage, "--from-list", "cannot be combined with --each",
-                    "select entries with --include and --exclude");
-    if (selects == Selects::kUrl && (listed || !options.include.empty() || !options.exclude.empty()))
-        throw Error(ExitCode::kUsage, create.content.string(),
-                    "file filters need a directory, but this is a single file",
-                    "remove --include, --exclude and --from-list");
+void apply_tree_options(const TreeOptions& options, manifest::CreateOptions& create) {
     create.whole_tree = options.whole_tree.value_or(options.whole_tree_by_default);
     create.hidden = options.hidden.value_or(create.whole_tree);
     create.executable = options.executable.value_or(create.whole_tree);
     create.symlinks = options.symlinks.value_or(create.whole_tree ? Symlinks::kKeep : Symlinks::kSkip);
     create.include = relative_to_source(options.include, create.content);
     create.exclude = relative_to_source(options.exclude, create.content);
-    create.warn_unmatched = selects == Selects::kTree;
-    if (listed) create.only = read_list(options.from_list, create.content);
+    create.warn_unmatched = true;
+    if (!options.from_list.empty()) create.only = read_list(options.from_list, create.content);
 }
 
 }  // namespace shoal::torrentgen

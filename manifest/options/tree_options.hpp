@@ -32,13 +32,9 @@ struct TreeOptions {
     std::string from_list;
 };
 
-/// What the options select from.
-enum class Selects { kTree, kEach, kUrl };
-
 void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default = false);
 
-/// Sets the matching fields of `create`, and reads the file of --from-list. Throws Error: kUsage for an
-/// option that does not apply to `selects`, kFileSystem.
-void apply_tree_options(const TreeOptions& options, Selects selects, manifest::CreateOptions& create);
+/// Sets the matching fields of `create`, and reads the file of --from-list. Throws Error (kFileSystem).
+void apply_tree_options(const TreeOptions& options, manifest::CreateOptions& create);
 
 }  // namespace shoal::torrentgen

@@ -2,6 +2,7 @@
 shoal_unit_test(policy_tests
   LIBRARIES shoal_policy shoal_simulate shoal_common
   SOURCES
+    policy/first_copies_test.cpp
     policy/have_turns_test.cpp
     policy/leecher_test.cpp
     policy/link_window_test.cpp
@@ -26,6 +27,7 @@ add_executable(policy_plugin_tests
   session/fanout/receive_window_test.cpp
   session/fanout/torrent_policy_test.cpp
   session/internals/connection_state_test.cpp
+  session/internals/dial_now_test.cpp
   session/interop/added_places_test.cpp
   session/interop/request_limits_test.cpp
   session/interop/torrent_dialler_test.cpp
@@ -91,34 +93,34 @@ shoal_unit_test(torrents_tests
 shoal_unit_test(follow_tests
   LIBRARIES shoal_swarm_engine
   SOURCES
-    channels/head_feed_test.cpp
-    channels/host_reports_test.cpp
-    channels/rollout_waves_test.cpp
-    channels/root_feed_test.cpp
-    daemon/channels/follow_store_test.cpp
-    daemon/channels/follower_repair_test.cpp
-    daemon/channels/follower_test.cpp
-    daemon/channels/kept_releases_test.cpp
-    daemon/channels/release_fetch_test.cpp
-    daemon/channels/release_folders_test.cpp
-    daemon/channels/trusted_head_test.cpp)
+    channels/tracker_api/head_feed_test.cpp
+    channels/tracker_api/host_reports_test.cpp
+    channels/tracker_api/rollout_waves_test.cpp
+    channels/tracker_api/root_feed_test.cpp
+    channels/follow/follow_store_test.cpp
+    channels/follow/follower_repair_test.cpp
+    channels/follow/follower_test.cpp
+    channels/follow/kept_releases_test.cpp
+    channels/follow/release_fetch_test.cpp
+    channels/follow/release_folders_test.cpp
+    channels/follow/trusted_head_test.cpp)
 shoal_unit_test(client_tests
   LIBRARIES shoal_download shoal_webseed LibtorrentRasterbar::torrent-rasterbar OpenSSL::Crypto
   SOURCES
-    download/download_test.cpp
-    download/linger_rule_test.cpp
-    download/lingering_test.cpp
-    download/progress_sum_test.cpp
-    download/tracker_health_test.cpp
+    receive/download/download_test.cpp
+    receive/download/linger_rule_test.cpp
+    receive/download/lingering_test.cpp
+    receive/download/progress_sum_test.cpp
+    receive/download/tracker_health_test.cpp
     session/dormant/announcer_test.cpp
     session/dormant/idle_torrents_test.cpp
     session/dormant/tracker_exchange_test.cpp
     session/internals/certificate_lookup_test.cpp
     session/session_settings_test.cpp
     session/torrent/torrent_params_test.cpp
-    source/magnet_test.cpp
-    source/resolve_test.cpp
-    source/torrent_list_test.cpp
+    metainfo/magnet_test.cpp
+    metainfo/resolve_test.cpp
+    metainfo/torrent_list_test.cpp
     swarm/network_profile_test.cpp
     swarm/network_threads_test.cpp
     swarm/reannounce_rule_test.cpp
@@ -129,29 +131,37 @@ shoal_unit_test(client_tests
 shoal_unit_test(command_logic_tests
   LIBRARIES shoal_publish
   SOURCES
-    download/get_queue_test.cpp
+    receive/download/get_queue_test.cpp
     output/fleet_report_test.cpp
     output/report_test.cpp
     output/table_test.cpp
     output/top_screen_test.cpp
-    publish/release_content_test.cpp
-    publish/rollout_test.cpp
+    channels/publish/rollout_test.cpp
     remote/add_request_test.cpp
     remote/remote_test.cpp)
 shoal_unit_test(content_tests
-  LIBRARIES shoal_content
+  LIBRARIES shoal_receive
   SOURCES
-    content/chunk_reuse_test.cpp
-    content/content_snapshot_test.cpp
+    receive/reuse/chunk_reuse_test.cpp
     content/content_watch_test.cpp
     content/file_jobs_test.cpp
     content/file_selection_test.cpp
-    content/finish_move_test.cpp
-    content/letter_case_test.cpp
-    content/overlap_test.cpp
+    receive/staging/finish_move_test.cpp
+    receive/staging/letter_case_test.cpp
+    receive/staging/overlap_test.cpp
     content/resume_record_test.cpp
-    content/staging_folder_test.cpp
+    receive/staging/staging_folder_test.cpp
+    receive/destination_test.cpp
     content/verified_note_test.cpp)
+shoal_unit_test(send_tests
+  LIBRARIES shoal_publish
+  SOURCES
+    channels/publish/release_content_test.cpp
+    channels/publish/served_releases_test.cpp
+    channels/publish/settled_files_test.cpp
+    send/content_snapshot_test.cpp
+    send/prepare_test.cpp
+    send/read_ahead_test.cpp)
 shoal_unit_test(disk_tests
   LIBRARIES shoal_disk shoal_hashing OpenSSL::Crypto
   SOURCES
@@ -165,9 +175,18 @@ shoal_unit_test(push_tests
   LIBRARIES shoal_push
   SOURCES
     push/addresses_test.cpp
-    push/host_list_test.cpp
     push/host_status_test.cpp
+    push/hosts_test.cpp
     push/introductions_test.cpp
+    push/launcher_test.cpp
     push/old_agent_test.cpp
     push/protocol_test.cpp
-    receive/work_directory_test.cpp)
+    push/relay_test.cpp
+    push/relay_tree_test.cpp
+    push/tunnel_end_test.cpp
+    push/tls_choice_test.cpp
+    receive/replacement/work_directory_test.cpp)
+
+shoal_unit_test(mirror_tests
+  LIBRARIES shoal_mirror
+  SOURCES mirror/fetch_rule_test.cpp mirror/parsing_test.cpp mirror/verifier_test.cpp)

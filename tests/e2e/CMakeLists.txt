@@ -1,10 +1,10 @@
 file(GLOB files RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS */test_*.py)
 shoal_program_tests(e2e ${files})
 
-# They look at what the whole machine has left over, or change its settings for a while: one at a time.
+# They look at what the whole machine has left over, or change its settings for a while: one at a time, and therefore first.
 get_property(tests DIRECTORY PROPERTY TESTS)
-list(FILTER tests INCLUDE REGEX "test_(fanout|slow_cpu|transfer|clients_bench|push_bench)\\.")
-set_tests_properties(${tests} PROPERTIES RESOURCE_LOCK fanout)
+list(FILTER tests INCLUDE REGEX "test_(fanout|slow_cpu|transfer|push_bench|mirror_bench)\\.")
+set_tests_properties(${tests} PROPERTIES RESOURCE_LOCK fanout COST 1000)
 
 # They wait and work in the ways that slowed clocks and threads must reach. No sanitizer: they run with those libraries loaded first.
 foreach(probe time_scale_probe slow_cpu_probe)

@@ -1,7 +1,7 @@
 #include "channel/publication.hpp"
 #include "channel/release_item.hpp"
 #include "channel/root_draft.hpp"
-#include "client/channels/said_head.hpp"
+#include "client/channels/tracker_api/said_head.hpp"
 #include "common/base/error.hpp"
 #include "tests/channel/channel_fixture.hpp"
 #include "tests/fuzz/bencode_change.hpp"

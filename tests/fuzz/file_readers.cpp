@@ -5,9 +5,9 @@
 #include <memory>
 #include <sstream>
 
+#include "client/channels/follow/follow_hooks.hpp"
+#include "client/channels/follow/follow_record.hpp"
 #include "client/content/resume_record.hpp"
-#include "client/daemon/channels/follow_hooks.hpp"
-#include "client/daemon/channels/follow_record.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "common/cli/config_file.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -105,7 +105,7 @@ daemon::TorrentRecord torrent() {
     record.hash = std::string(40, 'c');
     record.name = "caf\xe9";  // not UTF-8
     record.folder = "/srv";
-    record.placed = {true, false};
+    record.restore({.placed = {true, false}});
     record.trackers = {{"http://a/announce"}};
     record.file_choices = {-2, 0, 1};
     record.have = {true, false, true};

@@ -3,8 +3,8 @@
 #include <libtorrent/torrent_info.hpp>
 #include <utility>
 
+#include "client/metainfo/magnet.hpp"
 #include "client/session/torrent/torrent_params.hpp"
-#include "client/source/magnet.hpp"
 #include "common/text/hex.hpp"
 #include "hashing/chunks/chunk_index.hpp"
 #include "hashing/hex_digest.hpp"

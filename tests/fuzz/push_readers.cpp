@@ -6,8 +6,8 @@
 
 #include "client/push/chmod_rules.hpp"
 #include "client/push/protocol.hpp"
-#include "client/receive/file_set.hpp"
-#include "client/receive/tree_listing.hpp"
+#include "client/receive/replacement/file_set.hpp"
+#include "client/receive/replacement/tree_listing.hpp"
 #include "tests/fuzz/reader.hpp"
 
 namespace shoal::fuzz {
@@ -200,8 +200,9 @@ std::vector<std::string> push_replies() {
     std::vector<std::string> lines{"banner without a line break" + push::encode_reply(push::Hello{})};
     for (const push::Reply& reply : std::vector<push::Reply>{
              push::Heartbeat{}, push::NeedsProgram{}, push::NeedsArchive{}, push::NeedsIndex{},
-             push::Ready{{host}, {host.address}}, push::Progress{}, push::Warning{"two\nlines"}, done,
-             push::Failed{ExitCode::kFileSystem, "no space"}})
+             push::RelayReady{1, "", {{"eth0", host.address}}}, push::RelayProgress{},
+             push::TunnelData{1, "bytes"}, push::Ready{{host}, {host.address}}, push::Progress{},
+             push::Warning{"two\nlines"}, done, push::Failed{ExitCode::kFileSystem, "no space"}})
         lines.push_back(push::encode_reply(reply));
     return lines;
 }

@@ -1,5 +1,5 @@
+#include "client/metainfo/magnet.hpp"
 #include "client/session/torrent/torrent_params.hpp"
-#include "client/source/magnet.hpp"
 #include "common/text/hex.hpp"
 #include "hashing/chunks/chunk_index.hpp"
 #include "tests/fuzz/reader.hpp"

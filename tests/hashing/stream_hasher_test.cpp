@@ -16,6 +16,11 @@
 namespace shoal::hashing {
 namespace {
 
+StreamHashes hash_descriptor(int descriptor, const std::string& name, const HashOptions& options,
+                             const HashProgress& progress) {
+    return hash_stream([&](const ByteSink& sink) { read_stream(descriptor, name, sink, progress); }, options);
+}
+
 /// A pipe with a thread that writes `bytes` to it in parts of uneven sizes.
 class Pipe {
   public:
@@ -55,7 +60,7 @@ TEST(HashStream, EqualsHashingTheSameFile) {
             options.piece_size = piece;
             options.sha256 = true;
             const Pipe pipe(bytes);
-            const StreamHashes stream = hash_stream(pipe.reader(), "pipe", options, {});
+            const StreamHashes stream = hash_descriptor(pipe.reader(), "pipe", options, {});
             const PieceHashes file = hash_pieces(content, options, {});
             EXPECT_EQ(stream.size, size);
             EXPECT_EQ(stream.hashes.sha1, file.sha1) << size << " in pieces of " << piece;
@@ -69,7 +74,7 @@ TEST(HashStream, StopsWhenToldEvenWhileNothingArrives) {
     ASSERT_EQ(::pipe(ends.data()), 0);
     HashOptions options;
     options.piece_size = 16384;
-    EXPECT_THROW(hash_stream(ends[0], "pipe", options, [](std::uint64_t) { return false; }), Error);
+    EXPECT_THROW(hash_descriptor(ends[0], "pipe", options, [](std::uint64_t) { return false; }), Error);
     ::close(ends[0]);
     ::close(ends[1]);
 }
@@ -79,7 +84,7 @@ TEST(HashStream, NamesWhatCannotBeRead) {
     options.piece_size = 16384;
     const int fd = ::open("/", O_RDONLY | O_DIRECTORY);
     try {
-        hash_stream(fd, "the pipe", options, {});
+        hash_descriptor(fd, "the pipe", options, {});
         FAIL() << "no error";
     } catch (const Error& error) {
         EXPECT_EQ(error.code(), ExitCode::kFileSystem);

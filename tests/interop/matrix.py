@@ -238,7 +238,7 @@ def try_cell(cell, timeout=PATIENCE):
 
 
 def versions(names):
-    return {name: CLIENTS[name].version() for name in names}
+    return {name: re.search(r"\d+(\.\d+)+", CLIENTS[name].version())[0] for name in names}
 
 
 def _differences(tracker, rows, usual):
@@ -251,7 +251,7 @@ def _differences(tracker, rows, usual):
 
 
 def table(record):
-    """Markdown: a table for the first tracker, why a cell has no time, and what differs with the other trackers."""
+    """Markdown: a table for the first tracker, what the clients lack, and what differs with the other trackers."""
     notes = {}
     parts = []
     others = []
@@ -263,7 +263,7 @@ def table(record):
             continue
         first = {(row["client"], row["role"], row["kind"]): row for row in rows}
         kinds = [kind for kind in KINDS if any(row["kind"] == kind for row in rows)]
-        lines = [f"Seconds with `{tracker}`:", "", f"| | {' | '.join(KINDS[kind].title for kind in kinds)} |", "| --- |" + " --- |" * len(kinds)]
+        lines = [f"With `{tracker}`:", "", f"| | {' | '.join(KINDS[kind].title for kind in kinds)} |", "| --- |" + " --- |" * len(kinds)]
         for client, role in dict.fromkeys((row["client"], row["role"]) for row in rows):
             found = {row["kind"]: row for row in rows if (row["client"], row["role"]) == (client, role)}
             title = f"from {client}" if role == ORIGIN else f"to {client}"
@@ -271,21 +271,16 @@ def table(record):
         parts.append("\n".join(lines))
     parts.append("\n".join(f"{number}. {why}" for why, number in notes.items()))
     parts += others
-    parts.append(f"{record['date']}: " + "; ".join(f"{name}: {version}" for name, version in record["versions"].items()) + ".")
+    parts.append("Versions: " + ", ".join(f"{name} {version}" for name, version in record["versions"].items() if name != "shoal") + ".")
     return "\n\n".join(part for part in parts if part)
 
 
 def _show(row, notes):
     if row["outcome"] == "same":
-        return f"{row['seconds']:.1f}"
+        return "yes"
     if row["outcome"] == "failed":
         return "**failed**"
     return f"no ({notes.setdefault(row['why'], len(notes) + 1)})"
-
-
-def without_times(line):
-    """A line of the table with the form of its times alone."""
-    return re.sub(r"(?<=\| )\d+\.\d(?= \|)", "N", line)
 
 
 def write(text, document=DOCUMENT):

@@ -44,14 +44,12 @@ class Cells(unittest.TestCase):
 
 
 class Document(unittest.TestCase):
-    def test_has_a_time_or_a_reason_for_every_cell(self):
+    def test_has_an_outcome_or_a_reason_for_every_cell(self):
         written = matrix.DOCUMENT.read_text(encoding="utf-8").split(matrix.BEGIN)[1].split(matrix.END)[0]
         record = {"date": "", "versions": {}, "cells": [
             {"client": cell.client, "role": cell.role, "kind": cell.kind, "tracker": cell.tracker, "seconds": 0.0, "why": cell.lacks(),
              "outcome": "lacks" if cell.lacks() else "same"} for cell in matrix.cells()]}
-        expected = [line for line in matrix.table(record).splitlines() if not line.startswith(": ")]
-        found = [matrix.without_times(line) for line in written.strip().splitlines()]
-        self.assertEqual(found[:len(expected)], [matrix.without_times(line) for line in expected])
+        self.assertEqual(written.strip().splitlines()[:-1], matrix.table(record).splitlines()[:-1], "all but the versions")
 
 
 if __name__ == "__main__":

@@ -12,11 +12,6 @@ shoal_unit_test(manifest_tests
     tree_entries_test.cpp
     verify_test.cpp)
 
-shoal_unit_test(origin_tests
-  LIBRARIES shoal_origin
-  SOURCES
-    origin/s3_object_test.cpp)
-
 shoal_unit_test(each_tests
   LIBRARIES shoal_each
   SOURCES

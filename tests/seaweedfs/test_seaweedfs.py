@@ -1,4 +1,4 @@
-"""`torrentgen create` and `shoal share` of objects in SeaweedFS. run.sh starts this in a network namespace."""
+"""`torrentgen create`, `shoal share` and `shoal push` of objects in SeaweedFS. run.sh starts this in a network namespace."""
 
 import contextlib
 import json
@@ -11,7 +11,7 @@ import threading
 import unittest
 import urllib.parse
 
-from client_support import MIB, random_file
+from client_support import MIB, random_file, tree
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program, tool
 from test_origins import CLEAN, OriginTest
@@ -100,6 +100,24 @@ class SeaweedFs(OriginTest):
         torrent = self.create(f"s3://private/{NAME}", "--presign", "1h", environment={"AWS_ENDPOINT_URL": "http://127.0.0.1", **KEY})
         self.assertEqual(relay.cuts, 2)
         self.assertEqual(run([program("torrentgen"), "verify", torrent, self.content]).returncode, 0)
+
+    def test_a_prefix_of_several_pages_is_pushed_once(self):
+        source = self.folder / "set +1"
+        for seed, (name, size) in enumerate({NAME: 40 * MIB, "a&b/<ü>%41.txt": 100, "empty": 0}.items()):
+            self.assertTrue(put(f"/private/set +1/{name}", "--upload-file", random_file(source / name, size, seed)))
+        uploads = []
+        for number in range(1001):
+            uploads += ["--upload-file", random_file(source / "many" / str(number), 10, number), f"{ENDPOINT}/private/set%20%2B1/many/{number}"]
+        self.assertTrue(put("/private/set +1/many/1000", *uploads[:-1]))
+        launcher = self.folder / "launch"
+        launcher.write_text('#!/bin/sh\nexec sh -c "$2"\n')
+        launcher.chmod(0o755)
+        for expected in ("40.01 MiB to download", "nothing to download"):
+            done = run([program("shoal"), "push", "s3://private/set +1/", "--to", "out", "--hosts", "a", "--launcher", launcher, "--cache-dir", "cache"],
+                       cwd=self.folder, env={**CLEAN, **KEY, "AWS_ENDPOINT_URL": ENDPOINT, "PATH": f"{pathlib.Path(program('shoal')).parent}:/usr/bin"})
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+            self.assertIn(expected, done.stdout)
+            self.assertEqual(tree(self.folder / "out" / source.name), tree(source))
 
     def test_refusals_are_named(self):
         for name, variables, expected in ((NAME, {}, "set AWS_ACCESS_KEY_ID"), ("other", KEY, "NoSuchKey"),

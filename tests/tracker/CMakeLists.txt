@@ -3,7 +3,7 @@ shoal_unit_test(tracker_tests
     shoal_manifest SQLiteCpp
   SOURCES
     access_control_test.cpp announce_query_test.cpp api_query_test.cpp answer_test.cpp client_name_test.cpp id_test.cpp journal_test.cpp
-    metrics_test.cpp registration_test.cpp selection_test.cpp size_estimate_test.cpp
+    lease_table_test.cpp metrics_test.cpp registration_test.cpp selection_test.cpp size_estimate_test.cpp
     sqlite_store_test.cpp store_contract_test.cpp torrent_list_test.cpp tracker_path_test.cpp udp_packet_test.cpp udp_responder_test.cpp
     desk/announce_desk_test.cpp
     swarm/peer_blocks_test.cpp swarm/peer_directory_test.cpp swarm/peer_identity_test.cpp swarm/peer_lifetime_test.cpp swarm/peer_list_test.cpp

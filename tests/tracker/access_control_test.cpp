@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <bit>
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/tracker/samples.hpp"
@@ -255,6 +256,19 @@ TEST_F(ProxyTest, HandsOutNoPortOfAClientThatDoesNotListen) {
     EXPECT_EQ(contact(request(0), {ip("10.0.0.1")}), "10.0.0.1:0");
     EXPECT_EQ(contact(request(1), {ip("10.0.0.1")}), "10.0.0.1:0") << "libtorrent says so";
     EXPECT_EQ(contact(request(2), {ip("10.0.0.1")}), "10.0.0.1:2");
+}
+
+TEST(RateLimiter, CountsTheDocumentedNumberOfAddresses) {
+    constexpr std::uint32_t kAddresses = 1U << 20;
+    RateLimiter limiter(1);
+    const auto admit = [&](std::uint32_t number) {
+        return limiter.admit(IpAddress::v4(std::bit_cast<std::array<std::uint8_t, 4>>(number)), 0);
+    };
+    for (std::uint32_t number = 1; number <= kAddresses; ++number)
+        ASSERT_TRUE(admit(number) && admit(number));
+    int remembered = 0;
+    for (std::uint32_t number = kAddresses; number > 0; --number) remembered += admit(number) ? 0 : 1;
+    EXPECT_EQ(remembered, 65536);
 }
 
 TEST(RateLimiter, RefillsWithTime) {

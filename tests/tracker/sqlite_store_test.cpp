@@ -85,6 +85,21 @@ TEST(SqliteStore, KeepsChannelsUntilTheyAreRemoved) {
     EXPECT_EQ(channels_of(store), changes.channels);
 }
 
+TEST(SqliteStore, AChannelsLogIsShortenedWhenItIsWritten) {
+    const test::TemporaryFolder folder;
+    SqliteStore store(folder / "db");
+    Changes changes;
+    changes.events = {{"quiet", 0, "::1", "root"}};
+    for (std::int64_t at = 1; at <= kMaxChannelEvents + 5; ++at)
+        changes.events.push_back({"camera", at, "::1", "release"});
+    store.apply(changes, kNow);
+    std::vector<std::int64_t> times;
+    store.load_events(changes.events.size(), [&](const EventRecord& event) { times.push_back(event.at); });
+    ASSERT_EQ(times.size(), kMaxChannelEvents + 1);
+    EXPECT_EQ(times[0], 0);
+    EXPECT_EQ(times[1], 6);
+}
+
 TEST(SqliteStore, KeepsWhatBelongsToAChannelAsLongAsThat) {
     const test::TemporaryFolder folder;
     const ReleaseRecord first{"camera", "\x01", 100, "package"};

@@ -5,10 +5,8 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
-#include <ctime>
 #include <filesystem>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,7 +21,7 @@
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/options/tree_options.hpp"
-#include "manifest/origin/origin.hpp"
+#include "sources/content_source.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
 #include "torrentgen/commands/options.hpp"
@@ -33,6 +31,7 @@ namespace shoal::torrentgen {
 namespace {
 
 struct CreateOptions {
+    std::string location;
     manifest::CreateOptions create;
     std::vector<std::string> announce;
     std::string output;
@@ -86,28 +85,32 @@ void check_output(const CreateOptions& options) {
     if (::stat(folder.c_str(), &status) != 0) throw file_error(options.output, errno);
 }
 
-/// The content's server, where the content is a URL.
-std::optional<origin::Origin> origin_of(const CreateOptions& options) {
-    const std::string content = options.create.content.string();
-    if (!origin::is_remote(content)) {
-        if (!options.s3.presign) return std::nullopt;
-        throw Error(ExitCode::kUsage, "--presign", "applies only to s3:// URLs",
-                    "pass s3://BUCKET/KEY as PATH, or remove --presign");
-    }
-    if (options.dry_run)
-        throw Error(ExitCode::kUsage, "--dry-run",
-                    "cannot be used with a URL, because it lists only local files", "remove --dry-run");
-    return origin::open_origin({content, options.s3.endpoint, options.s3.region, options.s3.presign},
-                               static_cast<std::int64_t>(std::time(nullptr)));
-}
-
-manifest::CreatedManifest hash_content(const CreateOptions& options,
-                                       const std::optional<origin::Origin>& origin,
-                                       const manifest::CreateProgressFunction& progress) {
-    if (origin) return origin::create_manifest(options.create, *origin, progress);
-    return options.create.content == "-"
-               ? manifest::create_manifest_from_stream(options.create, STDIN_FILENO, progress)
-               : manifest::create_manifest(options.create, progress);
+/// Hashes a single file while it arrives, without storing it.
+/// @param source  null: standard input
+manifest::CreatedManifest hash_arriving(manifest::CreateOptions create, sources::ContentSource* source,
+                                        const manifest::CreateProgressFunction& progress) {
+    manifest::CreateProgress done;
+    const auto stopped = [&] { return !progress(done); };
+    manifest::Walk listing;
+    const auto stream = [&](const hashing::ByteSink& hash) {
+        const auto sink = [&](std::string_view bytes) {
+            done.bytes_done += bytes.size();
+            hash(bytes);
+        };
+        if (source == nullptr)
+            return hashing::read_stream(STDIN_FILENO, "standard input", sink,
+                                        [&](std::uint64_t) { return !stopped(); });
+        listing = source->list(manifest::walk_options(create), stopped);
+        if (!listing.single_file) throw file_error(create.name, EISDIR);
+        const manifest::WalkedFile& file = listing.files.front();
+        if (!file.web_seed.empty()) create.web_seeds.insert(create.web_seeds.begin(), file.web_seed);
+        done.bytes_total = file.size;
+        source->read(file, 0, file.size, sink, stopped);
+    };
+    const hashing::StreamHashes hashed = hashing::hash_stream(stream, manifest::hash_options(create));
+    auto created = manifest::create_manifest_from_hashes(create, hashed.size, hashed.hashes);
+    created.warnings.insert(created.warnings.end(), listing.warnings.begin(), listing.warnings.end());
+    return created;
 }
 
 /// A manifest for each file and folder in PATH.
@@ -123,8 +126,8 @@ void run_each(const CreateOptions& options) {
     refuse(options.dry_run, "--dry-run", "cannot be combined with --each", "remove one of the two options");
     refuse(create.chunk_index, "--chunk-index", "cannot be combined with --each",
            "remove one of the two options");
-    refuse(create.content == "-" || origin::is_remote(create.content.string()), "--each",
-           "cannot be used with a URL or standard input", "pass a local directory as PATH");
+    refuse(create.content.empty(), "--each", "cannot be used with a URL or standard input",
+           "pass a local directory as PATH");
     run_create_each({create, options.output, options.force}, options.json);
 }
 
@@ -133,34 +136,43 @@ void run_create(CreateOptions options) {
     options.create.date = parse_date(options.date);
     for (const std::string& torrent : options.similar)
         options.create.similar.push_back(similar_hash(torrent));
-    const Selects selects = options.each                                         ? Selects::kEach
-                            : origin::is_remote(options.create.content.string()) ? Selects::kUrl
-                                                                                 : Selects::kTree;
-    apply_tree_options(options.tree, selects, options.create);
+    const bool from_stdin = options.location == "-";
+    if (options.location.starts_with("hf://"))
+        throw Error(ExitCode::kUsage, options.location, "a Hugging Face repository cannot be a web seed",
+                    "use 'shoal share', which downloads and seeds it");
+    const auto source = sources::open_source(options.location, options.s3, false);
+    if (!from_stdin) options.create.content = source->path();
+    const bool streamed = options.create.content.empty();
+    if (options.each && !options.tree.from_list.empty())
+        throw Error(ExitCode::kUsage, "--from-list", "cannot be combined with --each",
+                    "select entries with --include and --exclude");
+    apply_tree_options(options.tree, options.create);
     if (options.each) return run_each(options);
-    const bool from_stdin = options.create.content == "-";
     if (from_stdin && (options.dry_run || options.tree.from_list == "-")) {
         throw Error(
             ExitCode::kUsage, "PATH -",
             "standard input can be read only once, so it cannot be used with --dry-run or '--from-list -'",
             "pass a file or directory as PATH");
     }
-    const std::optional<origin::Origin> origin = origin_of(options);
-    if (origin && options.create.name.empty()) options.create.name = origin->name;
+    if (streamed && (options.dry_run || options.create.chunk_index))
+        throw Error(ExitCode::kUsage, options.dry_run ? "--dry-run" : "--chunk-index",
+                    "cannot be used with a URL or standard input", "put the content into a file first");
     if (options.dry_run) return print_plan(manifest::plan_manifest(options.create), options.json);
     if (from_stdin && options.create.name.empty()) {
         throw Error(ExitCode::kUsage, "PATH -", "standard input has no name", "specify one with --name");
     }
-    if (options.output.empty()) {
-        options.output = manifest::choose_name(options.create) + ".torrent";
-    }
+    if (options.create.name.empty()) options.create.name = source->name();
+    const std::string name = manifest::choose_name(options.create);
+    if (options.output.empty()) options.output = name + ".torrent";
     manifest::check_options(options.create);
     check_output(options);
     if (options.output != "-") options.create.ignore.emplace_back(options.output);
 
     HashingProgress progress(!options.json);
     const auto report = [&](const manifest::CreateProgress& done) { return progress(done); };
-    const manifest::CreatedManifest created = hash_content(options, origin, report);
+    const manifest::CreatedManifest created =
+        streamed ? hash_arriving(options.create, from_stdin ? nullptr : source.get(), report)
+                 : manifest::create_manifest(options.create, report);
     progress.clear();
     if (!options.json) print_warnings(created.warnings);
     if (options.output == "-") return write_to_stdout(created.bytes);
@@ -176,7 +188,7 @@ void setup_create(CLI::App& app) {
     CLI::App* command = app.add_subcommand("create", "Create a manifest from a file or directory");
     command->footer(kFooter);
     command
-        ->add_option("path", create.content,
+        ->add_option("path", options->location,
                      "File or directory to share; an http(s):// or s3://BUCKET/KEY URL also becomes a web "
                      "seed, and - reads one file from standard input (needs --name)")
         ->required()
@@ -229,6 +241,7 @@ void setup_create(CLI::App& app) {
         ->type_name("now|EPOCH");
     add_threads(*command, create.threads);
     add_s3_options(*command, options->s3);
+    add_presign_option(*command, options->s3);
     command->add_flag("-f,--force", options->force, "Replace an existing output file");
     command->add_flag("--dry-run", options->dry_run, "List the selected files without hashing or writing");
     command->add_flag("--json", options->json, "Print the result as JSON");

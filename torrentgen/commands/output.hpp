@@ -8,7 +8,7 @@
 
 #include "common/base/error.hpp"
 #include "common/base/rate_meter.hpp"
-#include "common/posix/progress_line.hpp"
+#include "common/posix/live_lines.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/create.hpp"
@@ -66,7 +66,7 @@ class HashingProgress {
 
   private:
     StopSignal stop_;
-    ProgressLine line_;
+    LiveLines line_;
     RateMeter rate_;
     std::chrono::steady_clock::time_point drawn_{};
 };

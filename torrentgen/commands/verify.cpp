@@ -13,7 +13,7 @@
 
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
-#include "common/posix/progress_line.hpp"
+#include "common/posix/live_lines.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/text/units.hpp"
 #include "manifest/each/verify_each.hpp"
@@ -99,7 +99,7 @@ Error mismatch(const manifest::VerifyReport& report, const std::string& path) {
 void verify_folder(const VerifyOptions& options) {
     const auto paths = manifest::find_manifests(options.torrent);
     const StopSignal stop;
-    ProgressLine line(!options.json);
+    LiveLines line(!options.json);
     Failures failures;
     each::VerifyEachReports reports;
     reports.result = [&](each::Verified& verified) {

@@ -112,6 +112,15 @@ Role AccessControl::role_of(std::string_view token) const {
     return fleet_ ? std::max(role, role_of_bearer(fleet_->bearer_of(token))) : role;
 }
 
+bool AccessControl::lacks_newest_secret(std::string_view token) const {
+    const Lock lock(mutex_);
+    if (!fleet_ || fleet_->file().secrets.size() < 2 || fleet_->bearer_of(token) != fleet::Bearer::kHost)
+        return false;
+    fleet::FleetFile retired;
+    retired.secrets = {fleet_->file().secrets.back()};
+    return fleet::Fleet(std::move(retired), 0).bearer_of(token) != fleet::Bearer::kHost;
+}
+
 bool AccessControl::asks_for_tokens() const {
     return options_.token_file.has_value() || is_closed();
 }

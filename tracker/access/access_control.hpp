@@ -90,6 +90,8 @@ class AccessControl {
 
     /// What the bearer of a token may do with channels. Takes as long whatever the token has right.
     [[nodiscard]] Role role_of(std::string_view token) const;
+    /// Whether this is the token of a host that `shoal init --retire-secrets` would lock out.
+    [[nodiscard]] bool lacks_newest_secret(std::string_view token) const;
     /// Without one everybody may read and publish them.
     [[nodiscard]] bool asks_for_tokens() const;
 

@@ -16,7 +16,7 @@ namespace shoal::tracker {
 /// What was done to channels, when, and from where: for who asks afterwards. Thread-safe.
 class ChannelLog final : public ChangeSource {
   public:
-    static constexpr std::size_t kMost = 1000;  ///< entries of a channel
+    static constexpr std::size_t kMost = kMaxChannelEvents;  ///< entries of a channel
 
     void add(EventRecord event);
     /// The newest last.

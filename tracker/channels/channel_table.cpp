@@ -35,8 +35,12 @@ void show(const channel::Publication& publication, std::string_view bytes, Chann
 }
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at) {
-    return {release.name(), at, release.release.size, release.release.note,
-            shared(channel::write_package(release, manifest))};
+    return {release.name(),
+            at,
+            release.release.size,
+            release.release.note,
+            shared(channel::write_package(release, manifest)),
+            swarms_of_release(release.release)};
 }
 
 std::string write_files(const std::vector<std::shared_ptr<const std::string>>& files) {
@@ -73,6 +77,17 @@ ChannelAnswer unknown(std::string_view name) {
 }
 
 }  // namespace
+
+std::vector<InfoHash> swarms_of_release(const channel::Release& release) {
+    std::vector<InfoHash> info_hashes;
+    const auto add = [&](const auto& hash) {
+        if (hash)
+            info_hashes.push_back(*InfoHash::from_bytes(channel::view(*hash).substr(0, InfoHash::kSize)));
+    };
+    add(release.info_hash_v1);
+    add(release.info_hash_v2);
+    return info_hashes;
+}
 
 std::shared_ptr<const std::string> ChannelView::root_of(std::int64_t version) const {
     if (version == root_version) return root;

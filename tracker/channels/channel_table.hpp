@@ -43,7 +43,11 @@ struct KeptRelease {
     std::int64_t size = 0;          ///< bytes of content
     std::string note;
     std::shared_ptr<const std::string> package;  ///< channel::Package
+    std::vector<InfoHash> info_hashes{};
 };
+
+/// Returns the info-hashes that peers announce, v1 first.
+std::vector<InfoHash> swarms_of_release(const channel::Release& release);
 
 /// A channel as it is now. What it points at never changes.
 struct ChannelView {

@@ -11,6 +11,7 @@ constexpr std::int64_t kSilence = 7 * 24 * 3600;  // seconds
 constexpr std::int64_t kMissedReports = 3;
 // The state of a hidden record. As a state it reaches the database and other trackers like any report.
 constexpr std::string_view kReplaced = "replaced";
+constexpr std::string_view kStoppedLabel = "stopped";
 
 auto news_of(const HostRecord& record) {
     return std::tie(record.name, record.labels, record.state, record.why, record.current, record.newest,
@@ -89,6 +90,36 @@ bool HostTable::report(HostRecord report) {
     if (present || news_of(known) != news_of(report)) changed_.insert(key);
     put(std::move(report));
     return true;
+}
+
+std::string_view WatcherReport::state(std::int64_t now) const {
+    if (stopped) return "stopped";
+    if (now - seen_at >= kMissedReports * interval) return "silent";
+    return problem.empty() ? "running" : "failing";
+}
+
+void HostTable::report_watcher(const WatcherReport& report) {
+    HostRecord record;
+    record.channel = report.channel;
+    record.host = kWatcherId;
+    record.name = report.name;
+    if (report.stopped) record.labels = kStoppedLabel;
+    record.state = kReplaced;
+    record.why = report.problem;
+    record.interval = report.interval;
+    record.seen_at = report.seen_at;
+    const Lock lock(mutex_);
+    changed_.emplace(record.channel, record.host);
+    put(std::move(record));
+}
+
+std::optional<WatcherReport> HostTable::watcher(const std::string& channel) const {
+    const Lock lock(mutex_);
+    const auto found = hosts_.find({channel, std::string(kWatcherId)});
+    if (found == hosts_.end()) return std::nullopt;
+    const HostRecord& record = found->second;
+    return WatcherReport{channel,         record.name,   record.why, record.labels == kStoppedLabel,
+                         record.interval, record.seen_at};
 }
 
 void HostTable::visit(std::string_view channel, const std::function<void(const HostRecord&)>& take) const {

@@ -20,6 +20,23 @@ namespace shoal::tracker {
 /// Whether three of the host's report intervals have passed since its last report.
 bool is_silent(const HostRecord& host, std::int64_t now);
 
+/// The id of the hidden host record that holds a channel's WatcherReport. In this form, the report reaches
+/// the database and other trackers like a host's, and older trackers do not list it.
+inline constexpr std::string_view kWatcherId = "publish --watch";
+
+/// The last heartbeat of the `publish --watch` of a channel.
+struct WatcherReport {
+    std::string channel;
+    std::string name;     ///< of its machine
+    std::string problem;  ///< empty: none
+    bool stopped = false;
+    std::int64_t interval = 0;  ///< the maximum number of seconds until the next one
+    std::int64_t seen_at = 0;
+
+    /// "running", "failing", "silent" or "stopped"
+    [[nodiscard]] std::string_view state(std::int64_t now) const;
+};
+
 /// What the hosts that follow channels say of themselves. Whoever reaches the tracker can say anything: it
 /// tells an operator what is going on, and nobody acts on it alone. Thread-safe.
 ///
@@ -33,6 +50,8 @@ class HostTable final : public ChangeSource {
 
     /// False where there is no place for another one. `since` is the table's to know.
     bool report(HostRecord report);
+    void report_watcher(const WatcherReport& report);
+    [[nodiscard]] std::optional<WatcherReport> watcher(const std::string& channel) const;
     /// Of one channel, by name and id.
     [[nodiscard]] std::vector<HostRecord> of(std::string_view channel) const;
     /// Calls `take` for each host of the channel, with the table locked.

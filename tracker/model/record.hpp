@@ -88,6 +88,9 @@ struct ReleaseRecord {
     bool operator==(const ReleaseRecord&) const = default;
 };
 
+/// The length of a channel's log.
+constexpr std::uint32_t kMaxChannelEvents = 1000;
+
 /// Something that was done to a channel.
 struct EventRecord {
     std::string channel;

@@ -6,6 +6,7 @@
 
 #include "common/base/error.hpp"
 #include "common/net/ip_address.hpp"
+#include "common/net/url.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 
@@ -53,14 +54,14 @@ RedisAddress RedisAddress::parse(std::string_view url) {
     constexpr std::uint16_t kSentinelPort = 26379;
     constexpr unsigned kMostDatabases = 65535;
     RedisAddress address;
-    const std::string_view scheme = url.substr(0, url.find("://"));
+    const UrlText parts = split_url(url).value_or(UrlText());
+    const std::string_view scheme = parts.scheme;
     const bool sentinel = scheme.ends_with("+sentinel");
     const std::string_view service = scheme.substr(0, scheme.find('+'));
-    if (url.size() == scheme.size() || (service != "redis" && service != "rediss") ||
-        (!sentinel && service != scheme))
+    if ((service != "redis" && service != "rediss") || (!sentinel && service != scheme))
         refuse("the URL must begin with redis://, rediss://, redis+sentinel:// or rediss+sentinel://");
     if (service == "rediss") address.tls.emplace();
-    url.remove_prefix(scheme.size() + std::string_view("://").size());
+    url = parts.rest;  // The password may contain '/', '?' and '#'.
     if (const auto at = url.rfind('@'); at != std::string_view::npos) {
         const std::string_view login = url.substr(0, at);
         const auto colon = login.find(':');

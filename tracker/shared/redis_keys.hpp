@@ -17,6 +17,7 @@ constexpr std::string_view kChannelKey = "shoal:channel:";
 constexpr std::string_view kHostsKey = "shoal:hosts:";
 constexpr std::string_view kHostDetailsKey = "shoal:host-details:";
 constexpr std::string_view kLogKey = "shoal:log:";
+constexpr std::string_view kLeaseKey = "shoal:lease:";
 
 inline std::string key_of(std::string_view prefix, const InfoHash& info_hash) {
     return std::string(prefix) + info_hash.hex();

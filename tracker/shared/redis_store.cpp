@@ -14,6 +14,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/text/text.hpp"
+#include "tracker/model/release_name.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/host_details.hpp"
 #include "tracker/shared/redis_channels.hpp"
@@ -32,6 +33,8 @@ constexpr std::string_view kStreamLength = "1000";
 // The longest that a silent peer may live, with some time to spare.
 constexpr std::string_view kPeersLive = "7200";
 constexpr std::string_view kCountsLive = "2592000";  // 30 days, as SwarmOptions::keep_empty_swarm
+// A tracker that misses the end of a release unregisters it by itself.
+constexpr std::string_view kRetiredReleaseLives = "60";
 // A swarm's counts are told anew how long to live once in so many seconds, not with each of its peers.
 constexpr UnixSeconds kProlongPeriod = 60;
 // A tracker says this often that it lives, and is lost where it has not said so three times.
@@ -376,7 +379,7 @@ void RedisStore::write_swarm(const SwarmRecord& swarm) {
     if (swarm.registered) {
         send({"PERSIST", key});
     } else {
-        send({"EXPIRE", key, kCountsLive});
+        send({"EXPIRE", key, swarm.name == kRetiredReleaseName ? kRetiredReleaseLives : kCountsLive});
     }
 }
 

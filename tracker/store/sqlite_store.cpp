@@ -311,6 +311,10 @@ void SqliteStore::write_channels(const Changes& changes) {
                  });
     execute_each("INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)", changes.events,
                  [](auto run, const EventRecord& one) { run(one.channel, one.at, one.from, one.what); });
+    execute_each(
+        "DELETE FROM channel_event WHERE channel = ?1 AND number <= (SELECT number FROM channel_event "
+        "WHERE channel = ?1 ORDER BY number DESC LIMIT 1 OFFSET ?2)",
+        changes.events, [](auto run, const EventRecord& one) { run(one.channel, kMaxChannelEvents); });
 }
 
 }  // namespace shoal::tracker

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "tracker/model/release_name.hpp"
 #include "tracker/swarm/selection.hpp"
 
 namespace shoal::tracker {
@@ -178,7 +179,8 @@ void Shard::sweep(UnixSeconds now) {
         const bool waits = options_.tracker != 0 && swarm.registered_at != 0 &&
                            (swarm.unshared || swarm.registered_at >= now);
         if (waits && ++untold <= kMostUnsharedRemovals) continue;
-        if (swarm.completed == 0 || swarm.last_active + options_.keep_empty_swarm <= now) {
+        if (swarm.completed == 0 || swarm.name == kRetiredReleaseName ||
+            swarm.last_active + options_.keep_empty_swarm <= now) {
             remove_swarm(i);
         } else {
             kept.push_back(i);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "tracker/model/release_name.hpp"
+
 namespace shoal::tracker {
 namespace {
 
@@ -85,7 +87,7 @@ std::optional<bool> ShardMerge::merge(const SwarmRecord& record, std::optional<s
     if (!outdoes(record, swarm)) return std::nullopt;
     swarm.registered_at = record.registered_at;
     swarm.registered = record.registered;
-    swarm.name = record.registered ? record.name : std::string();
+    swarm.name = record.registered || record.name == kRetiredReleaseName ? record.name : std::string();
     swarm.size = record.registered ? record.size : 0;
     swarm.hybrid = record.registered ? record.hybrid : std::vector<InfoHash>();
     return swarm.registered;
@@ -210,6 +212,8 @@ void ShardMerge::register_torrent(const SwarmRecord& torrent, UnixSeconds now) {
     const auto* const known = shard_.by_hash_.find(torrent.info_hash);
     const std::uint32_t index = known == nullptr ? shard_.add_swarm(torrent.info_hash, now) : known->index;
     Swarm& swarm = *shard_.swarms_[index];
+    // An operator's registration outlasts a release with the same content.
+    if (swarm.registered && !is_release_name(swarm.name) && is_release_name(torrent.name)) return;
     swarm.registered = true;
     swarm.registered_at = std::max(now, swarm.registered_at + 1);  // later also within the same second
     swarm.name = torrent.name;
@@ -224,7 +228,7 @@ std::vector<InfoHash> ShardMerge::unregister_torrent(const InfoHash& info_hash, 
     Swarm& swarm = *shard_.swarms_[known->index];
     swarm.registered = false;
     swarm.registered_at = std::max(now, swarm.registered_at + 1);
-    swarm.name.clear();
+    swarm.name = is_release_name(swarm.name) ? kRetiredReleaseName : std::string_view();
     swarm.size = 0;
     shard_.mark_swarm_changed(known->index);
     std::vector<InfoHash> info_hashes = std::exchange(swarm.hybrid, {});

@@ -9,6 +9,8 @@
 
 #include "tracker/swarm/progress_count.hpp"
 
+#include "tracker/model/release_name.hpp"
+
 namespace shoal::tracker {
 namespace {
 
@@ -73,8 +75,9 @@ void ShardViews::add_to(SwarmTotals& totals) const {
 void ShardViews::look_at_all(const std::function<void(const SwarmGlance&)>& look) const {
     for (const auto& swarm : shard_.swarms_) {
         if (!swarm) continue;
-        look({swarm->info_hash, swarm->name, swarm->hybrid, swarm->counts(), swarm->count(PeerState::kLost),
-              swarm->stalled, swarm->created, swarm->registered});
+        look({swarm->info_hash, shown_swarm_name(swarm->name), swarm->hybrid, swarm->counts(),
+              swarm->count(PeerState::kLost), swarm->stalled, swarm->created, swarm->registered,
+              swarm->registered && is_release_name(swarm->name)});
     }
 }
 
@@ -122,7 +125,7 @@ SwarmView ShardViews::view(const Swarm& swarm) const {
     out.created = swarm.created;
     out.last_active = swarm.last_active;
     out.registered = swarm.registered;
-    out.name = swarm.name;
+    out.name = shown_swarm_name(swarm.name);
     out.size = swarm.torrent_size();
     out.hybrid = swarm.hybrid;
     return out;

@@ -87,6 +87,7 @@ struct SwarmGlance {
     std::uint32_t stalled = 0;
     UnixSeconds created = 0;
     bool registered = false;
+    bool release = false;  ///< registered by a channel, and not by an operator
 };
 
 enum class PeerFilter : std::uint8_t { kAll, kLeechers, kStalled, kPartialSeeds, kLost, kSeeds };

@@ -10,10 +10,12 @@ add_library(shoal_tracker_web STATIC
   fleet_gate.cpp
   host_report.cpp
   json_answer.cpp
+  lease_routes.cpp
   registration.cpp
   routes.cpp
   status_json.cpp
   torrent_list.cpp
+  torrent_registry.cpp
   vitals.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")
 target_link_libraries(shoal_tracker_web

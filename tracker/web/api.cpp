@@ -11,12 +11,12 @@
 #include "channel/release.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/fleet.hpp"
-#include "common/text/hex.hpp"
 #include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/web/api_query.hpp"
 #include "tracker/web/json_answer.hpp"
+#include "tracker/web/lease_routes.hpp"
 #include "tracker/web/registration.hpp"
 #include "tracker/web/status_json.hpp"
 
@@ -34,20 +34,26 @@ constexpr std::size_t kPeersNamed = 5;  // of each kind, of a torrent in a list
 
 }  // namespace
 
-Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels,
+Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& leases,
          std::optional<std::string> admin_token, std::function<UnixSeconds()> now,
          std::function<Vitals()> vitals, std::function<bool()> persist)
     : swarms_(swarms),
       access_(access),
+      leases_(leases),
       admin_token_(std::move(admin_token)),
       now_(std::move(now)),
       vitals_(std::move(vitals)),
       persist_(std::move(persist)),
+      registry_(swarms, access, channels.table),
       channels_(channels, {[this](const http::Request& request, Role needed, http::Response& response) {
                                return allows(request, needed, response);
                            },
                            [this] { return persist_(); }, now_,
-                           [this](const channel::Release& release) { allow(release); }}) {}
+                           [this](const channel::Release& release) { registry_.add(release, now_()); },
+                           [this](const http::Request& request) {
+                               return access_.lacks_newest_secret(
+                                   fleet::parse_authorization(request.header("Authorization")).token);
+                           }}) {}
 
 bool Api::owns(std::string_view path) {
     return path == "/api" || path.starts_with("/api/");
@@ -59,10 +65,12 @@ void Api::handle(const http::Request& request, http::Response& response) {
     if (path.starts_with(kTorrents) && path[kTorrents.size()] == '/')
         return torrent(request, path.substr(kTorrents.size() + 1), response);
     if (ChannelRoutes::owns(path)) return channels_.handle(request, response);
+    if (path.starts_with(kLeasesPath)) return answer_lease(leases_, request, response);
     if (path != kStatus && path != kEvents) {
-        return answer_error(response, 404,
-                            "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
-                            "/api/v1/channels, /api/v1/channels/NAME, /api/v1/status and /api/v1/events");
+        return answer_error(
+            response, 404,
+            "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
+            "/api/v1/channels, /api/v1/channels/NAME, /api/v1/leases/KEY, /api/v1/status and /api/v1/events");
     }
     if (!reads(request)) return answer_method_not_allowed(response, "GET, HEAD");
     if (path == kEvents) return events(response);
@@ -190,11 +198,8 @@ void Api::add_torrent(const http::Request& request, http::Response& response) {
     }
     nlohmann::ordered_json out{
         {"info_hashes", nlohmann::json::array()}, {"name", torrent.name}, {"size", torrent.size}};
-    swarms_.register_torrent(torrent.info_hashes, torrent.name, torrent.size, now_());
-    for (const InfoHash& info_hash : torrent.info_hashes) {
-        access_.allow(info_hash);
-        out["info_hashes"].push_back(info_hash.hex());
-    }
+    registry_.add(torrent, now_());
+    for (const InfoHash& info_hash : torrent.info_hashes) out["info_hashes"].push_back(info_hash.hex());
     if (!persist_()) {
         return answer_error(
             response, 503,
@@ -207,9 +212,8 @@ void Api::add_torrent(const http::Request& request, http::Response& response) {
 
 void Api::remove_torrent(const http::Request& request, const InfoHash& info_hash, http::Response& response) {
     if (!authorized(request, response)) return;
-    const auto info_hashes = swarms_.unregister_torrent(info_hash, now_());
-    if (info_hashes.empty()) return answer_error(response, 404, "this torrent is not registered");
-    for (const InfoHash& one : info_hashes) access_.disallow(one);
+    if (!registry_.remove(info_hash, now_()))
+        return answer_error(response, 404, "this torrent is not registered");
     if (!persist_()) {
         return answer_error(
             response, 503,
@@ -217,18 +221,6 @@ void Api::remove_torrent(const http::Request& request, const InfoHash& info_hash
             "bring it back; check /healthz and the log");
     }
     answer_json(response, "{}");
-}
-
-void Api::allow(const channel::Release& release) {
-    std::vector<InfoHash> info_hashes;
-    const auto add = [&](const auto& hash) {
-        if (hash) info_hashes.push_back(*parse_info_hash(hex(channel::view(*hash))));
-    };
-    add(release.info_hash_v1);
-    add(release.info_hash_v2);
-    swarms_.register_torrent(info_hashes, fmt::format("{} {}", release.channel, release.number),
-                             static_cast<std::uint64_t>(release.size), now_());
-    for (const InfoHash& one : info_hashes) access_.allow(one);
 }
 
 Role Api::role_of(const http::Request& request) const {

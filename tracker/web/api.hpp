@@ -14,11 +14,13 @@
 #include "tracker/model/record.hpp"
 #include "tracker/web/channel_routes.hpp"
 #include "tracker/web/torrent_list.hpp"
+#include "tracker/web/torrent_registry.hpp"
 #include "tracker/web/vitals.hpp"
 
 namespace shoal::tracker {
 
 class AccessControl;
+class Leases;
 class SwarmTable;
 
 /// Everything under /api/: each answer is JSON (but the events), also each error. Thread-safe.
@@ -26,8 +28,9 @@ class Api {
   public:
     /// @param admin_token  lets its bearer register torrents; none: nobody can
     /// @param persist  writes what has changed; true when it is on the disk, or where there is no store
-    Api(SwarmTable& swarms, AccessControl& access, Channels& channels, std::optional<std::string> admin_token,
-        std::function<UnixSeconds()> now, std::function<Vitals()> vitals, std::function<bool()> persist);
+    Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& leases,
+        std::optional<std::string> admin_token, std::function<UnixSeconds()> now,
+        std::function<Vitals()> vitals, std::function<bool()> persist);
 
     [[nodiscard]] static bool owns(std::string_view path);
     void handle(const http::Request& request, http::Response& response);
@@ -43,6 +46,7 @@ class Api {
     /// Once a second: sends the state of the fleet to whoever has the page open, which costs nothing while
     /// nobody has, and now and then the heads of channels to who follows them.
     void publish();
+    void remove_unused_releases() { registry_.remove_unused_releases(now_()); }
     /// Another tracker has changed that channel: who follows it here is told.
     void tell_channel(std::string_view name) { channels_.tell(name); }
 
@@ -57,8 +61,6 @@ class Api {
     void add_torrent(const http::Request& request, http::Response& response);
     void remove_torrent(const http::Request& request, const InfoHash& info_hash, http::Response& response);
     void events(http::Response& response) const;
-    /// Its swarms are registered like those that an operator sends.
-    void allow(const channel::Release& release);
     [[nodiscard]] bool may_operate(const http::Request& request) const {
         return role_of(request) == Role::kOperate;
     }
@@ -73,10 +75,12 @@ class Api {
 
     SwarmTable& swarms_;
     AccessControl& access_;
+    Leases& leases_;
     std::optional<std::string> admin_token_;
     std::function<UnixSeconds()> now_;
     std::function<Vitals()> vitals_;
     std::function<bool()> persist_;
+    TorrentRegistry registry_;
     ChannelRoutes channels_;
     std::shared_ptr<http::EventChannel> channel_ = std::make_shared<http::EventChannel>();
 };

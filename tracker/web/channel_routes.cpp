@@ -138,11 +138,13 @@ void confirm(const ChannelAnswer& answer, bool persisted, http::Response& respon
     answer_json(response, "{}");
 }
 
-nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts) {
+nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts,
+                                      const HostTable& table, std::int64_t now) {
     nlohmann::ordered_json out = summary(view);
     out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
     out["releases"] = releases_json(view, hosts);
     out["hosts"] = states_json(hosts);
+    out["watcher"] = watcher_json(table.watcher(view.name), now);
     return out;
 }
 
@@ -166,6 +168,9 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
     if (request.method == "PUT" && request.query == "host") return take_report(request, name, response);
     if (request.method == "PUT" && request.query == "release") return take_release(request, name, response);
     if (request.method == "PUT") return publish(request, name, response);
+    // Not PUT: an older tracker would read the body as a publication.
+    if (request.method == "POST" && request.query == "watcher")
+        return take_heartbeat(request, name, response);
     // Not DELETE: an older tracker would ignore the query and remove the channel.
     if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
@@ -178,7 +183,7 @@ void ChannelRoutes::list(const http::Request& request, http::Response& response)
     nlohmann::ordered_json out{{"now", now}, {"channels", nlohmann::json::array()}};
     for (const ChannelView& view : channels_.table.all()) {
         std::vector<ListedHost> hosts = list_hosts(channels_.hosts, view, now);
-        nlohmann::ordered_json one = channel_status(view, hosts);
+        nlohmann::ordered_json one = channel_status(view, hosts, channels_.hosts, now);
         hosts = needing_attention(std::move(hosts));
         one["failed"] = nlohmann::json::array();
         one["attention"] = {{"total", hosts.size()}, {"hosts", nlohmann::json::array()}};
@@ -228,8 +233,9 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
     if (query.starts_with("events")) return listen(*view, query == "events", response);
     if (query == "status")
-        return answer_json(
-            response, dump_json(channel_status(*view, list_hosts(channels_.hosts, *view, calls_.now()))));
+        return answer_json(response,
+                           dump_json(channel_status(*view, list_hosts(channels_.hosts, *view, calls_.now()),
+                                                    channels_.hosts, calls_.now())));
     if (query == "hosts") {
         const std::int64_t now = calls_.now();
         nlohmann::ordered_json out{{"now", now}, {"hosts", nlohmann::json::array()}};
@@ -307,11 +313,26 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
     try {
         HostRecord host = read_host_report(name, request.body);
         host.seen_at = calls_.now();
+        if (calls_.lacks_newest_secret(request)) note_missing_secret(host);
         if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
         if (host.state == kLeftState)
             channels_.hosts.forget(host.channel, host.host, host.seen_at);
         else if (!channels_.hosts.report(std::move(host)))
             return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
+    } catch (const Error& failure) {
+        return answer_error(response, 400, failure.what());
+    }
+    answer_json(response, "{}");
+}
+
+void ChannelRoutes::take_heartbeat(const http::Request& request, std::string_view name,
+                                   http::Response& response) {
+    if (!calls_.allows(request, Role::kPublish, response)) return;
+    if (!channels_.table.find(name)) return answer_error(response, 404, "there is no such channel");
+    try {
+        WatcherReport report = read_watcher_report(name, request.body);
+        report.seen_at = calls_.now();
+        channels_.hosts.report_watcher(report);
     } catch (const Error& failure) {
         return answer_error(response, 400, failure.what());
     }

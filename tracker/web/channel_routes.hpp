@@ -27,6 +27,8 @@ class ChannelRoutes {
         std::function<UnixSeconds()> now;
         /// Called for each release that was published: its peers may announce it.
         std::function<void(const channel::Release&)> published;
+        /// Whether the request comes from a host without the fleet's newest secret.
+        std::function<bool(const http::Request&)> lacks_newest_secret;
     };
 
     ChannelRoutes(Channels& channels, Calls calls);
@@ -54,6 +56,7 @@ class ChannelRoutes {
     void take_release(const http::Request& request, std::string_view name, http::Response& response);
     void note(const http::Request& request, std::string_view channel, std::string what);
     void take_report(const http::Request& request, std::string_view name, http::Response& response);
+    void take_heartbeat(const http::Request& request, std::string_view name, http::Response& response);
     void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);
     /// @param stays  false: the current head is all that is asked for

@@ -47,17 +47,52 @@ std::int64_t number_of(const json& from, const char* name) {
     return static_cast<std::int64_t>(found->get<std::uint64_t>());
 }
 
-}  // namespace
+std::int64_t report_interval(const json& from) {
+    const std::int64_t interval = number_of(from, "interval");
+    if (interval == 0 || interval > kMaxReportInterval)
+        throw refused("interval", fmt::format("is not between 1 and {}", kMaxReportInterval));
+    return interval;
+}
 
-HostRecord read_host_report(std::string_view channel, std::string_view body) {
+json parse_report(std::string_view body) {
     constexpr std::size_t kMaxValues = 10'000;  // Each takes up to about 100 bytes of memory.
     if (measure_json(body).values > kMaxValues) throw refused("the body", "has too many values");
-    const json from = json::parse(body, nullptr, false);
+    json from = json::parse(body, nullptr, false);
     if (!from.is_object()) throw refused("the body", "is not a JSON object");
+    return from;
+}
+
+}  // namespace
+
+WatcherReport read_watcher_report(std::string_view channel, std::string_view body) {
+    const json from = parse_report(body);
+    const auto stopped = from.find("stopped");
+    if (stopped == from.end() || !stopped->is_boolean()) throw refused("stopped", "is not true or false");
+    return {std::string(channel), text_of(from, "name", kMostName), text_of(from, "problem", kMostWhy),
+            stopped->get<bool>(), report_interval(from)};
+}
+
+nlohmann::ordered_json watcher_json(const std::optional<WatcherReport>& watcher, std::int64_t now) {
+    if (!watcher) return nullptr;
+    return {{"name", watcher->name},
+            {"state", watcher->state(now)},
+            {"problem", watcher->problem},
+            {"seen_at", watcher->seen_at}};
+}
+
+void note_missing_secret(HostRecord& host) {
+    const std::string note = "lacks the newest fleet secret";
+    const std::string both = note + "; " + host.why;
+    host.why = host.why.empty() || both.size() > kMostWhy ? note : both;
+}
+
+HostRecord read_host_report(std::string_view channel, std::string_view body) {
+    const json from = parse_report(body);
     HostRecord host;
     host.channel = channel;
     host.host = text_of(from, "host", kMostHost);
     if (host.host.empty()) throw refused("host", "is empty");
+    if (host.host == kWatcherId) throw refused("host", "is reserved");
     host.name = text_of(from, "name", kMostName);
     if (from.contains("place")) host.place = text_of(from, "place", kMostHost);  // older followers send none
     host.state = text_of(from, "state", kMostHost);
@@ -67,11 +102,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
     host.current = number_of(from, "current");
     host.newest = number_of(from, "newest");
     host.sequence = number_of(from, "sequence");
-    if (from.contains("interval")) {
-        host.interval = number_of(from, "interval");
-        if (host.interval == 0 || host.interval > kMaxReportInterval)
-            throw refused("interval", fmt::format("is not between 1 and {}", kMaxReportInterval));
-    }
+    if (from.contains("interval")) host.interval = report_interval(from);
     if (const auto percent = from.find("percent"); percent != from.end()) {
         if (!percent->is_number() || percent->get<double>() < 0 || percent->get<double>() > 100)
             throw refused("percent", "is not a number between 0 and 100");

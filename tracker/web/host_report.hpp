@@ -21,4 +21,12 @@ nlohmann::ordered_json host_json(const ListedHost& host);
 /// {"healthy": 9, ...}, without the states that no host is in.
 nlohmann::ordered_json states_json(const std::vector<ListedHost>& hosts);
 
+/// Adds to the host's `why` that it lacks the fleet's newest secret.
+void note_missing_secret(HostRecord& host);
+
+/// Throws Error (kRefused) for an invalid body.
+WatcherReport read_watcher_report(std::string_view channel, std::string_view body);
+/// Null for a channel without a watcher.
+nlohmann::ordered_json watcher_json(const std::optional<WatcherReport>& watcher, std::int64_t now);
+
 }  // namespace shoal::tracker

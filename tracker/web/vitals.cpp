@@ -254,6 +254,12 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
                          {"state", count.state}},
                         count.hosts);
     }
+    if (!vitals.watcher_states.empty()) {
+        page.metric("shoal_tracker_channel_watcher", "gauge",
+                    "Always 1; the state of a channel's watcher: running, failing, silent or stopped.");
+        for (const auto& [channel, state] : vitals.watcher_states)
+            page.sample({{"channel", channel}, {"state", state}}, 1);
+    }
     if (vitals.certificate_expires) {
         page.gauge("shoal_tracker_certificate_expiry_timestamp_seconds",
                    "When the first certificate of the TLS chain expires.",

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,7 +51,8 @@ struct Vitals {
     UnixSeconds shared_written_at = 0;
     std::optional<std::int64_t> certificate_expires;  ///< Unix seconds; nothing without TLS
     std::uint64_t resident_bytes = 0;
-    std::vector<HostCount> channel_hosts;  ///< that follow channels
+    std::vector<HostCount> channel_hosts;                    ///< that follow channels
+    std::map<std::string, std::string_view> watcher_states;  ///< by channel
 };
 
 /// What is wrong with the sharing, for /healthz; empty: nothing.

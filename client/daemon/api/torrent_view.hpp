@@ -81,12 +81,8 @@ struct TorrentSettings {
 /// What the daemon both stores and shows of a torrent.
 struct TorrentProperties {
     TorrentNumber number = 0;
-    std::string hash;  ///< 40 hex digits: of v1, or the truncated one of v2 (BEP 52)
-    std::string name;
-    std::string folder;  ///< that holds the content
     TorrentRole role = TorrentRole::kDownload;
-    bool goal_met = false;   ///< stopped because its seeding goal was reached
-    bool displaced = false;  ///< another torrent took its place over, as somebody wanted it
+    bool goal_met = false;  ///< stopped because its seeding goal was reached
     std::uint64_t downloaded = 0;
     std::uint64_t uploaded = 0;
     std::uint64_t corrupt = 0;
@@ -99,6 +95,10 @@ struct TorrentProperties {
 };
 
 struct TorrentView : TorrentProperties {
+    std::string hash;  ///< 40 hex digits: of v1, or the truncated one of v2 (BEP 52)
+    std::string name;
+    std::string folder;      ///< that holds the content
+    bool displaced = false;  ///< another torrent took its place over, as somebody wanted it
     TorrentState state = TorrentState::kStopped;
     double check_progress = 0;  ///< 0 to 1
     bool has_metadata = true;   ///< false: a magnet link that waits for its info dictionary

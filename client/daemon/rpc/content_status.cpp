@@ -7,7 +7,7 @@
 
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/text/text.hpp"
 

@@ -6,6 +6,7 @@
 
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
+#include "client/daemon/api/mirror_control.hpp"
 
 /// The methods of the protocol: arguments in, arguments of the answer out (null: none). What cannot be done
 /// throws Error.
@@ -26,6 +27,9 @@ nlohmann::json torrent_get(Engine& engine, const nlohmann::json& arguments);
 /// Those of the channels that this machine follows; Transmission knows none of them.
 using ChannelMethod = nlohmann::json (*)(Channels&, const nlohmann::json& arguments);
 ChannelMethod find_channel_method(const std::string& name);
+
+using MirrorMethod = nlohmann::json (*)(MirrorControl&, const nlohmann::json& arguments);
+MirrorMethod find_mirror_method(const std::string& name);
 
 /// `content-status`: whether the torrent or channel `name` can be used, at `release` or later. The answer's
 /// `state` is "ready" with `path`, "waiting" with `why`, or "failed" with `why` and the exit `code`. Both

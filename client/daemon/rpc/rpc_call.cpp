@@ -4,7 +4,7 @@
 
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/parse_json.hpp"
@@ -49,6 +49,7 @@ struct RpcCall::State {
     std::string method_name;
     Method method = nullptr;
     ChannelMethod channel_method = nullptr;
+    MirrorMethod mirror_method = nullptr;
     json arguments = json::object();
     json tag;
     std::string failure;
@@ -70,8 +71,10 @@ struct RpcCall::State {
         method_name = text_argument(request, "method").value_or("");
         method = find_method(method_name);
         if (method == nullptr) channel_method = find_channel_method(method_name);
+        mirror_method = find_mirror_method(method_name);
         if (method_name.empty()) throw Error(ExitCode::kUsage, "no method name", "");
-        if (method == nullptr && channel_method == nullptr && method_name != kContentStatus)
+        if (method == nullptr && channel_method == nullptr && mirror_method == nullptr &&
+            method_name != kContentStatus)
             throw Error(ExitCode::kUsage, "method name not recognized", "");
         if (const auto found = request.find("arguments"); found != request.end() && !found->is_null()) {
             if (!found->is_object()) throw Error(ExitCode::kUsage, "arguments", "must be an object");
@@ -118,14 +121,18 @@ void RpcCall::read_sources(const SourceReader& read) {
     }
 }
 
-void RpcCall::run(Engine& engine, Channels& channels) {
+void RpcCall::run(Engine& engine, Channels& channels, MirrorControl* mirror) {
     state_->attempt([&] {
         if (state_->method != nullptr)
             state_->result = state_->method(engine, state_->arguments);
         else if (state_->channel_method != nullptr)
             state_->result = state_->channel_method(channels, state_->arguments);
-        else
+        else if (state_->mirror_method == nullptr)
             state_->result = content_status(engine, channels, state_->arguments);
+        else if (mirror != nullptr)
+            state_->result = state_->mirror_method(*mirror, state_->arguments);
+        else
+            throw Error(ExitCode::kFailed, "the daemon has no mirror", "start it with --mirror-upstream URL");
     });
 }
 

@@ -7,6 +7,7 @@
 
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
+#include "client/daemon/api/mirror_control.hpp"
 
 namespace shoal::daemon {
 
@@ -30,7 +31,8 @@ class RpcCall {
     /// Reads what `torrent-add` names by URL or path. Needs no engine and may take long.
     void read_sources(const SourceReader& read);
     /// On the engine's thread.
-    void run(Engine& engine, Channels& channels);
+    /// @param mirror  null if the daemon has none
+    void run(Engine& engine, Channels& channels, MirrorControl* mirror = nullptr);
     /// The answer, once it has run.
     [[nodiscard]] std::string text() const;
     [[nodiscard]] const std::string& method() const;

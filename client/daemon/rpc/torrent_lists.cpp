@@ -3,6 +3,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "common/net/url.hpp"
+
 namespace shoal::daemon {
 namespace {
 
@@ -60,16 +62,14 @@ json peer_json(const PeerView& peer) {
 
 /// "http://host:6969/announce/key" -> "http://host:6969"; what lies behind may be a secret key.
 std::string host_of(const std::string& url) {
-    const auto scheme = url.find("://");
-    if (scheme == std::string::npos) return url;
-    return url.substr(0, url.find('/', scheme + 3));
+    const auto parts = split_url(url);
+    return parts ? std::string(parts->server) : url;
 }
 
 /// "http://tracker.example:6969/announce" -> "tracker.example"
 std::string site_of(const std::string& url) {
-    const std::string host = host_of(url);
-    const auto scheme = host.find("://");
-    std::string site = scheme == std::string::npos ? host : host.substr(scheme + 3);
+    const auto parts = split_url(url);
+    std::string site(parts ? parts->authority : url);
     const auto port = site.rfind(':');
     if (port != std::string::npos && site.back() != ']') site.resize(port);
     return site;

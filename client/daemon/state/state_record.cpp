@@ -53,7 +53,7 @@ void settings_fields(Settings& settings, const Field& field) {
 }
 
 template <typename Record, typename Field>
-void torrent_fields(Record& record, const Field& field) {
+void torrent_fields(Record& record, TorrentRecord::Stored& state, const Field& field) {
     field("hash", record.hash);
     field("magnet", record.magnet);
     field("name", record.name, kRawBytes);
@@ -63,12 +63,12 @@ void torrent_fields(Record& record, const Field& field) {
     field("reuse", record.reuse, kOptionalRawBytes);
     field("watched", record.watched, kOptionalRawBytes);
     field("started", record.started);
-    field("staged", record.staged);
-    field("replaces", record.replaces, kOptional);
+    field("staged", state.staged);
+    field("replaces", state.replaces, kOptional);
     field("keep_old", record.keep_old, kOptional);
     field("removing", record.removing, kOptional);
-    field("foreign", record.foreign, kOptional);
-    field("displaced", record.displaced, kOptional);
+    field("foreign", state.foreign, kOptional);
+    field("displaced", state.displaced, kOptional);
     field("goal_met", record.goal_met);
     field("hook_owed", record.hook_owed, kOptional);
     field("uploaded", record.uploaded);
@@ -81,7 +81,7 @@ void torrent_fields(Record& record, const Field& field) {
     field("seconds_seeding", record.seconds_seeding);
     field("trackers", record.trackers);
     field("file_choices", record.file_choices);
-    field("placed", record.placed, kOptional);
+    field("placed", state.placed, kOptional);
 }
 
 template <typename Record, typename Field>
@@ -203,7 +203,8 @@ std::string record_text(json& document) {
 std::string write_record(const TorrentRecord& record) {
     json document;
     const Writer write{document};
-    torrent_fields(record, write);
+    TorrentRecord::Stored state = record.stored();
+    torrent_fields(record, state, write);
     settings_fields(record.settings, Writer{document["settings"]});
     if (!record.role_missing) write("role", record.role);
     if (record.first) write("first", true);
@@ -219,7 +220,9 @@ TorrentRecord read_record(const std::string& text) {
     return read_json(text, [](const json& document) {
         const Reader read{document};
         TorrentRecord record;
-        torrent_fields(record, read);
+        TorrentRecord::Stored state;
+        torrent_fields(record, state, read);
+        record.restore(state);
         if (record.hash.size() != 40 ||
             record.hash.find_first_not_of("0123456789abcdef") != std::string::npos)
             throw damaged("hash", "is not 40 hex digits");  // it names a directory

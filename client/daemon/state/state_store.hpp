@@ -13,6 +13,7 @@
 
 #include "client/daemon/api/session_view.hpp"
 #include "client/daemon/api/torrent_view.hpp"
+#include "client/receive/destination_record.hpp"
 #include "common/posix/file_lock.hpp"
 
 namespace shoal::daemon {
@@ -21,26 +22,17 @@ namespace shoal::daemon {
 inline constexpr TorrentNumber kMaxTorrentNumber = TorrentNumber{1} << 53;
 
 /// What survives of a torrent when the daemon ends, however it ends.
-struct TorrentRecord : TorrentProperties {
+struct TorrentRecord : TorrentProperties, client::DestinationRecord {
     std::string magnet;         ///< where the manifest is not there yet
     std::string made_folder;    ///< the topmost folder that was made for it; empty: it was there
     std::string moving_to;      ///< the folder that the content is on its way to; empty: it stays
     bool role_missing = false;  ///< the record is from a version that stored no role
     bool started = true;
-    bool staged = false;     ///< still under a temporary name beside its place
-    bool replaces = false;   ///< when it is complete, of whatever lies in its place then
-    bool keep_old = false;   ///< what it replaces stays beside it
-    std::string reuse;       ///< an older version that is still to be copied as its start; empty: none
     bool removing = false;   ///< it is no torrent any more: its content is being deleted
     std::string watched;     ///< the file of the watch folder that it came from; empty: none
-    bool foreign = false;    ///< what lies in its place was there before it, and must not be changed
     bool first = false;      ///< see AddRequest::first
     bool hook_owed = false;  ///< it is done, and the hook that is to hear of that has not ended yet
     std::vector<std::vector<std::string>> trackers;  ///< edited ones; empty: the manifest's
-    std::vector<std::int8_t> file_choices;  ///< one a file: -2 unwanted, else FilePriority; empty: all normal
-    /// One a file, of content in its place: is this file there too? The others have their places in the
-    /// hidden folder until they are complete. Empty: all of them.
-    std::vector<bool> placed;
     std::uint64_t content_mark = 0;  ///< of complete content in its place, see ContentWatch; 0: none
     std::vector<bool> have;          ///< one element a piece
     std::string swarm_state;         ///< opaque, of the session

@@ -1,13 +1,11 @@
 #pragma once
 
-#include <vector>
-
 #include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
 
-/// Moves complete content, and files that were chosen later, from the staging directory to their place. The
-/// order of its renames and state writes is what lets ContentPlaces::inspect() recover after a crash.
+/// Decides when a torrent's Destination delivers, and then gives the swarm the final paths and stores the
+/// state. The order of these steps is what lets Destination::recover() work after a crash.
 class ContentDelivery {
   public:
     ContentDelivery(StateStore& store, client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
@@ -25,15 +23,11 @@ class ContentDelivery {
     void abort(Torrent& torrent);
 
   private:
-    Delivering deliver(Torrent& torrent);
-    /// Puts the complete files that were chosen later beside the rest.
-    void deliver_awaited(Torrent& torrent);
+    /// Returns false if the files are not ready, or the torrent has failed.
+    bool deliver(Torrent& torrent, const manifest::Manifest& facts);
     /// Stops the torrents that own its place.
     void take_over_place(Torrent& torrent);
-    /// Fails the torrent because `path` exists and must not be replaced.
-    void fail_occupied(Torrent& torrent, const std::filesystem::path& path);
     void announce_done(Torrent& torrent, const manifest::Manifest* facts = nullptr);
-    [[nodiscard]] client::OldContent old_content(const TorrentRecord& record) const;
 
     StateStore& store_;
     client::Swarm& swarm_;

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/finish_move.hpp"
-#include "client/content/finish_tree.hpp"
+#include "client/receive/staging/finish_move.hpp"
+#include "client/receive/staging/finish_tree.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
@@ -31,39 +31,39 @@ ContentMover::ContentMover(TorrentTable& torrents, StateStore& store, client::Sw
 void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool move) {
     if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
         throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
-    if (const Torrent* const source = move && !torrent.record.staged ? places_.source_at(torrent) : nullptr)
+    if (const Torrent* const source =
+            move && !torrent.record.is_staged() ? places_.source_at(torrent) : nullptr)
         throw source_is_read_only(*source);
-    const bool found_no_room = torrent.swarm_id == 0 && torrent.trouble == TroubleKind::kLocal &&
+    const bool found_no_room = !torrent.transfer.is_joined() && torrent.trouble == TroubleKind::kLocal &&
                                torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
-    if (found_no_room && torrent.record.staged && move) {
+    if (found_no_room && torrent.record.is_staged() && move) {
         // The swarm moves what there is. A stopped torrent needs no room to join it.
         torrent.record.started = false;
         starter_.join(torrent);
     }
-    if (!torrent.has_metadata || (torrent.swarm_id == 0 && !torrent.record.displaced && !torrent.is_source()))
+    if (!torrent.has_metadata ||
+        (!torrent.transfer.is_joined() && !torrent.record.is_displaced() && !torrent.is_source()))
         throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
-    if (torrent.record.displaced && move)
-        throw Error(ExitCode::kUsage, torrent.place().string(), "no longer holds this torrent's content",
-                    "move the torrent without its content");
+    if (torrent.record.is_displaced() && move)
+        throw Error(ExitCode::kUsage, torrent.destination.path().string(),
+                    "no longer holds this torrent's content", "move the torrent without its content");
     if (const fs::path place = fs::path(folder) / torrent.record.name;
         torrent.is_source() && !client::is_there(place))
         throw file_error(place.string(), ENOENT);
     const std::string made = client::first_missing(folder).string();
     make_directories(folder);
-    if (torrent.record.staged && !move)
+    if (torrent.record.is_staged() && !move)
         throw Error(ExitCode::kUsage, torrent.record.name, "is still being downloaded",
                     "wait until it is done");
     torrent.edited_at = clock_();
     staging_.remove_spares();
     if (!move) {
         starter_.leave(torrent);
-        if (std::exchange(torrent.record.displaced, false) || torrent.is_source()) torrent.clear_error();
+        if (torrent.record.is_displaced() || torrent.is_source()) torrent.clear_error();
         torrent.record.folder = folder;
         torrents_.place_changed(torrent);
         torrent.record.made_folder = made;
-        torrent.record.placed.clear();
-        torrent.staging.reset();
-        torrent.choose_place(torrent.record.name);
+        torrent.destination.start_over(torrent.is_source());
         // At once, and without the bits: nobody knows yet what is there.
         saver_.write_without_pieces(torrent);
         return starter_.join(torrent);
@@ -71,18 +71,19 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (const fs::path place = fs::path(folder) / torrent.record.name; client::is_there(place))
         throw Error(ExitCode::kUsage, place.string(), "is there already", "move it away");
     Relocating relocating{made, nullptr};
-    if (torrent.staging) {
+    if (torrent.destination.has_staging()) {
         relocating.staging = std::make_unique<client::StagingFolder>(folder, torrent.record.hash);
         relocating.staging->open();
     }
-    const fs::path target = torrent.record.staged ? relocating.staging->session_folder() : fs::path(folder);
+    const fs::path target =
+        torrent.record.is_staged() ? relocating.staging->session_folder() : fs::path(folder);
     torrent.watch.reset();
     // Before it begins: a daemon that is killed on the way looks in both folders.
     torrent.record.moving_to = folder;
     saver_.write(torrent);
     staging_.flush_state();
     torrent.work = std::move(relocating);
-    swarm_.move(torrent.swarm_id, target);
+    swarm_.move(torrent.transfer.id(), target);
 }
 
 void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::path& folder) {
@@ -98,10 +99,10 @@ void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::p
     saver_.write(torrent);
     staging_.flush_state();
     StagingPool::drop(torrent);
-    torrent.staging = std::move(move.staging);
+    torrent.destination.exchange_staging(std::move(move.staging));
     // Content may have become complete during the move.
-    const bool unfinished = record.staged || torrent.awaits_files() || record.done_at == 0;
-    if (unfinished && places_.has_all_wanted(torrent)) request_flush(swarm_, torrent);
+    const bool unfinished = record.needs_delivery() || record.done_at == 0;
+    if (unfinished && places_.has_all_wanted(torrent)) torrent.request_flush();
 }
 
 void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure) {
@@ -110,7 +111,7 @@ void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr
     const std::string to = std::exchange(record.moving_to, {});
     if (!failure) {
         move_tree_entries(torrent, to);
-        torrent.hidden_folder().remove_leftovers();
+        torrent.destination.staging_layout().remove_leftovers();
         removals_.leave_made_folders(record.folder, std::exchange(record.made_folder, {}));
         record.folder = to;
     }
@@ -124,9 +125,9 @@ void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr
 }
 
 void ContentMover::move_tree_entries(const Torrent& torrent, const std::string& folder) const {
-    if (torrent.record.staged || !torrent.record.placed.empty()) return;
+    if (torrent.record.is_staged() || torrent.record.is_partial()) return;
     if (const auto facts = facts_of(store_, torrent))
-        client::move_tree_entries(*facts, torrent.place(), fs::path(folder) / torrent.record.name);
+        client::move_tree_entries(*facts, torrent.destination.path(), fs::path(folder) / torrent.record.name);
 }
 
 }  // namespace shoal::daemon

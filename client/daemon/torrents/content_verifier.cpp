@@ -11,7 +11,7 @@ std::string source_changed(const Torrent& torrent, const std::string& difference
     return fmt::format(
         "the published source {} has changed{}{}. Restore it and resume the torrent, or publish "
         "a copy of the same content",
-        torrent.place().string(), difference.empty() ? "" : ": ", difference);
+        torrent.destination.path().string(), difference.empty() ? "" : ": ", difference);
 }
 
 }  // namespace
@@ -28,15 +28,15 @@ ContentVerifier::ContentVerifier(client::Swarm& swarm, StateSaver& saver, Conten
 
 void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
-    if (torrent.preparing()) return;                               // all of it is looked at after that
-    if (torrent.record.displaced) return starter_.start(torrent);  // which looks at all of it first
-    if (torrent.swarm_id == 0) starter_.join(torrent);
-    if (torrent.swarm_id == 0) return;
-    if (!torrent.record.foreign && (!torrent.record.staged || places_.find_link(torrent))) {
+    if (torrent.preparing()) return;                                    // all of it is looked at after that
+    if (torrent.record.is_displaced()) return starter_.start(torrent);  // which looks at all of it first
+    if (!torrent.transfer.is_joined()) starter_.join(torrent);
+    if (!torrent.transfer.is_joined()) return;
+    if (!torrent.record.is_unverified() && (!torrent.record.is_staged() || places_.find_link(torrent))) {
         // What turns out to be other content is somebody's: it is said, and not written over.
-        torrent.record.foreign = true;
+        torrent.destination.distrust();
         torrent.question = AskedByUser{};
-        swarm_.hold(torrent.swarm_id);
+        swarm_.hold(torrent.transfer.id());
     }
     if (torrent.joining())
         torrent.look = Look::kJoiningToVerify;
@@ -50,7 +50,7 @@ void ContentVerifier::verify(Torrent& torrent) {
 
 void ContentVerifier::recheck(Torrent& torrent) {
     torrent.look = Look::kAgain;
-    swarm_.recheck(torrent.swarm_id);
+    swarm_.recheck(torrent.transfer.id());
 }
 
 void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen) {
@@ -58,14 +58,12 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
     torrent.question = SeenToChange{seen};
-    torrent.record.foreign = true;
-    swarm_.hold(torrent.swarm_id);
+    torrent.destination.distrust();
+    swarm_.hold(torrent.transfer.id());
     // Reading all of a source cannot clear a file that is missing or has another size.
     if (torrent.is_source() && !places_.difference(torrent).empty()) {
         starter_.leave(torrent);
-        torrent.activity = {};
-        torrent.activity.state = Torrent::State::kDownloading;
-        torrent.activity.wanted = torrent.size;
+        torrent.reset_activity();
         saver_.touch_soon(torrent);
         return outcomes_.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
     }
@@ -89,20 +87,18 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     const Question question = std::exchange(torrent.question, {});
     const auto* const change = std::get_if<SeenToChange>(&question);
     if (torrent.complete() && differs.empty()) {
-        // What was asked for when it was added is settled.
-        torrent.record.foreign = torrent.record.replaces = false;
-        torrent.record.reuse.clear();
+        torrent.destination.accept(true);
         if (change != nullptr)
             log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
         if (const Torrent* const owner = places_.other_owner(torrent))
             log::info("content is the same as another torrent's",
-                      {{"path", torrent.place().string()},
+                      {{"path", torrent.destination.path().string()},
                        torrent.log_id(),
                        {"other", std::to_string(owner->record.number)}});
-        swarm_.approve(torrent.swarm_id);
-        if (torrent.awaits_files())
-            request_flush(swarm_, torrent);
-        else if (!torrent.record.staged)
+        swarm_.approve(torrent.transfer.id());
+        if (torrent.record.awaits_files())
+            torrent.request_flush();
+        else if (!torrent.record.is_staged())
             StagingPool::remove_leftovers(torrent);
         return saver_.touch(torrent);
     }
@@ -110,18 +106,18 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
         return outcomes_.fail(torrent, TroubleReason::kContentChanged,
                               source_changed(torrent, change != nullptr ? change->what : differs));
     if (differs.empty() && places_.only_lacks_files(torrent)) {
-        torrent.record.foreign = false;
+        torrent.destination.accept(false);
         delivery_.choices_changed(torrent);
-        swarm_.approve(torrent.swarm_id);
+        swarm_.approve(torrent.transfer.id());
         return saver_.touch(torrent);
     }
-    if (torrent.record.replaces && !places_.find_link(torrent)) return starter_.begin_update(torrent);
+    if (torrent.record.may_replace() && !places_.find_link(torrent)) return starter_.begin_update(torrent);
     if (const Torrent* const owner = places_.other_owner(torrent)) {
         return outcomes_.fail(
             torrent, TroubleReason::kPlaceTaken,
             fmt::format("{} is the content of torrent {} ({}): start this one again to "
                         "replace that content when the download is complete, which stops the other torrent",
-                        torrent.place().string(), owner->record.number, owner->record.name));
+                        torrent.destination.path().string(), owner->record.number, owner->record.name));
     }
     if (change != nullptr)
         return outcomes_.fail(torrent, TroubleReason::kContentChanged,
@@ -132,7 +128,8 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
                    fmt::format("{} already exists with different content{}: move it away, or resume the "
                                "torrent to replace it once the download is complete",
-                               torrent.content_path().string(), differs.empty() ? "" : " (" + differs + ")"));
+                               torrent.destination.content_path().string(),
+                               differs.empty() ? "" : " (" + differs + ")"));
 }
 
 void ContentVerifier::joined(Torrent& torrent) {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/legacy_staging.hpp"
+#include "client/receive/staging/legacy_staging.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::daemon {
@@ -13,7 +13,7 @@ namespace {
 TorrentRole infer_role(const TorrentRecord& record, const std::string& manifest_bytes) {
     if (record.first) return TorrentRole::kRelease;
     // `publish` added existing content with the channel as its label, and always wrote a chunk index.
-    const bool published = !record.staged && !record.replaces && !record.displaced &&
+    const bool published = !record.is_staged() && !record.may_replace() && !record.is_displaced() &&
                            record.downloaded == 0 && record.magnet.empty() && record.watched.empty() &&
                            record.file_choices.empty() && !record.settings.labels.empty() &&
                            !manifest_bytes.empty() &&
@@ -27,7 +27,7 @@ void upgrade_staging(Torrent& torrent, StateStore& store) {
     TorrentRecord& record = torrent.record;
     const client::LegacyStaging legacy(record.folder, record.hash);
     if (!legacy.exists()) return;
-    if (record.staged) {
+    if (record.is_staged()) {
         legacy.adopt([&] {
             record.have.clear();
             record.swarm_state.clear();
@@ -36,7 +36,8 @@ void upgrade_staging(Torrent& torrent, StateStore& store) {
         });
         log::info("unfinished download of an earlier release taken over",
                   {torrent.log_id(), torrent.log_name()});
-    } else if (record.done_at != 0 && !record.foreign && client::is_there(torrent.place())) {
+    } else if (record.done_at != 0 && !record.is_unverified() &&
+               client::is_there(torrent.destination.path())) {
         try {
             legacy.discard(record.name);
         } catch (const Error& failure) {

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "client/source/resolve.hpp"
+#include "client/metainfo/resolve.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/free_space.hpp"
+#include "client/receive/staging/free_space.hpp"
 
 namespace shoal::daemon {
 
@@ -15,7 +15,15 @@ std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torre
     const TorrentRecord& record = torrent.record;
     const auto free = client::FreeSpace::of(record.folder);
     if (!free) return Need{};
-    Need need{free->file_system(), facts.total_size, torrent.content_path(), wanted_part(facts, torrent)};
+    if (torrent.destination.has_linked() && !record.have.empty()) {
+        // Most files of such a release are complete, and counting its pieces avoids a stat for each.
+        const auto missing =
+            static_cast<std::uint64_t>(std::count(record.have.begin(), record.have.end(), false));
+        return Need{
+            free->file_system(), std::min(facts.total_size, missing * facts.piece_size), {}, std::nullopt};
+    }
+    Need need{free->file_system(), facts.total_size, torrent.destination.content_path(),
+              torrent.destination.wanted(facts)};
     if (begun || !record.file_choices.empty()) need.bytes = client::missing_space(*need.wanted, need.content);
     if (need.wanted->files.size() > kFewFiles) need.wanted.reset();
     // A channel deletes older releases when its disk is full. A mere promise to others must not cause that.

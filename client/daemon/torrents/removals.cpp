@@ -3,7 +3,7 @@
 #include <string>
 #include <system_error>
 
-#include "client/content/overlap.hpp"
+#include "client/receive/staging/overlap.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "client/content/staging_folder.hpp"
 #include "client/daemon/api/torrent_view.hpp"
 #include "client/daemon/state/state_store.hpp"
+#include "client/receive/staging/staging_folder.hpp"
 
 namespace shoal::daemon {
 

@@ -62,11 +62,11 @@ void SessionSettings::apply_limits() {
 }
 
 void SessionSettings::apply_limits(const Torrent& torrent) {
-    if (torrent.swarm_id == 0) return;
+    if (!torrent.transfer.is_joined()) return;
     client::TorrentSpec limits;
     set_limits(limits, torrent.record.settings);
-    swarm_.limit(torrent.swarm_id, limits.limit_down, limits.limit_up);
-    swarm_.limit_peers(torrent.swarm_id, limits.peer_limit);
+    swarm_.limit(torrent.transfer.id(), limits.limit_down, limits.limit_up);
+    swarm_.limit_peers(torrent.transfer.id(), limits.peer_limit);
 }
 
 void SessionSettings::set_limits(client::TorrentSpec& spec, const TorrentSettings& settings) const {

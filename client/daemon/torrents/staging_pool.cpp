@@ -21,7 +21,7 @@ void remove_staging(client::StagingFolder& staging) {
 StagingPool::StagingPool(StateSaver& saver, const JoinQueue& queue) : saver_(saver), queue_(queue) {}
 
 void StagingPool::open(Torrent& torrent) {
-    if (torrent.staging) return;
+    if (torrent.destination.has_staging()) return;
     auto staging = std::make_unique<client::StagingFolder>(torrent.record.folder, torrent.record.hash);
     bool open = false;
     while (!open && !spares_.empty()) {
@@ -31,7 +31,7 @@ void StagingPool::open(Torrent& torrent) {
         if (!open) remove_staging(*spare);
     }
     if (!open) staging->open();
-    torrent.staging = std::move(staging);
+    torrent.destination.exchange_staging(std::move(staging));
 }
 
 void StagingPool::flush_state() {
@@ -52,13 +52,12 @@ void StagingPool::remove_spares() {
 }
 
 void StagingPool::drop(Torrent& torrent) {
-    if (torrent.staging) remove_staging(*torrent.staging);
-    torrent.staging.reset();
+    if (const auto staging = torrent.destination.exchange_staging()) remove_staging(*staging);
 }
 
 void StagingPool::remove_leftovers(const Torrent& torrent) {
     try {
-        torrent.hidden_folder().remove_leftovers();
+        torrent.destination.staging_layout().remove_leftovers();
     } catch (const Error& failure) {
         log::warning("cannot remove the staging directory", {{"why", failure.what()}});
     }

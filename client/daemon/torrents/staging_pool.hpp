@@ -15,10 +15,10 @@ class StagingPool {
     StagingPool(StateSaver& saver, const JoinQueue& queue);
     ~StagingPool() { remove_spares(); }
 
-    /// Sets `torrent.staging` unless it is open already.
+    /// Opens the torrent's staging directory unless it is open already.
     void open(Torrent& torrent);
     /// Takes the staging directory of a delivered torrent.
-    void retire(Torrent& torrent) { delivered_.push_back(std::move(torrent.staging)); }
+    void retire(Torrent& torrent) { delivered_.push_back(torrent.destination.exchange_staging()); }
     /// The number of retired directories that wait for flush_state(). Each keeps its lock file open.
     [[nodiscard]] std::size_t retired() const { return delivered_.size(); }
     /// Waits until the disk has the current state, and then releases the retired directories.

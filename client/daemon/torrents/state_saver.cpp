@@ -58,9 +58,10 @@ void StateSaver::save_some() {
                 return;
             }
             // What a check has found so far is less than what is saved already.
-            if (!torrent.has_metadata || torrent.swarm_id == 0 || torrent.checking()) return write(torrent);
+            if (!torrent.has_metadata || !torrent.transfer.is_joined() || torrent.checking())
+                return write(torrent);
             if (!asked_.insert(*it).second) return;
-            swarm_.request_resume_data(torrent.swarm_id);
+            swarm_.request_resume_data(torrent.transfer.id());
         });
     }
 }
@@ -80,7 +81,7 @@ void StateSaver::write_soon(const Torrent& torrent) {
     TorrentRecord record = torrent.as_saved(clock_());
     const bool all = knows_all(torrent);
     if (all) record.have = {true};
-    const bool swarm_knows_more = !all && torrent.swarm_id != 0 && torrent.has_metadata;
+    const bool swarm_knows_more = !all && torrent.transfer.is_joined() && torrent.has_metadata;
     store_.save_soon(std::move(record), swarm_knows_more);
 }
 

@@ -22,7 +22,7 @@ SwarmEngine::SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions 
       store_(store),
       clock_(std::move(clock)),
       settings_(swarm, session_state_, std::move(local_time)),
-      web_seeds_(torrents_, store, swarm, options.web_seeds, outcomes_.guard(), clock_),
+      web_seeds_(torrents_, store, options.web_seeds, outcomes_.guard(), clock_),
       upkeep_(torrents_, swarm, saver_, queue_, traffic_, outcomes_, settings_, clock_),
       starter_(torrents_, store, swarm, saver_, queue_, space_, places_, staging_, outcomes_, web_seeds_,
                settings_, clock_),
@@ -139,7 +139,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     const bool moved_bytes =
         activity.downloaded != torrent.activity.downloaded || activity.uploaded != torrent.activity.uploaded;
     // What it has when it joins is what was saved of it, or is read again.
-    const bool as_saved = torrent.joining() && torrent.held_blocks.empty();
+    const bool as_saved = torrent.joining() && !torrent.transfer.has_reused();
     if (moved_bytes || (activity.done != torrent.activity.done && !as_saved)) saver_.touch(torrent);
     if (activity.downloaded != torrent.activity.downloaded || activity.state != torrent.activity.state)
         torrent.fed_at = ticks_;
@@ -159,7 +159,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     if (torrent.look == Look::kAgain && !torrent.checking()) torrent.activity.state = State::kCheckWaiting;
     torrent.activity_at = clock_();
     traffic_.update(torrent);
-    if (torrent.record.foreign && torrent.look != Look::kAgain) verifier_.evaluate_check(torrent);
+    if (torrent.record.is_unverified() && torrent.look != Look::kAgain) verifier_.evaluate_check(torrent);
     if (!torrent.watch) places_.watch(torrent);
     if (torrent.joining() && activity.state != State::kCheckWaiting) verifier_.joined(torrent);
 }
@@ -199,10 +199,11 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentChecked&) {
 void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
     queue_.over(torrent);
     space_.release(torrent.number());
+    if (torrent.is_source()) swarm_.request_activity();  // its publisher would wait for the next tick
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
-    const bool delivered = torrent.record.done_at != 0 && !torrent.record.staged && !torrent.awaits_files();
+    const bool delivered = torrent.record.done_at != 0 && !torrent.record.needs_delivery();
     if (delivered && !untold) return;
-    torrent.await_flush();
+    if (torrent.await_flush()) torrent.transfer.expect_flush();
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
@@ -211,11 +212,11 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
         traffic_.update(torrent);
     }
     if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
-        swarm_.retry(torrent.swarm_id);
+        swarm_.retry(torrent.transfer.id());
         return verifier_.content_changed(torrent, failed.path + " " + failed.why);
     }
     // A read that met the very moment of the delivery.
-    if (torrent.is<Delivering>()) return swarm_.retry(torrent.swarm_id);
+    if (torrent.is<Delivering>()) return swarm_.retry(torrent.transfer.id());
     // A delivered release is read-only. A refused write means that a check has found damage in it.
     const bool damaged =
         failed.error_number == EACCES && torrent.record.role == TorrentRole::kRelease && torrent.owns_place();
@@ -238,7 +239,7 @@ void SwarmEngine::on(Torrent& torrent, const client::TrackerFailed& failed) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
-    if (torrent.held_blocks.contains(rejected.piece)) return starter_.drop_held_blocks(torrent);
+    if (torrent.transfer.piece_rejected(rejected.piece)) return starter_.drop_held_blocks(torrent);
     // Counted in the activity's `failed`, and fetched again.
     for (const client::PieceRejected::Sender& sender : rejected.senders) {
         log::warning(sender.banned ? "damaged piece again, its sender is banned" : "damaged piece",
@@ -248,7 +249,6 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
                       {"from", sender.peer.to_string()},
                       {"client", sender.client}});
     }
-    if (torrent.web_seeds) torrent.web_seeds->piece_rejected(rejected.piece);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
@@ -286,13 +286,13 @@ void SwarmEngine::stop(TorrentNumber number) {
     torrent.activity.rate_down = torrent.activity.rate_up = 0;
     traffic_.update(torrent);
     space_.release(number);
-    if (torrent.swarm_id != 0) swarm_.pause(torrent.swarm_id);
+    if (torrent.transfer.is_joined()) swarm_.pause(torrent.transfer.id());
     saver_.touch_soon(torrent);
 }
 
 void SwarmEngine::reannounce(TorrentNumber number) {
     Torrent& torrent = torrents_.at(number);
-    if (torrent.swarm_id != 0) swarm_.reannounce(torrent.swarm_id);
+    if (torrent.transfer.is_joined()) swarm_.reannounce(torrent.transfer.id());
 }
 
 void SwarmEngine::change(TorrentNumber number, const TorrentChange& change) {
@@ -321,7 +321,7 @@ void SwarmEngine::change(TorrentNumber number, const TorrentChange& change) {
         delivery_.choices_changed(torrent);
     if (change.trackers) {
         torrent.record.trackers = *change.trackers;
-        if (torrent.swarm_id != 0) swarm_.set_trackers(torrent.swarm_id, torrent.record.trackers);
+        if (torrent.transfer.is_joined()) swarm_.set_trackers(torrent.transfer.id(), torrent.record.trackers);
     }
     torrent.edited_at = clock_();
     settings_.apply_limits(torrent);

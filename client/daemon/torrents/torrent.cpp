@@ -3,69 +3,51 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::daemon {
-
-namespace fs = std::filesystem;
 
 void Torrent::clear_error() {
     trouble = TroubleKind::kNone;
     trouble_text.clear();
 }
 
-void Torrent::choose_place(const std::string& name) {
-    record.staged = !is_source() && !client::is_there(fs::path(record.folder) / name);
-}
-
 bool Torrent::await_flush() {
     if (!is<Settled>() && !is<Flushing>()) return false;
     work = Flushing{};
-    ++flushes;
     return true;
 }
 
-bool Torrent::wants(std::size_t file) const {
-    return file >= record.file_choices.size() || record.file_choices[file] > kUnwanted;
+void Torrent::request_flush() {
+    if (transfer.is_joined() && await_flush()) transfer.flush();
 }
 
-bool Torrent::wants_all() const {
-    return std::ranges::find(record.file_choices, kUnwanted) == record.file_choices.end();
+void Torrent::reset_activity() {
+    activity = {};
+    activity.state = State::kDownloading;
+    activity.paused = true;
+    activity.wanted = size;
 }
 
 manifest::Match Torrent::match() const {
     using manifest::Match;
-    if (is_source() || record.staged) return Match::kBytes;
-    if (record.role == TorrentRole::kRelease || record.replaces)
-        return wants_all() ? Match::kExact : Match::kTree;
+    if (is_source() || record.is_staged()) return Match::kBytes;
+    if (record.role == TorrentRole::kRelease || record.may_replace())
+        return record.wants_all() ? Match::kExact : Match::kTree;
     // A user who changes a mode or a link after the download does not stop the seeding by that.
     const bool asked = std::holds_alternative<AskedByUser>(question) ||
                        (trouble == TroubleKind::kLocal && trouble_reason == TroubleReason::kPlaceTaken);
     return record.done_at == 0 || asked ? Match::kTree : Match::kBytes;
 }
 
-bool Torrent::placed(std::size_t file) const {
-    return record.placed.empty() || (file < record.placed.size() && record.placed[file]);
-}
-
-void Torrent::set_placed(std::vector<bool> placed) {
-    if (std::find(placed.begin(), placed.end(), false) == placed.end()) placed.clear();
-    record.placed = std::move(placed);
-}
-
-bool Torrent::awaits_files() const {
-    for (std::size_t file = 0; !record.staged && file < record.placed.size(); ++file)
-        if (wants(file) && !record.placed[file]) return true;
-    return false;
-}
-
 bool Torrent::checking() const {
-    return swarm_id != 0 && (activity.state == State::kChecking || activity.state == State::kCheckWaiting);
+    return transfer.is_joined() &&
+           (activity.state == State::kChecking || activity.state == State::kCheckWaiting);
 }
 
 bool Torrent::wants_peers() const {
-    return swarm_id != 0 && record.started && !activity.paused && !joining() && !record.foreign &&
+    return transfer.is_joined() && record.started && !activity.paused && !joining() &&
+           !record.is_unverified() &&
            (activity.state == State::kMetadata || activity.state == State::kDownloading);
 }
 
@@ -73,20 +55,8 @@ bool Torrent::complete() const {
     return activity.state == State::kFinished;
 }
 
-fs::path Torrent::place() const {
-    return fs::path(record.folder) / record.name;
-}
-
 bool Torrent::owns_place() const {
-    return has_metadata && !record.staged && !record.foreign && !record.displaced;
-}
-
-fs::path Torrent::content_path() const {
-    return record.staged ? hidden_folder().content(record.name) : place();
-}
-
-client::StagingFolder Torrent::hidden_folder() const {
-    return {record.folder, record.hash};
+    return has_metadata && record.is_owned();
 }
 
 std::uint64_t Torrent::downloaded() const {
@@ -137,10 +107,6 @@ void Torrent::keep_totals() {
     activity.downloaded = activity.uploaded = activity.failed = 0;
 }
 
-void request_flush(client::Swarm& swarm, Torrent& torrent) {
-    if (torrent.await_flush()) swarm.flush(torrent.swarm_id);
-}
-
 std::optional<manifest::Manifest> facts_of(const StateStore& store, const Torrent& torrent) {
     try {
         const auto bytes = store.manifest(torrent.number());
@@ -166,16 +132,6 @@ bool apply_file_choices(const TorrentChange& change, std::uint32_t files, std::v
     for (const auto& [file, priority] : change.priorities)
         if (choices.at(file) != kUnwanted) choices.at(file) = static_cast<std::int8_t>(priority);
     return true;
-}
-
-manifest::Manifest wanted_part(manifest::Manifest facts, const Torrent& torrent) {
-    std::vector<manifest::FileEntry> wanted;
-    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (torrent.wants(number)) wanted.push_back(file);
-    });
-    if (wanted.size() < count_files(facts)) facts.tree_entries.clear();
-    facts.files = std::move(wanted);
-    return facts;
 }
 
 }  // namespace shoal::daemon

@@ -10,16 +10,11 @@
 #include <variant>
 #include <vector>
 
-#include "client/content/chunk_reuse.hpp"
 #include "client/content/content_watch.hpp"
-#include "client/content/shared_files.hpp"
-#include "client/content/staging_folder.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/state/state_store.hpp"
-#include "client/swarm/reannounce_rule.hpp"
-#include "client/swarm/swarm.hpp"
-#include "client/webseed/web_seeds.hpp"
+#include "client/receive/transfer.hpp"
 #include "common/base/log.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
@@ -28,8 +23,8 @@ namespace shoal::daemon {
 
 using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
 
-/// In TorrentRecord::file_choices.
-inline constexpr std::int8_t kUnwanted = -2;
+using client::for_each_file;
+using client::kUnwanted;
 
 /// Has the swarm looked at what lies in the files? Until then its activity does not tell of them.
 ///
@@ -57,7 +52,7 @@ struct Queued {
 };
 /// It starts from older content, and joins the swarm when that is copied. A source is only verified.
 struct Copying {
-    std::shared_ptr<client::PreparedRelease> prepared;  ///< once the copy is made
+    std::shared_ptr<client::ReusedContent> prepared;  ///< once the copy is made
 };
 /// The daemon was killed while content moved to record.moving_to: the rest of it follows, then it joins the
 /// swarm.
@@ -66,10 +61,9 @@ struct FinishingMove {};
 struct Flushing {};
 /// Complete content, or files that were chosen later, take their place.
 struct Delivering {
-    std::vector<bool> placed;      ///< as record.placed, once it is over
     std::size_t files = 0;         ///< that the swarm has still to call by their final names
     bool choices_changed = false;  ///< meanwhile
-    std::unique_ptr<const manifest::Manifest> facts;  ///< null unless the delivery has parsed it
+    std::unique_ptr<const manifest::Manifest> facts;
 };
 /// The user wants it in another folder, record.moving_to.
 struct Relocating {
@@ -94,7 +88,7 @@ struct Relocating {
 /// | each but Queued, Copying and FinishingMove | it leaves the swarm | Settled |
 using Work = std::variant<Settled, Queued, Copying, FinishingMove, Flushing, Delivering, Relocating>;
 
-// Why content is looked at as if it were somebody else's (record.foreign), where the torrent had it already.
+// Why content is looked at as if it were somebody else's, where the torrent had it already.
 // The end of the check answers.
 
 struct AskedByUser {};
@@ -109,14 +103,17 @@ using Question = std::variant<std::monostate, AskedByUser, SeenToChange>;
 struct Torrent {
     using State = client::TorrentActivity::State;
 
+    Torrent() = default;
+    Torrent(Torrent&&) = delete;
+
     TorrentRecord record;
-    client::TorrentId swarm_id = 0;
+    client::Destination destination{record};
+    client::Transfer transfer{destination};
     client::TorrentActivity activity;
     std::int64_t activity_at = 0;
     Look look = Look::kOver;
     Work work;
     Question question;
-    int flushes = 0;  ///< that the swarm has still to answer
     bool has_metadata = false;
     bool is_private = false;
     std::vector<std::string> hashes;  ///< that it may be asked for by
@@ -130,12 +127,9 @@ struct Torrent {
     TroubleKind trouble = TroubleKind::kNone;
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::string trouble_text;
-    client::HeldBlocks held_blocks;                  ///< of an older version; of this run
-    std::unique_ptr<client::ContentWatch> watch;     ///< while complete content is served from its place
-    std::unique_ptr<client::StagingFolder> staging;  ///< open while something grows there, see awaited_files
-    /// The watch that noticed a change. It still shows which of the other files are as they were verified.
+    std::unique_ptr<client::ContentWatch> watch;  /// The watch that noticed a change. It still shows which of
+                                                  /// the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
-    std::vector<client::StampedFile> linked;  ///< staged files that an earlier release shares; of this run
     /// For a source that was just added: an earlier one, whose unchanged files need not be read.
     std::shared_ptr<const client::EarlierRelease> earlier_source;
 
@@ -144,22 +138,20 @@ struct Torrent {
         int peers = 0;  ///< in the last answer
     };
     bool hook_noticed = false;  ///< in this run
-    client::ReannounceRule reannounce;
-    std::int64_t fed_at = 0;  ///< the tick at which it last got something, or there was nothing to get
+    std::int64_t fed_at = 0;    ///< the tick at which it last got something, or there was nothing to get
     bool has_web_seeds = false;
-    std::unique_ptr<client::WebSeeds> web_seeds;       ///< while it downloads, and has some
     std::map<std::string, TrackerTime> tracker_times;  ///< by URL; of those that were heard of
 
     [[nodiscard]] TorrentNumber number() const { return record.number; }
     [[nodiscard]] log::Field log_id() const { return {"id", std::to_string(record.number)}; }
     [[nodiscard]] log::Field log_name() const { return {"torrent", record.name}; }
     void clear_error();
-    /// Sets `record.staged`: new content is downloaded beside its path, and existing content is checked
-    /// there.
-    void choose_place(const std::string& name);
-    /// Counts a flush that the swarm will answer. Returns false if content is moving, which is flushed
-    /// afterwards.
+    /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.
     bool await_flush();
+    /// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
+    void request_flush();
+    /// Shows it as stopped and without content, after it has left the swarm.
+    void reset_activity();
     template <typename Kind>
     [[nodiscard]] bool is() const {
         return std::holds_alternative<Kind>(work);
@@ -168,28 +160,14 @@ struct Torrent {
     [[nodiscard]] bool preparing() const { return is<Copying>() || is<FinishingMove>(); }
     [[nodiscard]] bool joining() const { return look == Look::kJoining || look == Look::kJoiningToVerify; }
     [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
-    [[nodiscard]] bool wants(std::size_t file) const;
-    [[nodiscard]] bool wants_all() const;
     /// How closely what is in its place must match the manifest to count as its content.
     [[nodiscard]] manifest::Match match() const;
-    /// Of content that is not staged.
-    [[nodiscard]] bool placed(std::size_t file) const;
-    /// @param placed  as record.placed, one a file
-    void set_placed(std::vector<bool> placed);
-    /// Were files chosen that are not in their places yet, where the rest is?
-    [[nodiscard]] bool awaits_files() const;
     [[nodiscard]] bool checking() const;
     [[nodiscard]] bool complete() const;
     /// Is there something that only its peers can give?
     [[nodiscard]] bool wants_peers() const;
-    /// Where its content belongs.
-    [[nodiscard]] std::filesystem::path place() const;
     /// Is what lies in its place its own content, to be read and written?
     [[nodiscard]] bool owns_place() const;
-    /// Where its content grows, or is.
-    [[nodiscard]] std::filesystem::path content_path() const;
-    /// A folder of its own, not opened.
-    [[nodiscard]] client::StagingFolder hidden_folder() const;
 
     // What it did, of this run and those before.
     [[nodiscard]] std::uint64_t downloaded() const;
@@ -210,26 +188,12 @@ struct Torrent {
 /// Runs a step of one torrent. What the step throws becomes that torrent's error, and nobody else's.
 using TorrentGuard = std::function<void(Torrent&, const std::function<void()>&)>;
 
-/// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
-void request_flush(client::Swarm& swarm, Torrent& torrent);
-
 /// Parses the stored manifest. Returns nothing if there is none or it is damaged.
 std::optional<manifest::Manifest> facts_of(const StateStore& store, const Torrent& torrent);
-
-/// Calls `visit` with the number and the entry of each file. Padding has no number.
-template <typename Visit>
-void for_each_file(const manifest::Manifest& facts, const Visit& visit) {
-    std::uint32_t number = 0;
-    for (const manifest::FileEntry& file : facts.files)
-        if (!file.pad) visit(number++, file);
-}
 
 std::uint32_t count_files(const manifest::Manifest& facts);
 
 /// Applies the file choices of `change` to `choices`. Returns whether it has any.
 bool apply_file_choices(const TorrentChange& change, std::uint32_t files, std::vector<std::int8_t>& choices);
-
-/// Returns the manifest with only the files that the torrent wants.
-manifest::Manifest wanted_part(manifest::Manifest facts, const Torrent& torrent);
 
 }  // namespace shoal::daemon

@@ -16,7 +16,7 @@ void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::st
     torrent.trouble_text = text;
     queue_.over(torrent);
     space_.release(torrent.number());
-    if (torrent.swarm_id != 0) swarm_.pause(torrent.swarm_id);
+    if (torrent.transfer.is_joined()) swarm_.pause(torrent.transfer.id());
     torrent.activity.paused = true;
     log::error("torrent stopped", {torrent.log_id(), torrent.log_name(), {"why", text}});
     notify(TorrentNotice::Kind::kError, torrent);
@@ -41,7 +41,7 @@ TorrentGuard TorrentOutcomes::guard() {
 }
 
 void TorrentOutcomes::notify(TorrentNotice::Kind kind, const Torrent& torrent) {
-    notices_.push_back({kind, views_.view(torrent.number()), torrent.content_path()});
+    notices_.push_back({kind, views_.view(torrent.number()), torrent.destination.content_path()});
 }
 
 }  // namespace shoal::daemon

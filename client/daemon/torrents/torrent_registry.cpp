@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/finish_tree.hpp"
-#include "client/content/remove_content.hpp"
 #include "client/daemon/torrents/legacy_upgrade.hpp"
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
+#include "client/receive/staging/finish_tree.hpp"
+#include "client/receive/staging/remove_content.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
 
@@ -77,7 +77,7 @@ void TorrentRegistry::load() {
 }
 
 bool TorrentRegistry::may_have_lost(const TorrentRecord& record) const {
-    const bool growing = record.staged || !record.placed.empty() || record.done_at == 0;
+    const bool growing = record.is_staged() || record.is_partial() || record.done_at == 0;
     return growing || record.done_at + kWrittenOut >= session_state_.alive_at();
 }
 
@@ -94,10 +94,12 @@ bool TorrentRegistry::sync_recent_content() {
         }
         const FileSystemSync& sync = file_systems.try_emplace(info.st_dev, folder.get()).first->second;
         try {
-            if (torrent->staging) sync.require_stored(torrent->staging->content(""), DamagedFile::kDelete);
+            if (torrent->destination.has_staging())
+                sync.require_stored(torrent->destination.staging().content(""), DamagedFile::kDelete);
             // Delivered files may be in use, or may have been there before the torrent.
-            if (torrent->owns_place() && !torrent->is_source() && client::is_there(torrent->place()))
-                sync.require_stored(torrent->place(), DamagedFile::kKeep);
+            if (torrent->owns_place() && !torrent->is_source() &&
+                client::is_there(torrent->destination.path()))
+                sync.require_stored(torrent->destination.path(), DamagedFile::kKeep);
         } catch (const LostWriteError& error) {
             log::error("cannot flush content; the next start verifies it",
                        {torrent->log_id(), torrent->log_name(), {"why", error.what()}});
@@ -135,8 +137,8 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
         }
         upgrade_legacy_torrent(inserted, manifest_bytes, store_);
         // Pieces are saved while their files are open, and closing those may have failed afterwards.
-        if ((inserted.record.staged || inserted.awaits_files()) &&
-            drop_unconfirmed_cache(inserted.hidden_folder().content("")))
+        if (inserted.record.needs_delivery() &&
+            drop_unconfirmed_cache(inserted.destination.staging_layout().content("")))
             inserted.record.have.clear();
         starter_.join_in_turn(inserted, manifest_bytes);
     });
@@ -204,14 +206,14 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     record.started = !request.paused.value_or(!settings_.view().start_added);
     record.added_at = clock_();
     record.reuse = request.reuse;
-    record.replaces = request.replace || request.keep_old;
+    if (request.replace || request.keep_old) torrent->destination.allow_replacing();
     record.keep_old = request.keep_old;
     record.watched = request.watched;
     record.first = request.first;
     record.made_folder = client::first_missing(record.folder).string();
     make_directories(record.folder);
-    if (request.magnet.empty()) torrent->choose_place(name);
-    if (request.own_place && record.staged && !record.replaces) places_.require_own(*torrent);
+    if (request.magnet.empty()) torrent->destination.choose(source);
+    if (request.own_place && record.is_staged() && !record.may_replace()) places_.require_own(*torrent);
     Torrent& added = torrents_.insert(std::move(torrent));
     // One that joins at once has files that its record tells of.
     const bool waits = !request.first && request.magnet.empty() && queue_.full(added);
@@ -231,7 +233,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     } catch (const std::exception&) {
         const TorrentNumber number = added.record.number;
         starter_.leave(added);
-        if (added.staging) added.staging->remove_if_unused();
+        if (added.destination.has_staging()) added.destination.staging().remove_if_unused();
         forget(added);
         store_.remove(number);
         throw;
@@ -265,11 +267,11 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     staging_.remove_spares();
     starter_.jobs().cancel(number);
     // What was there before the torrent is not its content, and what another has too stays for that one.
-    const bool shared = !torrent.record.staged &&
+    const bool shared = !torrent.record.is_staged() &&
                         (places_.other_owner(torrent) != nullptr || places_.source_at(torrent) != nullptr);
-    const bool own = !torrent.record.foreign || std::holds_alternative<AskedByUser>(torrent.question);
+    const bool own = !torrent.record.is_unverified() || std::holds_alternative<AskedByUser>(torrent.question);
     const bool deletes =
-        delete_content && torrent.has_metadata && own && !shared && !torrent.record.displaced;
+        delete_content && torrent.has_metadata && own && !shared && !torrent.record.is_displaced();
     // First what a restart would read: a torrent that was removed must not come back, and what is left of its
     // content then must still go.
     if (!deletes || !note_removal(torrent)) store_.remove(number);
@@ -281,12 +283,13 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     removals_.remember(number, clock_());
     if (deletes) {
         if (const auto facts = facts_of(store_, torrent))
-            torrent.swarm_id == 0 ? remove_content(torrent, *facts)
-                                  : client::remove_tree_entries(*facts, torrent.content_path());
+            !torrent.transfer.is_joined()
+                ? remove_content(torrent, *facts)
+                : client::remove_tree_entries(*facts, torrent.destination.content_path());
         // Nobody has opened it yet where the torrent still waits for its turn.
-        if (!torrent.staging && (torrent.record.staged || torrent.awaits_files()))
+        if (!torrent.destination.has_staging() && torrent.record.needs_delivery())
             StagingPool::remove_leftovers(torrent);
-        removals_.finish(number, torrent.content_path(), std::move(torrent.staging));
+        removals_.finish(number, torrent.destination.content_path(), torrent.destination.exchange_staging());
     }
     const bool delivered = torrent.is<Delivering>();
     starter_.leave(torrent, deletes);
@@ -307,11 +310,13 @@ bool TorrentRegistry::note_removal(Torrent& torrent) {
 
 void TorrentRegistry::remove_content(Torrent& torrent, const manifest::Manifest& facts) const {
     std::string& folder = torrent.record.folder;
-    if (!ContentPlaces::find_link(torrent, facts)) client::remove_content(facts, torrent.content_path());
+    if (!torrent.destination.find_link(facts))
+        client::remove_content(facts, torrent.destination.content_path());
     if (torrent.record.moving_to.empty()) return;
     // Some of it may have got there before the daemon was killed.
     std::swap(folder, torrent.record.moving_to);
-    if (!ContentPlaces::find_link(torrent, facts)) client::remove_content(facts, torrent.content_path());
+    if (!torrent.destination.find_link(facts))
+        client::remove_content(facts, torrent.destination.content_path());
     std::swap(folder, torrent.record.moving_to);
 }
 
@@ -319,7 +324,7 @@ void TorrentRegistry::finish_removal(Torrent& torrent) {
     const auto facts = facts_of(store_, torrent);
     if (facts && places_.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
     try {
-        if (torrent.record.staged || torrent.awaits_files()) torrent.hidden_folder().remove_leftovers();
+        if (torrent.record.needs_delivery()) torrent.destination.staging_layout().remove_leftovers();
         sync_folder(torrent.record.folder);
         store_.remove(torrent.number());
         log::info("torrent removed", {torrent.log_id(), {"with content", "yes"}});

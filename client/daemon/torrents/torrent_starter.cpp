@@ -7,10 +7,9 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
-#include "client/content/finish_move.hpp"
-#include "client/content/letter_case.hpp"
-#include "client/content/link_check.hpp"
-#include "client/source/magnet.hpp"
+#include "client/metainfo/magnet.hpp"
+#include "client/receive/staging/finish_move.hpp"
+#include "client/receive/staging/link_check.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -24,8 +23,8 @@ constexpr int kJoinsAtOnce = 20;              // the control port waits for as l
 /// Returns whether a joining torrent only has to be served.
 bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
     const TorrentRecord& record = torrent.record;
-    return has_every_piece(spec) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
-           !spec.check && spec.paths.empty() && record.trackers.empty();
+    return client::all_set(spec.have) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
+           !spec.check && !record.is_partial() && record.trackers.empty();
 }
 
 fs::path partial_release(const TorrentRecord& record) {
@@ -35,11 +34,11 @@ fs::path partial_release(const TorrentRecord& record) {
 /// Hard links from before a restart are made again, because nothing is known about them any more.
 bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) {
     const TorrentRecord& record = torrent.record;
-    if (!record.staged) return false;
+    if (!record.is_staged()) return false;
     if (!record.reuse.empty()) return true;
-    return record.role == TorrentRole::kRelease && torrent.linked.empty() &&
+    return record.role == TorrentRole::kRelease && !torrent.destination.has_linked() &&
            (client::is_there(partial_release(record)) ||
-            client::has_hard_links(facts, torrent.content_path()));
+            client::has_hard_links(facts, torrent.destination.content_path()));
 }
 
 }  // namespace
@@ -63,33 +62,30 @@ TorrentStarter::TorrentStarter(TorrentTable& torrents, StateStore& store, client
 
 void TorrentStarter::start(Torrent& torrent) {
     const TorrentNumber number = torrent.number();
-    if (torrent.record.displaced) {
+    if (torrent.record.is_displaced()) {
         if (const Torrent* const owner = places_.other_owner(torrent))
             throw ContentPlaces::not_its_own(torrent, *owner);
         // Nobody has it any more. What lies there now is looked at before anything is written.
-        torrent.record.displaced = false;
         torrent.record.have = {};
-        torrent.record.placed.clear();
-        torrent.choose_place(torrent.record.name);
-        torrent.record.foreign = !torrent.record.staged;
+        torrent.destination.start_over(torrent.is_source());
     }
     // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
-    if (torrent.is_source() && torrent.record.foreign && !torrent.checking()) leave(torrent);
+    if (torrent.is_source() && torrent.record.is_unverified() && !torrent.checking()) leave(torrent);
     // A shared file may have been changed through the earlier release, and must then be replaced.
-    if (!torrent.linked.empty() && torrent.trouble == TroubleKind::kLocal &&
+    if (torrent.destination.has_linked() && torrent.trouble == TroubleKind::kLocal &&
         torrent.trouble_reason != TroubleReason::kDiskFull) {
         leave(torrent);
-        torrent.linked.clear();
+        torrent.destination.set_linked({});
     }
     const auto is_out = [&] {
-        return torrent.swarm_id == 0 && !torrent.preparing() && !torrent.is<Queued>();
+        return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
     };
     if (is_out()) {
         // What it was to start from may be gone.
         if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
         const std::string manifest = store_.manifest(number).value_or("");
         // Thousands may have found no room, and are started by one request.
-        if (torrent.record.staged)
+        if (torrent.record.is_staged())
             join_in_turn(torrent, manifest);
         else
             join(torrent, manifest);
@@ -98,7 +94,7 @@ void TorrentStarter::start(Torrent& torrent) {
     // Said again by the user, what lies in its place may be replaced, but never through a link, and not while
     // the check runs that tells whether there is something to say.
     // It is being copied, or its turn has not come: what is to come is saved with it.
-    if (torrent.swarm_id == 0) {
+    if (!torrent.transfer.is_joined()) {
         torrent.clear_error();
         torrent.record.started = true;
         torrent.activity.paused = false;
@@ -106,8 +102,9 @@ void TorrentStarter::start(Torrent& torrent) {
     }
     const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
     const auto link = in_doubt ? places_.find_link(torrent) : std::nullopt;
-    if (link && !(torrent.checking() && torrent.record.foreign)) throw client::link_error(*link);
-    const bool updates = !link && !torrent.checking() && torrent.record.foreign && !torrent.is_source();
+    if (link && !(torrent.checking() && torrent.record.is_unverified())) throw client::link_error(*link);
+    const bool updates =
+        !link && !torrent.checking() && torrent.record.is_unverified() && !torrent.is_source();
     if (updates) places_.require_replaceable(torrent);
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
     torrent.clear_error();
@@ -117,26 +114,26 @@ void TorrentStarter::start(Torrent& torrent) {
         return begin_update(torrent);
     }
     // Something has the name of what is complete, and it was said so.
-    const bool undelivered = torrent.has_metadata && (torrent.record.staged || torrent.awaits_files()) &&
-                             places_.has_all_wanted(torrent);
-    if (was_failed && undelivered) torrent.record.replaces = true;
+    const bool undelivered =
+        torrent.has_metadata && torrent.record.needs_delivery() && places_.has_all_wanted(torrent);
+    if (was_failed && undelivered) torrent.destination.allow_replacing();
     if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = clock_();
     torrent.record.started = true;
     torrent.record.goal_met = false;
-    const bool grows = in_doubt && torrent.record.staged && !undelivered;
+    const bool grows = in_doubt && torrent.record.is_staged() && !undelivered;
     if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
         auto need = find_room(torrent, *facts, true);
         if (!need) return saver_.touch_soon(torrent);
         space_.promise(number, std::move(*need));
     }
     torrent.activity.paused = false;
-    swarm_.retry(torrent.swarm_id);
+    swarm_.retry(torrent.transfer.id());
     // The session reverts a selection for which it could not copy data to or from the parts file.
     if (was_failed && !torrent.record.file_choices.empty())
-        swarm_.choose_files(torrent.swarm_id, torrent.record.file_choices);
+        swarm_.choose_files(torrent.transfer.id(), torrent.record.file_choices);
     web_seeds_.begin(torrent);
-    if (torrent.record.foreign) swarm_.hold(torrent.swarm_id);
-    if (undelivered && !torrent.record.foreign) request_flush(swarm_, torrent);
+    if (torrent.record.is_unverified()) swarm_.hold(torrent.transfer.id());
+    if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
     saver_.touch_soon(torrent);
 }
 
@@ -160,38 +157,26 @@ std::optional<PromisedSpace::Need> TorrentStarter::find_room(Torrent& torrent,
     // What an earlier look found is past, whatever this one finds.
     if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
     if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
-    if (torrent.swarm_id == 0) torrent.activity.state = State::kDownloading;
+    if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
     outcomes_.fail(torrent, TroubleReason::kDiskFull, shortage->what());
     return std::nullopt;
 }
 
-void TorrentStarter::open_content(Torrent& torrent, const manifest::Manifest& facts,
-                                  client::TorrentSpec& spec) {
-    const TorrentRecord& record = torrent.record;
-    if (record.staged || torrent.awaits_files())
-        staging_.open(torrent);
-    else if (!record.foreign)
-        StagingPool::remove_leftovers(torrent);
-    if (!record.staged) spec.paths = places_.hidden_paths(torrent, facts);
-    if (torrent.staging && !has_every_piece(spec))
-        client::require_letter_case(facts, torrent.staging->content(""));
-}
-
 void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_bytes) {
     TorrentRecord& record = torrent.record;
-    if (manifest_bytes.empty() || record.displaced || !queue_.full(torrent))
+    if (manifest_bytes.empty() || record.is_displaced() || !queue_.full(torrent))
         return join(torrent, manifest_bytes);
     const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
     take_facts(torrent, facts);
     // What lies in its place may be somebody else's.
-    if (!record.staged && record.have.empty()) record.foreign = true;
+    if (!record.is_staged() && record.have.empty()) torrent.destination.distrust();
     client::TorrentActivity& activity = torrent.activity;
     activity.paused = !record.started;
     const bool complete = record.done_at != 0 && torrent.owns_place();
     if (complete) activity.wanted_done = activity.done = torrent.size;
-    activity.state = complete         ? State::kFinished
-                     : record.foreign ? State::kCheckWaiting
-                                      : State::kDownloading;
+    activity.state = complete                 ? State::kFinished
+                     : record.is_unverified() ? State::kCheckWaiting
+                                              : State::kDownloading;
     torrent.work = Queued{manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string()};
     queue_.wait(torrent);
 }
@@ -217,11 +202,11 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     TorrentRecord& record = torrent.record;
     if (torrent.is<Queued>()) torrent.work = Settled{};
     torrent.activity = {};
-    if (record.displaced) {
+    if (record.is_displaced()) {
         torrent.activity.paused = true;
         if (const auto facts = facts_of(store_, torrent)) take_facts(torrent, *facts);
         torrent.trouble_text =
-            Error(ExitCode::kFailed, torrent.place().string(), "belongs to another torrent now",
+            Error(ExitCode::kFailed, torrent.destination.path().string(), "belongs to another torrent now",
                   "remove one of them, or give one of them another directory")
                 .what();
         return;
@@ -240,6 +225,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
             hosts.push_back(peer);
     }
     std::optional<PromisedSpace::Need> need;
+    manifest::Manifest facts;
     if (manifest_bytes.empty()) {
         if (record.magnet.empty())
             throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state directory",
@@ -247,35 +233,38 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         spec.magnet = record.magnet;
         torrents_.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
     } else {
-        const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
+        facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
         if (!record.moving_to.empty()) return resume_move(torrent, facts);
-        if (torrent.earlier_source && !record.foreign) return begin_source_check(torrent, manifest_bytes);
+        if (torrent.earlier_source && !record.is_unverified())
+            return begin_source_check(torrent, manifest_bytes);
         torrent.earlier_source.reset();
-        spec.manifest = client::asked_at_once(facts, manifest_bytes);
+        spec.manifest = manifest_bytes;
         spec.read_manifest = store_.manifest_reader(record.number);
         // Bits of other content say nothing about this one.
         if (record.have.size() == facts.piece_count) spec.have = record.have;
-        spec.blocks = torrent.held_blocks;
         spec.swarm_state = record.swarm_state;
-        for (const std::int8_t choice : record.file_choices) spec.file_choices.push_back(choice);
         const bool begun = places_.inspect(torrent, facts, spec);
         // A copy may share its blocks with the older version, so what is needed shows only after it.
         const bool copies = starts_from_older(torrent, facts);
-        if (record.staged && record.started && !copies && !has_every_piece(spec)) {
+        if (record.is_staged() && record.started && !copies && !client::all_set(spec.have)) {
             need = find_room(torrent, facts, begun);
             if (!need) return;
         }
-        open_content(torrent, facts, spec);
+        if (record.needs_delivery())
+            staging_.open(torrent);
+        else if (!record.is_unverified())
+            StagingPool::remove_leftovers(torrent);
+        if (torrent.destination.has_staging() && !client::all_set(spec.have))
+            torrent.destination.prepare(facts);
         if (copies) return begin_copy(torrent, facts, manifest_bytes);
         spec.dormant = may_stay_dormant(torrent, spec);
     }
     spec.seconds_seeding = record.seconds_seeding;
     spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
-    spec.folder =
-        record.staged && torrent.staging ? torrent.staging->session_folder() : fs::path(record.folder);
     settings_.set_limits(spec, record.settings);
-    torrents_.join(torrent, swarm_.add(spec));
+    torrent.transfer.join(swarm_, spec, manifest_bytes.empty() ? nullptr : &facts);
+    torrents_.join(torrent);
     if (record.started) queue_.joined(torrent, queue_.last_tick());
     if (need) space_.promise(record.number, std::move(*need));
     torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
@@ -287,33 +276,27 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     torrent.fed_at = queue_.last_tick();
     if (record.started) torrent.started_at = clock_();
     torrent.activity.paused = !record.started;
-    if (!record.trackers.empty()) swarm_.set_trackers(torrent.swarm_id, record.trackers);
+    if (!record.trackers.empty()) swarm_.set_trackers(torrent.transfer.id(), record.trackers);
     if (record.started && !spec.dormant) web_seeds_.begin(torrent);
 }
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
-    if (torrent.swarm_id == 0) return;
+    if (!torrent.transfer.is_joined()) return;
     queue_.over(torrent);
     space_.release(torrent.number());
     torrent.watch.reset();
-    torrent.held_blocks.clear();
-    swarm_.remove(torrent.swarm_id, delete_content);
     torrents_.leave(torrent);
+    torrent.transfer.leave(delete_content);
     torrent.end_run(clock_());
     torrent.work = Settled{};
     torrent.question = {};
-    torrent.flushes = 0;
-    torrent.web_seeds.reset();
 }
 
 void TorrentStarter::forget_pieces(Torrent& torrent) {
     leave(torrent);
     // The next join finishes an interrupted move, as it does after a restart.
-    if (!torrent.record.moving_to.empty()) torrent.staging.reset();
-    torrent.activity = {};
-    torrent.activity.state = State::kDownloading;
-    torrent.activity.paused = true;
-    torrent.activity.wanted = torrent.size;
+    if (!torrent.record.moving_to.empty()) torrent.destination.exchange_staging();
+    torrent.reset_activity();
     saver_.write_without_pieces(torrent);
 }
 
@@ -324,10 +307,8 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     leave(torrent);
     record.have = {};
     record.swarm_state = {};
-    record.staged = record.replaces = true;
-    record.foreign = false;
-    record.placed.clear();
-    if (record.reuse.empty()) record.reuse = torrent.place().string();
+    torrent.destination.allow_replacing();
+    torrent.destination.stage();
     // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
     store_.save(record);
     log::info("update begun", {torrent.log_id(), torrent.log_name(), {"from", record.reuse}});
@@ -338,24 +319,24 @@ client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& reco
     const Torrent* best = nullptr;
     for (const auto& [number, other] : torrents_) {
         const TorrentRecord& theirs = other->record;
-        const bool usable = theirs.role == record.role && !theirs.staged && other->has_metadata &&
-                            other->wants_all() && (theirs.done_at != 0 || other->watch);
+        const bool usable = theirs.role == record.role && !theirs.is_staged() && other->has_metadata &&
+                            other->record.wants_all() && (theirs.done_at != 0 || other->watch);
         const std::vector<std::string>& labels = theirs.settings.labels;
         if (!usable || std::ranges::find_first_of(labels, record.settings.labels) == labels.end()) continue;
         best = other.get();
-        if (other->place() == record.reuse) break;
+        if (other->destination.path() == record.reuse) break;
     }
     if (best == nullptr) return {};
-    client::EarlierRelease earlier{store_.manifest(best->number()).value_or(""), best->place(), std::nullopt};
+    client::EarlierRelease earlier{store_.manifest(best->number()).value_or(""), best->destination.path(),
+                                   std::nullopt};
     const client::ContentWatch* watch =
         best->watch && best->owns_place() ? best->watch.get() : best->last_watch.get();
     if (watch != nullptr && !earlier.manifest.empty()) earlier.verified = *watch;
     return earlier;
 }
 
-void TorrentStarter::prepare(
-    Torrent& torrent, std::function<client::PreparedRelease(const manifest::CreateProgressFunction&)> job) {
-    const auto prepared = std::make_shared<client::PreparedRelease>();
+void TorrentStarter::prepare(Torrent& torrent, client::ReuseJob job) {
+    const auto prepared = std::make_shared<client::ReusedContent>();
     jobs_.start(torrent.number(), [prepared, job = std::move(job)](const client::FileJobs::Stopped& stopped) {
         *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
     });
@@ -366,30 +347,23 @@ void TorrentStarter::prepare(
 
 void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
                                 const std::string& manifest) {
-    const TorrentRecord& record = torrent.record;
-    const fs::path from = record.reuse;
-    const fs::path to = torrent.content_path();
-    if (record.role == TorrentRole::kRelease) {
-        client::EarlierRelease earlier = earlier_release(record);
+    client::OlderVersion older;
+    if (torrent.record.role == TorrentRole::kRelease) {
+        older.release = earlier_release(torrent.record);
+        older.partial = partial_release(torrent.record);
         // A repair trusts no file: the damage may be in a shared inode whose stamp does not show it.
-        if (client::is_there(torrent.place())) earlier.verified.reset();
-        return prepare(torrent, [manifest, earlier = std::move(earlier), from,
-                                 partial = partial_release(record), to](const auto& progress) {
-            return client::prepare_release(manifest, earlier, from, partial, to, progress);
-        });
+        if (client::is_there(torrent.destination.path())) older.release.verified.reset();
     }
-    prepare(torrent, [manifest, wanted = wanted_part(facts, torrent), from, to](const auto& progress) {
-        return client::PreparedRelease{client::reuse_version(manifest, wanted, from, to, progress), {}};
-    });
+    prepare(torrent, torrent.destination.reuse_job(manifest, facts, std::move(older)));
 }
 
 void TorrentStarter::begin_source_check(Torrent& torrent, const std::string& manifest) {
     prepare(torrent, [manifest, earlier = std::move(torrent.earlier_source),
-                      root = torrent.place()](const auto& progress) {
-        client::PreparedRelease checked;
+                      root = torrent.destination.path()](const auto& progress) {
+        client::ReusedContent checked;
         std::vector<bool> good = client::verify_source(manifest, *earlier, root, progress);
         // Without pieces it gets the ordinary check, which reports what differs.
-        if (std::ranges::find(good, false) == good.end()) checked.held.pieces = std::move(good);
+        if (client::all_set(good)) checked.held.pieces = std::move(good);
         return checked;
     });
 }
@@ -399,9 +373,7 @@ void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure)
     if (failure) std::rethrow_exception(failure);
     torrent.record.reuse.clear();
     store_.save(torrent.record);
-    torrent.record.have = std::move(prepared->held.pieces);
-    torrent.held_blocks = std::move(prepared->held.blocks);
-    torrent.linked = std::move(prepared->linked);
+    torrent.record.have = torrent.transfer.start_from(std::move(*prepared));
     join(torrent);
     // Until the swarm reports, its publisher would take it for a download.
     if (torrent.is_source()) torrent.activity.state = State::kCheckWaiting;
@@ -419,7 +391,8 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
             if (!hash.empty()) files.push_back(folder / fmt::format(".{}.parts", hash));
     };
     add_files_in({});
-    if (record.staged || !record.placed.empty()) add_files_in(torrent.hidden_folder().content_folder());
+    if (record.is_staged() || record.is_partial())
+        add_files_in(torrent.destination.staging_layout().content_folder());
     log::info("resuming the move", {torrent.log_id(), torrent.log_name(), {"to", record.moving_to}});
     jobs_.start(record.number, [files = std::move(files), from = record.folder,
                                 to = record.moving_to](const client::FileJobs::Stopped& stopped) {
@@ -433,7 +406,6 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
 void TorrentStarter::drop_held_blocks(Torrent& torrent) {
     log::warning("a torrent's chunk index is wrong: whole pieces are fetched",
                  {torrent.log_id(), torrent.log_name()});
-    // With it goes what the session holds against the peers that sent the other blocks.
     leave(torrent);
     torrent.record.have = {};
     torrent.record.swarm_state = {};
@@ -441,15 +413,14 @@ void TorrentStarter::drop_held_blocks(Torrent& torrent) {
 }
 
 void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataReceived& metadata) {
-    manifest::parse_info(metadata.info, torrent.record.name);  // throws on anything unsafe
-    const manifest::Manifest facts = manifest::parse_manifest(metadata.manifest, torrent.record.name);
+    const manifest::Manifest facts = client::Transfer::validate(metadata, torrent.record.name);
     leave(torrent);
     if (torrent.record.file_choices.empty()) {
         const client::Magnet magnet = client::parse_magnet(torrent.record.magnet);
         torrent.record.file_choices = client::select_places(facts, magnet.files).choices;
     }
-    torrent.choose_place(facts.name);
     torrent.record.name = facts.name;
+    torrent.destination.choose(torrent.is_source());
     // The place before the manifest: a daemon that is killed in between asks for the metadata again, and one
     // that comes back with it knows that nothing may be downloaded under the final name.
     store_.save(torrent.record);
@@ -461,8 +432,8 @@ void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataR
 void TorrentStarter::dial_resolved_peers() {
     for (const PeerLookup::Found& found : lookup_.take()) {
         Torrent* const torrent = torrents_.find(found.first);
-        if (torrent == nullptr || torrent->swarm_id == 0) continue;
-        outcomes_.guarded(*torrent, [&] { swarm_.dial(torrent->swarm_id, found.second); });
+        if (torrent == nullptr || !torrent->transfer.is_joined()) continue;
+        outcomes_.guarded(*torrent, [&] { swarm_.dial(torrent->transfer.id(), found.second); });
     }
 }
 

@@ -53,12 +53,9 @@ class TorrentStarter {
     /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
     std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
                                                  bool begun);
-    /// Opens the staging directory if one is needed, and sets where the swarm writes.
-    void open_content(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
     /// Makes the torrent Copying until `job` has run in the background.
-    void prepare(Torrent& torrent,
-                 std::function<client::PreparedRelease(const manifest::CreateProgressFunction&)> job);
+    void prepare(Torrent& torrent, client::ReuseJob job);
     void begin_source_check(Torrent& torrent, const std::string& manifest);
     /// Continues a move that a kill interrupted. ContentMover::resumed_move_ended() takes the result.
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);

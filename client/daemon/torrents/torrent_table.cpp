@@ -23,7 +23,7 @@ Torrent& TorrentTable::insert(std::unique_ptr<Torrent> torrent) {
 
 void TorrentTable::erase(const Torrent& torrent) {
     for (const std::string& hash : torrent.hashes) by_hash_.erase(hash);
-    by_swarm_id_.erase(torrent.swarm_id);
+    by_swarm_id_.erase(torrent.transfer.id());
     places_.erase(torrent.number());
     torrents_.erase(torrent.number());
 }
@@ -38,16 +38,6 @@ void TorrentTable::name_hashes(Torrent& torrent, const std::vector<std::string>&
             throw Error(ExitCode::kFailed, torrent.record.name,
                         fmt::format("is the same torrent as number {}", known->second), "remove one of them");
     }
-}
-
-void TorrentTable::join(Torrent& torrent, client::TorrentId id) {
-    torrent.swarm_id = id;
-    by_swarm_id_[id] = torrent.number();
-}
-
-void TorrentTable::leave(Torrent& torrent) {
-    by_swarm_id_.erase(torrent.swarm_id);
-    torrent.swarm_id = 0;
 }
 
 void TorrentTable::place_changed(const Torrent& torrent) {

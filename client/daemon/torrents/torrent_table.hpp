@@ -27,8 +27,8 @@ class TorrentTable {
     /// It may be asked for by these, in hexadecimal digits; a v2 hash counts by its first 40 (BEP 52).
     /// @throws Error where one of them names another torrent
     void name_hashes(Torrent& torrent, const std::vector<std::string>& hashes);
-    void join(Torrent& torrent, client::TorrentId id);
-    void leave(Torrent& torrent);
+    void join(const Torrent& torrent) { by_swarm_id_[torrent.transfer.id()] = torrent.number(); }
+    void leave(const Torrent& torrent) { by_swarm_id_.erase(torrent.transfer.id()); }
     /// After each change of the folder or the name in its record.
     void place_changed(const Torrent& torrent);
 

@@ -51,13 +51,14 @@ void TorrentUpkeep::poll_round() {
             ask_for_peers(one);
             const bool settled = one.complete() && one.owns_place() && one.trouble != TroubleKind::kLocal;
             // Chosen, and there was nothing to download: no event tells of that.
-            if (settled && one.staging && one.is<Settled>() && one.awaits_files()) request_flush(swarm_, one);
+            if (settled && one.destination.has_staging() && one.is<Settled>() && one.record.awaits_files())
+                one.request_flush();
         });
     }
 }
 
 void TorrentUpkeep::check_goal(Torrent& torrent) {
-    if (torrent.swarm_id == 0 || !torrent.complete() || torrent.activity.paused) return;
+    if (!torrent.transfer.is_joined() || !torrent.complete() || torrent.activity.paused) return;
     const SeedGoal goal =
         seed_goal(torrent.record.settings, settings_.view(), settings_.options().seed_seconds);
     if (goal.empty()) return;
@@ -73,7 +74,7 @@ void TorrentUpkeep::check_goal(Torrent& torrent) {
     torrent.record.goal_met = true;
     torrent.record.started = false;
     torrent.activity.paused = true;
-    swarm_.pause(torrent.swarm_id);
+    swarm_.pause(torrent.transfer.id());
     saver_.touch(torrent);
 }
 
@@ -86,8 +87,7 @@ void TorrentUpkeep::ask_for_peers(Torrent& torrent) {
     }
     // Ticks and not the clock, which may be set.
     const std::chrono::seconds without_progress(queue_.last_tick() - torrent.fed_at);
-    const bool unanswered = torrent.trouble == TroubleKind::kTracker;
-    if (torrent.reannounce.should_announce(without_progress, unanswered)) swarm_.reannounce(torrent.swarm_id);
+    torrent.transfer.ask_for_peers(without_progress, torrent.trouble == TroubleKind::kTracker);
 }
 
 }  // namespace shoal::daemon

@@ -36,12 +36,17 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     const TorrentActivity& activity = torrent.activity;
     TorrentView view;
     static_cast<TorrentProperties&>(view) = torrent.record;
+    view.hash = torrent.record.hash;
+    view.name = torrent.record.name;
+    view.folder = torrent.record.folder;
+    view.displaced = torrent.record.is_displaced();
     view.state = state_of(torrent);
     view.check_progress = activity.check_progress;
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
     view.delivered = torrent.complete() && view.done_at != 0 && torrent.owns_place() &&
-                     !torrent.awaits_files() && !torrent.is<Delivering>() && torrent.record.moving_to.empty();
+                     !torrent.record.awaits_files() && !torrent.is<Delivering>() &&
+                     torrent.record.moving_to.empty();
     view.size = torrent.size;
     view.size_wanted = activity.wanted;
     view.have_verified = activity.done;
@@ -61,7 +66,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     view.peers = activity.peers;
     // Asking for peers takes a round trip to the session's thread, so only where something moves.
     if (view.rate_down + view.rate_up > 0) {
-        for (const client::PeerDetail& peer : swarm_.peer_details(torrent.swarm_id)) {
+        for (const client::PeerDetail& peer : swarm_.peer_details(torrent.transfer.id())) {
             if (peer.rate_down > 0) ++(peer.web_seed ? view.web_seeds_sending : view.peers_sending);
             if (peer.rate_up > 0) ++view.peers_receiving;
         }
@@ -92,7 +97,7 @@ TorrentDetail TorrentViews::detail(TorrentNumber number) const {
     detail.created_at = facts->created_at.value_or(0);
     detail.magnet = manifest::magnet_link(*facts);
     detail.web_seeds = facts->web_seeds;
-    if (torrent.web_seeds) detail.web_seed_failures = torrent.web_seeds->failures();
+    if (torrent.transfer.web_seeds()) detail.web_seed_failures = torrent.transfer.web_seeds()->failures();
     return detail;
 }
 
@@ -101,14 +106,15 @@ std::vector<FileView> TorrentViews::files(TorrentNumber number) const {
     std::vector<FileView> files;
     const auto facts = facts_of(store_, torrent);
     if (!facts) return files;
-    const std::vector<std::uint64_t> progress =
-        torrent.swarm_id == 0 ? std::vector<std::uint64_t>{} : swarm_.file_progress(torrent.swarm_id);
+    const std::vector<std::uint64_t> progress = !torrent.transfer.is_joined()
+                                                    ? std::vector<std::uint64_t>{}
+                                                    : swarm_.file_progress(torrent.transfer.id());
     for_each_file(*facts, [&](std::uint32_t i, const manifest::FileEntry& entry) {
         FileView& file = files.emplace_back();
         file.path = facts->single_file ? facts->name : facts->name + "/" + entry.path;
         file.size = entry.size;
         if (i < progress.size()) file.have = progress[i];
-        file.wanted = torrent.wants(i);
+        file.wanted = torrent.record.wants(i);
         if (file.wanted && i < torrent.record.file_choices.size())
             file.priority = static_cast<FilePriority>(torrent.record.file_choices[i]);
     });
@@ -117,14 +123,15 @@ std::vector<FileView> TorrentViews::files(TorrentNumber number) const {
 
 std::vector<PeerView> TorrentViews::peers(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
-    return torrent.swarm_id == 0 ? std::vector<PeerView>() : swarm_.peer_details(torrent.swarm_id);
+    return !torrent.transfer.is_joined() ? std::vector<PeerView>()
+                                         : swarm_.peer_details(torrent.transfer.id());
 }
 
 std::vector<TrackerView> TorrentViews::trackers(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
     std::vector<TrackerView> views;
-    if (torrent.swarm_id == 0) return views;
-    for (const client::TrackerDetail& tracker : swarm_.tracker_details(torrent.swarm_id)) {
+    if (!torrent.transfer.is_joined()) return views;
+    for (const client::TrackerDetail& tracker : swarm_.tracker_details(torrent.transfer.id())) {
         TrackerView view;
         view.tier = tracker.tier;
         view.announce = tracker.url;
@@ -152,11 +159,11 @@ std::vector<TrackerView> TorrentViews::trackers(TorrentNumber number) const {
 
 SlowView TorrentViews::slow(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
-    if (torrent.swarm_id == 0 || torrent.activity.paused) return {};
+    if (!torrent.transfer.is_joined() || torrent.activity.paused) return {};
     const TorrentView seen = view(number);
     const Rates rates = traffic_.rates();
     client::SlowFacts facts;
-    facts.status = swarm_.status(torrent.swarm_id);
+    facts.status = swarm_.status(torrent.transfer.id());
     facts.down = {seen.rate_down, rates.down, traffic_.steady_down()};
     facts.up = {seen.rate_up, rates.up, traffic_.steady_up()};
     if (torrent.trouble == TroubleKind::kTracker) facts.tracker_failure = torrent.trouble_text;
@@ -167,15 +174,16 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
 
 std::vector<bool> TorrentViews::pieces(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
-    if (torrent.swarm_id == 0 || !torrent.has_metadata) return std::vector<bool>(torrent.pieces, false);
-    return swarm_.have(torrent.swarm_id);
+    if (!torrent.transfer.is_joined() || !torrent.has_metadata)
+        return std::vector<bool>(torrent.pieces, false);
+    return swarm_.have(torrent.transfer.id());
 }
 
 std::vector<int> TorrentViews::availability(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
     const std::vector<bool> have = pieces(number);
     std::vector<int> counts =
-        torrent.swarm_id == 0 ? std::vector<int>() : swarm_.availability(torrent.swarm_id);
+        !torrent.transfer.is_joined() ? std::vector<int>() : swarm_.availability(torrent.transfer.id());
     counts.resize(have.size());
     for (std::size_t piece = 0; piece < have.size(); ++piece)
         if (have[piece]) counts[piece] = -1;

@@ -14,8 +14,8 @@ namespace shoal::daemon {
 class WebSeedRounds {
   public:
     /// @param rules  where web seeds may be asked
-    WebSeedRounds(TorrentTable& torrents, const StateStore& store, client::Swarm& swarm, webseed::Rules rules,
-                  TorrentGuard guard, Clock clock);
+    WebSeedRounds(TorrentTable& torrents, const StateStore& store, webseed::Rules rules, TorrentGuard guard,
+                  Clock clock);
 
     /// Of a torrent that has joined and downloads. Nothing where it has none, or where it has begun already.
     void begin(Torrent& torrent);
@@ -26,7 +26,6 @@ class WebSeedRounds {
   private:
     TorrentTable& torrents_;
     const StateStore& store_;
-    client::Swarm& swarm_;
     webseed::WebSeedWatch watch_;
     TorrentGuard guard_;
     Clock clock_;

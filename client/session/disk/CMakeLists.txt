@@ -17,5 +17,5 @@ add_library(shoal_disk STATIC
   writable_mapping.cpp)
 target_link_libraries(shoal_disk
   PUBLIC shoal_common shoal_metrics LibtorrentRasterbar::torrent-rasterbar
-  PRIVATE shoal_hashing shoal_warnings)
+  PRIVATE shoal_hashing shoal_swarm shoal_warnings)
 target_precompile_headers(shoal_disk PRIVATE <libtorrent/session.hpp> <libtorrent/disk_interface.hpp>)

@@ -8,6 +8,11 @@ namespace {
 
 bool load(Storage& storage, const Segment& segment, Storage::Wait wait, lt::storage_error& error) {
     const std::span<char> out(segment.data(segment.offset()), static_cast<std::size_t>(segment.size()));
+    if (const auto& read = storage.draft().read) {
+        const Buffered result =
+            read(static_cast<std::uint64_t>(segment.offset()), out, wait == Storage::Wait::kYes);
+        if (result != Buffered::kUseFiles) return result == Buffered::kCopied;
+    }
     return storage.read(segment.offset(), out, wait, error) == Storage::Done::kYes &&
            storage.untouched(segment.offset(), segment.size(), wait, error);
 }

@@ -65,8 +65,9 @@ class DiskIo final : public Disk {
             const Lock lock(lost_mutex_);
             lost_writes_.push_back({info_hash, path, reason});
         };
-        slot->storage =
-            is_stripe ? slot->shared->storage() : std::make_shared<Storage>(params, open_files_, on_loss);
+        slot->storage = is_stripe ? slot->shared->storage()
+                                  : std::make_shared<Storage>(params, open_files_, on_loss,
+                                                              std::exchange(next_draft_, {}));
         slot->info_hash = params.info_hash;
         slot->torrent = torrent;
         if (unused_slots_.empty()) {
@@ -103,6 +104,8 @@ class DiskIo final : public Disk {
         next_stripe_->shared = std::move(content);
         next_stripe_->stripe = stripe;
     }
+
+    void expect_draft(DraftHooks hooks) override { next_draft_ = std::move(hooks); }
 
     void async_read(storage_index_t index, const lt::peer_request& request, BlockReader::Handler handler,
                     disk_job_flags_t) override {
@@ -284,6 +287,7 @@ class DiskIo final : public Disk {
     std::atomic<std::uint64_t> received_ = 0;
     std::atomic<std::uint64_t> sent_ = 0;
     SlotPointer next_stripe_;
+    DraftHooks next_draft_;
     Mutex lost_mutex_;
     std::vector<LostWrite> lost_writes_ SHOAL_GUARDED_BY(lost_mutex_);
     OpenFiles open_files_;
@@ -335,6 +339,8 @@ void DiskIo::async_hash(
         if (slot.shared && done.segments.empty())
             cache_.drop(&slot, done.offset, done.offset + done.v1_bytes);
         handler(piece, done.digest, slot.reported(done.error));
+        if (const auto& on_stored = slot.storage->draft().on_stored; on_stored && !done.error)
+            on_stored(static_cast<std::uint32_t>(static_cast<int>(done.piece)));
     };
     hash(slot, std::move(job));
 }

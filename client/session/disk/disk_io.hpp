@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "client/session/disk/disk_times.hpp"
+#include "client/swarm/draft_hooks.hpp"
 
 namespace shoal::client::disk {
 
@@ -54,6 +55,8 @@ class Disk : public lt::disk_interface {
     /// Makes the torrent that is added next with this info-hash a stripe of `content`.
     virtual void expect_stripe(const lt::sha1_hash& info_hash, std::shared_ptr<SharedContent> content,
                                const Stripe& stripe) = 0;
+    /// Gives these to the torrent that is added next.
+    virtual void expect_draft(DraftHooks hooks) = 0;
 };
 
 std::unique_ptr<Disk> make_disk_io(lt::io_context& network, const lt::settings_interface& settings,

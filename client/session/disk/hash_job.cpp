@@ -10,6 +10,7 @@
 #include "hashing/aligned_buffer.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client::disk {
 namespace {
@@ -113,6 +114,12 @@ class Batch {
 
 void hash_side_by_side(std::span<HashJob> jobs) {
     Batch(jobs).run();
+    for (HashJob& job : jobs) {
+        LateHashes* const late = job.storage->draft().hashes.get();
+        if (late && !job.error &&
+            late->accept(static_cast<std::size_t>(static_cast<int>(job.piece)), job.digest.to_string()))
+            job.digest.assign(manifest::kPlaceholderHash.data());
+    }
     // What could not be read was hashed as the buffer happened to be, and that may be the right bytes of an
     // earlier read. libtorrent's check compares the digest even where the file is missing or too short.
     for (HashJob& job : jobs) {

@@ -52,6 +52,21 @@ std::span<iovec> consume(std::span<iovec> parts, std::int64_t bytes) {
     return parts;
 }
 
+int write_at(int descriptor, std::int64_t offset, std::span<iovec> parts) {
+    int reason = 0;
+    while (!parts.empty() && reason == 0) {
+        const ssize_t put = ::pwritev(descriptor, parts.data(),
+                                      static_cast<int>(std::min<std::size_t>(parts.size(), IOV_MAX)), offset);
+        if (put > 0) {
+            parts = consume(parts, put);
+            offset += put;
+        } else if (put == 0 || errno != EINTR) {
+            reason = put == 0 ? ENOSPC : errno;
+        }
+    }
+    return reason;
+}
+
 std::error_code create_parents(const std::string& path) {
     std::error_code error;
     std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
@@ -79,17 +94,7 @@ int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t by
         if (mapping_->write(offset, parts, bytes)) return 0;
     }
     ++writers_;
-    int reason = 0;
-    while (!parts.empty() && reason == 0) {
-        const ssize_t put = ::pwritev(descriptor_, parts.data(),
-                                      static_cast<int>(std::min<std::size_t>(parts.size(), IOV_MAX)), offset);
-        if (put > 0) {
-            parts = consume(parts, put);
-            offset += put;
-        } else if (put == 0 || errno != EINTR) {
-            reason = put == 0 ? ENOSPC : errno;
-        }
-    }
+    const int reason = write_at(descriptor_, offset, parts);
     --writers_;
     return reason;
 }

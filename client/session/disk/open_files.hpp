@@ -24,6 +24,9 @@ namespace shoal::client::disk {
 /// Returns what is left of `parts` after their first `bytes`.
 std::span<iovec> consume(std::span<iovec> parts, std::int64_t bytes);
 
+/// Writes all of `parts`, which it may change. Returns 0 or errno.
+int write_at(int descriptor, std::int64_t offset, std::span<iovec> parts);
+
 /// Creates the missing directories above `path`.
 std::error_code create_parents(const std::string& path);
 

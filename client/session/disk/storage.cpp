@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "client/session/disk/disk_io.hpp"
+#include "common/posix/file_descriptor.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
 
@@ -36,13 +37,14 @@ void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::opera
     error = lt::storage_error(lt::error_code(reason, lt::generic_category()), file, operation);
 }
 
-Storage::Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss)
+Storage::Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss, DraftHooks draft)
     : files_(params.files),
       renamed_(params.mapped_files ? std::make_unique<lt::file_storage>(*params.mapped_files) : nullptr),
       open_files_(open_files),
       piece_length_(params.files.piece_length()),
       total_size_(params.files.total_size()),
       read_only_(params.mode == kReadOnly),
+      draft_(std::move(draft)),
       folder_(params.path),
       parts_name_(fmt::format(".{}.parts", hex(params.info_hash.to_string()))),
       choices_(params.priorities) {
@@ -191,10 +193,38 @@ Storage::Done Storage::read(std::int64_t offset, std::span<char> out, Wait wait,
     return done;
 }
 
+bool Storage::is_used_once(const Extent& extent) const {
+    constexpr int kManyFiles = 2000;
+    return files_.num_files() > kManyFiles && extent.bytes == files_.file_size(extent.file) &&
+           !in_parts(extent.file);
+}
+
+bool Storage::write_new_file(const Extent& extent, std::span<iovec> parts, lt::storage_error& error) {
+    const std::string path = path_of(extent.file);
+    FileDescriptor file(
+        ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, permissions(extent.file)));
+    if (file.get() < 0) return false;
+    if (const int reason = write_at(file.get(), 0, parts)) {
+        write_failed(path, reason);
+        fail(error, reason, extent.file, lt::operation_t::file_write);
+    } else if (file.close() != 0) {
+        losses_->add(path, errno);
+        intact(error);
+    }
+    return true;
+}
+
 Storage::Done Storage::read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error) {
     if (files_.pad_file_at(extent.file)) {
         std::memset(out, 0, static_cast<std::size_t>(extent.bytes));
         return Done::kYes;
+    }
+    if (is_used_once(extent)) {
+        const FileDescriptor once(::open(path_of(extent.file).c_str(), O_RDONLY | O_CLOEXEC));
+        const iovec whole{out, static_cast<std::size_t>(extent.bytes)};
+        // The ordinary way below explains a failure.
+        if (::preadv2(once.get(), &whole, 1, 0, wait == Wait::kNo ? RWF_NOWAIT : 0) == extent.bytes)
+            return Done::kYes;
     }
     const bool parts = in_parts(extent.file);
     const OpenFiles::File file =
@@ -253,13 +283,14 @@ void Storage::write(std::int64_t offset, std::span<const iovec> parts, std::int6
 }
 
 void Storage::write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error) {
+    std::vector<iovec> here(parts.size());
+    here.resize(take(parts, extent.bytes, here.data(), here.size()));
+    if (!read_only_ && is_used_once(extent) && write_new_file(extent, here, error)) return;
     const bool to_parts = in_parts(extent.file);
     const OpenFiles::File file =
         to_parts ? open_parts(extent.file, true, error) : open(extent.file, true, error);
     if (!file) return;
     const std::int64_t at = to_parts ? extent.in_torrent : extent.in_file;
-    std::vector<iovec> here(parts.size());
-    here.resize(take(parts, extent.bytes, here.data(), here.size()));
     if (const int reason = file->write(at, here, extent.bytes)) {
         write_failed(to_parts ? parts_path() : path_of(extent.file), reason);
         fail(error, reason, extent.file, lt::operation_t::file_write);

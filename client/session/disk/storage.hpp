@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "client/session/disk/open_files.hpp"
+#include "client/swarm/draft_hooks.hpp"
 
 namespace shoal::client::disk {
 
@@ -38,7 +39,8 @@ class Storage {
     /// reads and writes fail.
     using OnLoss = std::function<void(const std::string&, int)>;
 
-    Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss = nullptr);
+    Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss = nullptr,
+            DraftHooks draft = {});
     Storage(const Storage&) = delete;
     Storage& operator=(const Storage&) = delete;
 
@@ -49,6 +51,7 @@ class Storage {
     void retire();
 
     [[nodiscard]] const lt::file_storage& files() const { return renamed_ ? *renamed_ : files_; }
+    [[nodiscard]] const DraftHooks& draft() const { return draft_; }
     [[nodiscard]] std::int64_t offset_of(lt::piece_index_t piece, int start) const;
     [[nodiscard]] int piece_size(lt::piece_index_t piece) const;
 
@@ -112,6 +115,10 @@ class Storage {
     /// Keeps exclusive jobs out. Returns no lock if it would have to wait and may not, or with an error if
     /// the storage is retired or has lost writes.
     std::shared_lock<std::shared_mutex> enter(Wait wait, lt::storage_error& error) const;
+    /// Checks for one whole file among so many that it would be closed before its next use.
+    [[nodiscard]] bool is_used_once(const Extent& extent) const;
+    /// Creates, writes and closes such a file. Returns false, without an error, if it cannot create it.
+    bool write_new_file(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
     Done read_extent(const Extent& extent, char* out, Wait wait, lt::storage_error& error);
     void write_extent(const Extent& extent, std::span<iovec> parts, lt::storage_error& error);
 
@@ -122,6 +129,7 @@ class Storage {
     const int piece_length_;
     const std::int64_t total_size_;
     const bool read_only_;
+    const DraftHooks draft_;
     mutable std::shared_mutex in_use_;
     mutable Mutex turnstile_;  ///< without it, overlapping reads would keep an exclusive job out forever
     std::atomic<bool> exclusive_ = false;

@@ -34,10 +34,18 @@ bool exists(const std::string& path) {
     return ::lstat(path.c_str(), &info) == 0;
 }
 
+std::string parent_of(const std::string& path) {
+    return path.substr(0, path.rfind('/') + 1);
+}
+
 void remove_empty_folders(const lt::file_storage& files, const std::string& folder) {
     std::vector<fs::path> paths;
-    for (const lt::file_index_t file : files.file_range())
-        if (!files.file_absolute_path(file)) paths.emplace_back(files.file_path(file));
+    for (const lt::file_index_t file : files.file_range()) {
+        if (files.file_absolute_path(file)) continue;
+        std::string path = files.file_path(file);
+        if (paths.empty() || parent_of(path) != parent_of(paths.back().native()))
+            paths.emplace_back(std::move(path));
+    }
     shoal::remove_empty_folders(paths, folder);
 }
 
@@ -46,21 +54,30 @@ bool hidden(const Storage& storage, lt::file_index_t file) {
     return storage.path_of(file).find("/.shoal-") != std::string::npos;
 }
 
-lt::status_t prepare(Storage& storage, lt::storage_error& error) {
+using FileSet = lt::typed_bitfield<lt::file_index_t>;
+
+/// @param full  receives the wanted files that have their full size
+lt::status_t prepare(Storage& storage, FileSet& full, lt::storage_error& error) {
     storage.clear_parts();
     lt::status_t result{};
+    const bool has_parts = exists(storage.parts_path());
+    std::string missing_directory;
     for (const lt::file_index_t file : storage.files().file_range()) {
         if (storage.files().pad_file_at(file) ||
             (storage.files().file_size(file) == 0 && storage.wanted(file)))
             continue;
-        const std::int64_t size = size_of(storage.path_of(file));
+        const std::string path = storage.path_of(file);
+        const bool in_missing = !missing_directory.empty() && path.starts_with(missing_directory);
+        const std::int64_t size = in_missing ? -1 : size_of(path);
+        if (size == -1 && !in_missing && size_of(parent_of(path)) == -1) missing_directory = parent_of(path);
         if (size == -2) {
             fail(error, errno, file, lt::operation_t::file_stat);
             return result;
         }
         if (size > storage.files().file_size(file)) result = result | lt::status_t::oversized_file;
         if (storage.wanted(file)) {
-            if (size >= 0 || storage.read_only() || !left_in_parts(storage, file)) continue;
+            if (size >= storage.files().file_size(file)) full.set_bit(file);
+            if (size >= 0 || storage.read_only() || !has_parts || !left_in_parts(storage, file)) continue;
             // Killed when it was chosen. Which of its pieces were there, its owner may not know.
             if (!take_out_of_parts(storage, file, error)) return result;
             result = result | lt::status_t::need_full_check;
@@ -92,13 +109,14 @@ bool link_files(const Storage& storage, const std::vector<std::string>& links, b
 
 /// Every file that is said to be complete must be as long as it should be, and of every other one with a
 /// piece something must be there.
-bool as_recorded(const Storage& storage, const lt::add_torrent_params& resume, lt::storage_error& error) {
+bool as_recorded(const Storage& storage, const FileSet& full, const lt::add_torrent_params& resume,
+                 lt::storage_error& error) {
     const bool seed =
         (resume.flags & lt::torrent_flags::seed_mode) ||
         (resume.have_pieces.size() >= storage.files().num_pieces() && resume.have_pieces.all_set());
     for (const lt::file_index_t file : storage.files().file_range()) {
         const std::int64_t bytes = storage.files().file_size(file);
-        if (storage.files().pad_file_at(file) || bytes == 0) continue;
+        if (storage.files().pad_file_at(file) || bytes == 0 || full.get_bit(file)) continue;
         if (!storage.wanted(file) && !(resume.flags & lt::torrent_flags::seed_mode)) continue;
         bool expected = seed;
         const lt::piece_index_t end(static_cast<int>((storage.files().file_offset(file) + bytes - 1) /
@@ -133,13 +151,15 @@ bool has_any_file(const Storage& storage) {
 
 lt::status_t check_files(Storage& storage, const lt::add_torrent_params* resume,
                          const std::vector<std::string>& links, lt::storage_error& error) {
-    const lt::status_t oversized = prepare(storage, error);
+    FileSet full(storage.files().num_files(), false);
+    const lt::status_t oversized = prepare(storage, full, error);
     if (error) return lt::status_t::fatal_disk_error | oversized;
     bool linked = false;
     if (!link_files(storage, links, linked, error)) return lt::status_t::fatal_disk_error | oversized;
     const bool recorded =
         resume != nullptr && (!resume->have_pieces.empty() || (resume->flags & lt::torrent_flags::seed_mode));
-    const bool trusted = recorded ? !linked && as_recorded(storage, *resume, error) : !has_any_file(storage);
+    const bool trusted =
+        recorded ? !linked && as_recorded(storage, full, *resume, error) : !has_any_file(storage);
     return (trusted ? lt::status_t::no_error : lt::status_t::need_full_check) | oversized;
 }
 
@@ -149,11 +169,17 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
     std::vector<std::pair<std::string, std::string>> moves;
     lt::status_t result = lt::status_t::no_error;
     std::vector<lt::file_index_t> which;
+    std::string same_directory;
     for (const lt::file_index_t file : storage.files().file_range()) {
         if (storage.files().file_absolute_path(file) || storage.files().pad_file_at(file)) continue;
-        const std::string to = (target / storage.files().file_path(file)).string();
+        const std::string to = storage.files().file_path(file, target.native());
+        if (parent_of(to) == same_directory) continue;
         // Our owner moved it, and reaches it by both names.
-        if (is_same_inode(storage.path_of(file), to)) continue;
+        if (is_same_inode(storage.path_of(file), to)) {
+            if (is_same_inode(parent_of(storage.path_of(file)), parent_of(to)))
+                same_directory = parent_of(to);
+            continue;
+        }
         if (flags != lt::move_flags_t::always_replace_files && exists(to)) {
             if (flags == lt::move_flags_t::fail_if_exist) {
                 fail(error, EEXIST, file, lt::operation_t::file_stat);

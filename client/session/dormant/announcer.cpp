@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "client/source/tracker_words.hpp"
+#include "client/metainfo/tracker_words.hpp"
+#include "common/net/url.hpp"
 
 namespace shoal::client {
 namespace {
@@ -30,7 +31,8 @@ Announcer::Announcer(fetch::HttpRequests& http, Options options, std::string pee
 
 void Announcer::listening(const Endpoint& endpoint) {
     listening_.push_back(endpoint);
-    if (self_.port == 0) self_.port = endpoint.port;
+    // The first address is reported again if its port is reopened.
+    if (endpoint.address == listening_.front().address) self_.port = endpoint.port;
 }
 
 void Announcer::add(TorrentId id, const Torrent& torrent, Clock::time_point now) {
@@ -118,9 +120,8 @@ void Announcer::wait_in_line(Key key, Entry& entry) {
 }
 
 std::string Announcer::other_source(const std::string& url) const {
-    const auto begin = url.find("://") + 3;
-    const std::string host = url.substr(begin, url.find_first_of(":/", begin) - begin);
-    if (host.starts_with('[') || IpAddress::parse(host)) return {};
+    const auto tracker = parse_url(url);
+    if (!tracker || IpAddress::parse(tracker->host)) return {};
     const auto reaches_far = [](const IpAddress& address, std::size_t bytes) {
         constexpr char kLinkLocal = '\xfe';
         return address.bytes().size() == bytes && !address.is_loopback() && address.bytes()[0] != kLinkLocal;

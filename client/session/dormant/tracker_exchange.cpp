@@ -6,7 +6,7 @@
 #include <libtorrent/bdecode.hpp>
 #include <limits>
 
-#include "client/source/tracker_words.hpp"
+#include "client/metainfo/tracker_words.hpp"
 #include "common/text/percent_encoding.hpp"
 
 namespace shoal::client {

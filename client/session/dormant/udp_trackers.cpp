@@ -6,9 +6,10 @@
 #include <array>
 #include <utility>
 
-#include "client/source/resolve.hpp"
+#include "client/metainfo/resolve.hpp"
 #include "common/base/error.hpp"
 #include "common/net/socket_address.hpp"
+#include "common/net/url.hpp"
 
 namespace shoal::client {
 namespace {
@@ -66,8 +67,7 @@ std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet
 
 UdpTrackers::Id UdpTrackers::announce(const std::string& url, const Announcing& self,
                                       const SeedAnnounce& announce, Clock::time_point now) {
-    const auto begin = url.find("://") + 3;
-    const auto path = std::min(url.find('/', begin), url.size());
+    const UrlText parts = split_url(url).value();
     std::string body(announce.info_hash.data(), announce.info_hash.size());
     body += self.peer_id;
     put<std::uint64_t>(body, announce.downloaded);
@@ -79,15 +79,15 @@ UdpTrackers::Id UdpTrackers::announce(const std::string& url, const Announcing& 
     put<std::uint32_t>(body, 0);  // peers
     put<std::uint16_t>(body, self.port);
     constexpr std::size_t kLongestPart = 255;
-    for (std::size_t at = path; at < url.size(); at += kLongestPart) {
-        const std::string part = url.substr(at, kLongestPart);
+    for (std::size_t at = 0; at < parts.target.size(); at += kLongestPart) {
+        const std::string_view part = parts.target.substr(at, kLongestPart);
         body += '\x02';
         put<std::uint8_t>(body, static_cast<std::uint8_t>(part.size()));
         body += part;
     }
     Id id = 0;
     while (id == 0 || requests_.contains(id)) id = static_cast<Id>(random_());
-    requests_[id] = {url.substr(begin, path - begin), std::move(body), now, {}};
+    requests_[id] = {std::string(parts.authority), std::move(body), now, {}};
     return id;
 }
 

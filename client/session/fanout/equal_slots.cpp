@@ -127,7 +127,12 @@ void EqualSlots::set_depth(policy::PeerId id) {
     const Peer& peer = peers_.at(id);
     if (peer.message_id == 0) return;
     const auto by_rate = static_cast<std::uint32_t>(internals::request_depth(peer.connection));
-    const std::uint32_t blocks = depth_.blocks(by_rate, suppliers_.serving().size(), peers_.size());
+    std::uint32_t blocks = depth_.blocks(by_rate, suppliers_.serving().size(), peers_.size());
+    // An origin at a loopback address may be behind a tunnel, whose round trip is far longer than that to the
+    // neighbours. Nobody else has the pieces that it offers.
+    constexpr std::uint32_t kTunnelBlocks = 128;
+    if (rations(id) && peer.connection.remote().address().is_loopback())
+        blocks = std::max(blocks, kTunnelBlocks);
     internals::set_request_depth(peer.connection, static_cast<int>(blocks));
 }
 

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "client/policy/turnover_pause.hpp"
+#include "client/session/fanout/streamed_origin.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "common/base/mutex.hpp"
 #include "common/base/thread_name.hpp"
@@ -138,6 +139,9 @@ FanOut::FanOut(const FanOutOptions& options) : session_(std::make_shared<Session
 FanOut::~FanOut() = default;
 
 void FanOut::attach(lt::session& session) {
+    // First, so that the other plugins do not count the requests that it rejects.
+    session.add_extension(
+        [](const lt::torrent_handle& torrent, lt::client_data_t) { return streamed_origin(torrent); });
     session.add_extension(session_);
 }
 

@@ -36,6 +36,11 @@ void SlotPeer::release(const lt::peer_connection_handle& connection) {
     slots->serve(*peer->id_);
 }
 
+void SlotPeer::become_origin(const lt::peer_connection_handle& connection) {
+    const SlotPeer* peer = of(connection);
+    if (EqualSlots* slots = peer == nullptr ? nullptr : peer->slots()) slots->served().become_origin();
+}
+
 EqualSlots* SlotPeer::slots() const {
     const auto torrent = torrent_.lock();
     return torrent == nullptr ? nullptr : torrent->equal_slots();

@@ -23,6 +23,8 @@ class SlotPeer : public libtorrent::peer_plugin {
     static bool may_ask(const libtorrent::peer_connection_handle& connection);
     /// A rationing origin became a plain seed: its leechers need slots now.
     static void release(const libtorrent::peer_connection_handle& connection);
+    /// Calls ServedPeers::become_origin() for the connection's torrent.
+    static void become_origin(const libtorrent::peer_connection_handle& connection);
 
     libtorrent::string_view type() const override { return kType; }
     void add_handshake(libtorrent::entry& handshake) override;

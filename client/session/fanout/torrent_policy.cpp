@@ -6,6 +6,7 @@
 #include <libtorrent/torrent_info.hpp>
 #include <libtorrent/torrent_status.hpp>
 
+#include "client/policy/piece_book.hpp"
 #include "client/session/fanout/leecher_peer.hpp"
 #include "client/session/fanout/origin_peer.hpp"
 #include "client/session/fanout/slot_peer.hpp"
@@ -13,6 +14,7 @@
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -82,8 +84,12 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     if (rations_) {
         if (ration_ == nullptr) {
             const auto info = torrent_.torrent_file();
-            ration_ = std::make_unique<policy::Ration>(layout_of(*info), self_, seed_, options_->rationing,
-                                                       uplink_->window, [this] { send_decisions(); });
+            // The origin of a draft is still reading the content, from its start.
+            const bool draft = !info->v2() && info->hash_for_piece(lt::piece_index_t(0)).to_string() ==
+                                                  manifest::kPlaceholderHash;
+            ration_ = std::make_unique<policy::Ration>(
+                layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_, options_->rationing,
+                uplink_->window, [this] { send_decisions(); });
             publish();
         }
         return std::make_shared<OriginPeer>(connection, weak_from_this());

@@ -2,7 +2,6 @@
 
 #include <linux/filter.h>
 #include <netinet/in.h>
-#include <sys/epoll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -119,12 +118,9 @@ UtpRefusal::UtpRefusal(bool finished_dial, int incoming_percent, std::shared_ptr
                        std::function<bool(const IpAddress&)> may_dial)
     : dialler_(finished_dial),
       incoming_percent_(incoming_percent),
-      poll_(::epoll_create1(EPOLL_CLOEXEC)),
       refused_(std::move(refused)),
       may_dial_(std::move(may_dial)) {
-    epoll_event event{.events = EPOLLIN, .data = {.fd = wake_.file_descriptor()}};
-    if (poll_.get() < 0 || ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, wake_.file_descriptor(), &event) != 0)
-        throw std::system_error(last_error(), "cannot watch for uTP connections");
+    poll_.add(wake_.file_descriptor(), static_cast<std::size_t>(wake_.file_descriptor()));
     thread_ = std::jthread([this] { answer_until_stopped(); });
 }
 
@@ -137,14 +133,16 @@ UtpRefusal::~UtpRefusal() {
 void UtpRefusal::on_alert(const lt::alert* alert) {
     const std::optional<Endpoint> local = new_udp_socket(alert);
     if (!local) return;
+    const Lock lock(mutex_);
     for (const int fd : udp_sockets_at(*local)) {
-        if (std::ranges::any_of(sockets_, [fd](const FileDescriptor& own) { return own.get() == fd; }))
-            continue;
+        if (std::ranges::count(sockets_, fd, &FileDescriptor::get) > 0) continue;
         std::error_code error;
         FileDescriptor beside = divert_first_packets(fd, error);
-        epoll_event event{.events = EPOLLIN, .data = {.fd = beside.get()}};
-        if (!error && ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, beside.get(), &event) != 0)
-            error = last_error();
+        try {
+            if (!error) poll_.add(beside.get(), static_cast<std::size_t>(beside.get()));
+        } catch (const std::system_error& failure) {
+            error = failure.code();
+        }
         if (error) {
             log::warning("cannot refuse uTP connections, which are slower than TCP",
                          {{"address", local->to_string()}, {"why", error.message()}});
@@ -152,6 +150,11 @@ void UtpRefusal::on_alert(const lt::alert* alert) {
             sockets_.push_back(std::move(beside));
         }
     }
+}
+
+void UtpRefusal::release_ports() {
+    const Lock lock(mutex_);
+    sockets_.clear();
 }
 
 std::shared_ptr<lt::torrent_plugin> UtpRefusal::new_torrent(const lt::torrent_handle& torrent,
@@ -164,36 +167,41 @@ std::shared_ptr<lt::torrent_plugin> UtpRefusal::new_torrent(const lt::torrent_ha
 }
 
 void UtpRefusal::answer_until_stopped() {
-    std::array<epoll_event, 8> events{};
     while (true) {
         wake_.take();
         if (stopping_) return;  // checked after take(), which could otherwise consume the signal to stop
         const auto next = dialler_.dial(Clock::now());
-        const int ready = ::epoll_wait(poll_.get(), events.data(), events.size(), milliseconds_until(next));
-        for (int i = 0; i < ready; ++i) {
-            const int fd = events[static_cast<std::size_t>(i)].data.fd;
-            if (fd != wake_.file_descriptor()) answer(fd);
-        }
+        for (const std::size_t fd : poll_.ready(std::chrono::milliseconds(milliseconds_until(next))))
+            if (static_cast<int>(fd) != wake_.file_descriptor()) answer(static_cast<int>(fd));
     }
 }
 
 void UtpRefusal::answer(int socket) {
+    while (const auto caller = refuse_until_one_waits(socket)) {
+        if (may_dial_ && !may_dial_(caller->address)) continue;
+        dialler_.want(*caller, Clock::now());
+        if (refused_) *refused_ = true;
+    }
+}
+
+std::optional<Endpoint> UtpRefusal::refuse_until_one_waits(int socket) {
     std::array<char, 128> bytes{};  // what is longer is cut, and is refused as well
     while (true) {
+        const Lock lock(mutex_);
+        if (std::ranges::count(sockets_, socket, &FileDescriptor::get) == 0)
+            return std::nullopt;  // it was released
         sockaddr_storage from{};
         socklen_t size = sizeof from;
         auto* const address = reinterpret_cast<sockaddr*>(&from);
         const ssize_t got = ::recvfrom(socket, bytes.data(), bytes.size(), 0, address, &size);
-        if (got < 0) return;
+        if (got < 0) return std::nullopt;
         const auto syn = UtpSyn::parse({bytes.data(), static_cast<std::size_t>(got)});
         if (!syn) continue;
         const auto now =
             std::chrono::duration_cast<std::chrono::microseconds>(Clock::now().time_since_epoch());
         const std::string reset = utp_reset(*syn, now);
         ::sendto(socket, reset.data(), reset.size(), 0, address, size);
-        if (!syn->old_libutp || (may_dial_ && !may_dial_(to_endpoint(from).address))) continue;
-        dialler_.want(to_endpoint(from), Clock::now());
-        if (refused_) *refused_ = true;
+        if (syn->old_libutp) return to_endpoint(from);
     }
 }
 

@@ -16,7 +16,9 @@
 #include <vector>
 
 #include "client/session/interop/torrent_dialler.hpp"
+#include "common/base/mutex.hpp"
 #include "common/posix/file_descriptor.hpp"
+#include "common/posix/poller.hpp"
 #include "common/posix/wake_event.hpp"
 
 /// Inside client/session only: refuses incoming uTP (BEP 29) where a session wants TCP alone, which is ten
@@ -71,18 +73,24 @@ class UtpRefusal : public libtorrent::plugin {
     std::shared_ptr<libtorrent::torrent_plugin> new_torrent(const libtorrent::torrent_handle& torrent,
                                                             libtorrent::client_data_t) override;
 
+    /// Closes its sockets, so that the session can open the same ports again. For any thread.
+    void release_ports();
+
   private:
     void answer_until_stopped();
     void answer(int socket);
+    /// Returns the next caller that will not try TCP by itself, or nothing when all are answered.
+    std::optional<Endpoint> refuse_until_one_waits(int socket);
 
     TorrentDialler dialler_;
     int incoming_percent_;
-    FileDescriptor poll_;
+    Poller poll_;
     WakeEvent wake_;  ///< to stop, or to dial
     std::atomic<bool> stopping_ = false;
     std::shared_ptr<std::atomic<bool>> refused_;
     std::function<bool(const IpAddress&)> may_dial_;
-    std::vector<FileDescriptor> sockets_;  ///< of libtorrent's thread; the other knows them by `poll_`
+    Mutex mutex_;
+    std::vector<FileDescriptor> sockets_ SHOAL_GUARDED_BY(mutex_);
     std::jthread thread_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/asio/ssl/error.hpp>
 #include <chrono>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "client/session/internals/handshake.hpp"
+#include "client/session/internals/tls_connection.hpp"
 #include "client/session/membership/member_proof.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/endpoint.hpp"
@@ -100,6 +102,12 @@ class CheckedPeer : public lt::peer_plugin {
         if (!accepted_ && seconds_left_ >= 0 && seconds_left_-- == 0) refuse();
     }
 
+    void on_disconnect(const lt::error_code& error) override {
+        if (seconds_left_ < 0 && error.category() == boost::asio::error::get_ssl_category() && requires_tls())
+            check_->log_refusal(remote(),
+                                "the TLS handshake failed: it has another secret, or does not use TLS");
+    }
+
     bool on_choke() override { return refuse(); }
     bool on_unchoke() override { return refuse(); }
     bool on_interested() override { return refuse(); }
@@ -122,11 +130,15 @@ class CheckedPeer : public lt::peer_plugin {
         return from_libtorrent(connection_.remote().address(), connection_.remote().port());
     }
 
+    [[nodiscard]] bool requires_tls() const { return check_->keys().current()->tls; }
+
     [[nodiscard]] ConnectionEnds ends() const {
         const lt::tcp::endpoint local = connection_.local_endpoint();
-        const ConnectionEnd own{internals::own_peer_id(connection_),
-                                from_libtorrent(local.address(), local.port())};
-        const ConnectionEnd other{connection_.pid().to_string(), remote()};
+        ConnectionEnd own{internals::own_peer_id(connection_),
+                          from_libtorrent(local.address(), local.port())};
+        ConnectionEnd other{connection_.pid().to_string(), remote()};
+        // A relay learns nothing from TLS, so a tunnel may replace both endpoints.
+        if (requires_tls()) own.endpoint = other.endpoint = {};
         return connection_.is_outgoing() ? ConnectionEnds{own, other} : ConnectionEnds{other, own};
     }
 
@@ -136,6 +148,7 @@ class CheckedPeer : public lt::peer_plugin {
         version_ = membership->version;
         accepted_ = check_->keys().admits(remote().address) ||
                     std::ranges::find_first_of(proven_, membership->peer_keys) != proven_.end();
+        if (membership->tls && internals::tls_connection(connection_) == nullptr) accepted_ = false;
     }
 
     /// Closes the connection unless the peer is accepted.

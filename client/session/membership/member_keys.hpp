@@ -16,7 +16,7 @@ class MemberKeys {
 
     explicit MemberKeys(MembershipSource source);
 
-    /// Asks the source, at most once a second.
+    /// Asks the source, unless its last answer is younger than Membership::max_age.
     /// @return whether the membership has changed
     bool refresh(Clock::time_point now);
 

@@ -3,6 +3,7 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <openssl/sha.h>
 
 #include <array>
 #include <cstddef>
@@ -15,12 +16,7 @@ constexpr std::size_t kTagBytes = 16;  // half of the digest, as RFC 2104 allows
 constexpr std::size_t kMaxTags = 32;
 
 std::string proof_tag(const std::string& key, const std::string& message) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-             reinterpret_cast<const unsigned char*>(message.data()), message.size(), digest.data(),
-             nullptr) == nullptr)
-        throw std::runtime_error("OpenSSL cannot compute HMAC-SHA-256");
-    return {reinterpret_cast<const char*>(digest.data()), kTagBytes};
+    return hmac_sha256(key, message).substr(0, kTagBytes);
 }
 
 std::array<std::string, 2> proof_tags(const std::string& key, const ConnectionEnds& ends, Prover prover) {
@@ -37,6 +33,15 @@ bool contains_tag(std::string_view proof, const std::string& tag) {
 }
 
 }  // namespace
+
+std::string hmac_sha256(const std::string& key, const std::string& message) {
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
+             reinterpret_cast<const unsigned char*>(message.data()), message.size(), digest.data(),
+             nullptr) == nullptr)
+        throw std::runtime_error("OpenSSL cannot compute HMAC-SHA-256");
+    return {digest.begin(), digest.end()};
+}
 
 std::string member_proof(const std::vector<std::string>& keys, const ConnectionEnds& ends, Prover prover) {
     std::string proof;

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "client/session/wire/dial_now.hpp"
+#include "client/session/internals/dial_now.hpp"
 
 namespace shoal::client {
 

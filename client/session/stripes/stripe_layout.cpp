@@ -11,6 +11,7 @@
 #include <libtorrent/torrent_status.hpp>
 #include <string>
 
+#include "client/session/wire/streamed.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/text/hex.hpp"
 
@@ -21,6 +22,7 @@ int max_stripes(const lt::torrent_info& whole) {
     constexpr int kMinPieces = 8;
     constexpr std::int64_t kMinBytes = 4 << 20;
     if (whole.info_hashes().has_v2()) return 1;  // its hashes belong to files, which a stripe does not keep
+    if (is_streamed(whole)) return 1;
     const std::int64_t count =
         std::min<std::int64_t>(whole.num_pieces() / kMinPieces, whole.total_size() / kMinBytes);
     return static_cast<int>(std::clamp<std::int64_t>(count, 1, kMaxNetworkThreads));
@@ -44,7 +46,12 @@ std::shared_ptr<lt::torrent_info> stripe_manifest(const lt::torrent_info& whole,
     if (!whole.ssl_cert().empty()) info["ssl-cert"] = std::string(whole.ssl_cert());
     std::string bytes;
     lt::bencode(std::back_inserter(bytes), manifest);
-    return std::make_shared<lt::torrent_info>(lt::span<const char>(bytes), lt::from_span);
+    auto parsed = std::make_shared<lt::torrent_info>(lt::span<const char>(bytes), lt::from_span);
+    // libtorrent compares a peer's certificate with this name. Changing it here keeps the info-hash.
+    lt::file_storage files = parsed->files();
+    files.set_name(whole.name());
+    parsed->remap_files(files);
+    return parsed;
 }
 
 void adopt_piece(const lt::torrent_handle& torrent, const disk::SharedContent& content,

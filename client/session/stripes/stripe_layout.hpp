@@ -14,7 +14,7 @@ namespace shoal::client {
 int max_stripes(const lt::torrent_info& whole);
 
 /// Returns the manifest of a stripe. Every host derives the same one. It is private if the whole torrent is,
-/// and has the same certificate authority.
+/// and accepts the same certificates.
 std::shared_ptr<lt::torrent_info> stripe_manifest(const lt::torrent_info& whole, const disk::Stripe& stripe);
 
 /// Tells a torrent, or one of its stripes, that a piece is in the files. It is neither written nor hashed

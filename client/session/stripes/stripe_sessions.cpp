@@ -114,16 +114,19 @@ void StripeSessions::attach(lt::session& main, std::shared_ptr<disk::Disk*> disk
     main.add_extension(registry_);
 }
 
+void StripeSessions::count_payload() const {
+    for (const auto& torrent : registry_->torrents()) torrent->count_payload();
+}
+
 std::vector<StripeView> StripeSessions::views() const {
     if (!registry_->used) return {};
     return on_network_thread(main_, [this] {
+        count_payload();
         std::vector<StripeView> views;
         for (const auto& torrent : registry_->torrents()) {
             StripeView& view = views.emplace_back();
             view.whole = torrent->torrent();
-            view.downloaded = torrent->totals().downloaded;
-            view.uploaded = torrent->totals().uploaded;
-            view.failed = torrent->totals().failed;
+            view.failed = torrent->failed_bytes();
             if (torrent->stripes() == nullptr) continue;
             view.has_peers = torrent->stripes()->has_peers();
             for (const lt::torrent_handle& stripe : torrent->stripes()->torrents()) {

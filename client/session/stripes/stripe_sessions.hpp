@@ -36,7 +36,10 @@ class StripeSessions {
     /// Lets the large torrents of `main` use the sessions.
     void attach(lt::session& main, std::shared_ptr<disk::Disk*> disk);
 
-    /// Returns the torrents that run stripes or have done so.
+    /// Adds what the stripes have transferred to the totals of their torrents. For the network thread of the
+    /// main session.
+    void count_payload() const;
+    /// Does the same, and returns the torrents that run stripes or have done so.
     [[nodiscard]] std::vector<StripeView> views() const;
     /// Ends a torrent's stripes without waiting for the next tick.
     void stop(const lt::torrent_handle& torrent);

@@ -10,11 +10,16 @@
 #include <optional>
 #include <string>
 
+#include "client/session/internals/dial_now.hpp"
+#include "client/session/internals/payload_totals.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
-#include "client/session/wire/dial_now.hpp"
 #include "client/session/wire/wire.hpp"
 
 namespace shoal::client {
+
+void StripeTotals::move_payload_to(const lt::torrent_handle& whole) {
+    internals::add_payload(whole, downloaded.exchange(0), uploaded.exchange(0));
+}
 
 /// A stripe in its own session. It reports to the set by posting to the main session.
 class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_from_this<Plugin> {
@@ -66,7 +71,8 @@ class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_f
     }
     void on_piece_pass(lt::piece_index_t piece) override {
         if (!ready_) return;
-        report([piece = stripe_.to_whole(piece)](StripeSet& set) {
+        report([piece = stripe_.to_whole(piece), totals = totals_](StripeSet& set) {
+            totals->move_payload_to(set.whole_);  // the last piece causes an announce
             adopt_piece(set.whole_, *set.content_, {}, piece);
         });
     }
@@ -97,12 +103,10 @@ class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_f
             host_.reset();
         }
         bool on_piece(const lt::peer_request& block, lt::span<const char>) override {
-            stripe_->totals_->downloaded += static_cast<std::uint64_t>(block.length);
+            stripe_->totals_->downloaded += block.length;
             return false;
         }
-        void sent_payload(int bytes) override {
-            stripe_->totals_->uploaded += static_cast<std::uint64_t>(bytes);
-        }
+        void sent_payload(int bytes) override { stripe_->totals_->uploaded += bytes; }
 
       private:
         void count(int change) const {

@@ -33,9 +33,12 @@ struct StripeContext {
 
 /// Bytes of content that a torrent's stripes have transferred. For any thread.
 struct StripeTotals {
-    std::atomic<std::uint64_t> downloaded = 0;
-    std::atomic<std::uint64_t> uploaded = 0;
+    std::atomic<std::int64_t> downloaded = 0;  ///< this and the next: since move_payload_to()
+    std::atomic<std::int64_t> uploaded = 0;
     std::atomic<std::uint64_t> failed = 0;
+
+    /// Adds them to the totals of the whole torrent, on its network thread.
+    void move_payload_to(const lt::torrent_handle& whole);
 };
 
 /// A peer's address and its StripeContext::host. The number alone could be claimed by another peer.

@@ -18,8 +18,6 @@ void StripeView::to_whole(lt::torrent_handle& torrent, std::uint32_t& piece) con
 
 void StripeView::add_to(TorrentStatus& status) const {
     using S = TorrentStatus;
-    status.downloaded += downloaded;
-    status.uploaded += uploaded;
     if (!has_peers) return;
     TorrentStatus busiest;
     std::uint64_t bytes_have = 0;
@@ -46,8 +44,6 @@ void StripeView::add_to(TorrentStatus& status) const {
 }
 
 void StripeView::add_to(TorrentActivity& activity) const {
-    activity.downloaded += downloaded;
-    activity.uploaded += uploaded;
     activity.failed += failed;
     TorrentActivity busiest;
     for (const Stripe& stripe : stripes) {

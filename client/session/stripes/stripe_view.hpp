@@ -24,9 +24,7 @@ struct StripeView {
     libtorrent::torrent_handle whole;
     std::vector<Stripe> stripes;  ///< empty if none run now
     bool has_peers = false;
-    std::uint64_t downloaded = 0;  ///< over the same period as the main session's totals
-    std::uint64_t uploaded = 0;
-    std::uint64_t failed = 0;
+    std::uint64_t failed = 0;  ///< over the same period as the main session's totals
 
     /// If `torrent` is one of the stripes, changes both arguments to name the piece in the whole torrent.
     void to_whole(libtorrent::torrent_handle& torrent, std::uint32_t& piece) const;

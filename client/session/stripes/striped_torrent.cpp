@@ -23,6 +23,11 @@ namespace {
 constexpr auto kStripeConnectTimeout = std::chrono::seconds(3);
 constexpr auto kStripeIdleTimeout = std::chrono::seconds(30);
 
+/// A push reaches such a peer through a tunnel (client/push/tunnels.hpp), which carries only one connection.
+bool is_tunnel_address(const lt::address& address) {
+    return address.is_v4() && address.is_loopback() && address.to_v4().to_bytes()[1] == 83;
+}
+
 }  // namespace
 
 /// An ordinary connection of the torrent.
@@ -73,6 +78,7 @@ class StripedTorrent::Peer : public lt::peer_plugin, public std::enable_shared_f
 std::shared_ptr<lt::peer_plugin> StripedTorrent::new_connection(
     const lt::peer_connection_handle& connection) {
     if (connection.type() != lt::connection_type::bittorrent) return nullptr;
+    if (is_tunnel_address(connection.remote().address())) return nullptr;
     return std::make_shared<Peer>(connection, *this);
 }
 
@@ -83,6 +89,7 @@ void StripedTorrent::on_piece_pass(lt::piece_index_t piece) {
 
 bool StripedTorrent::on_pause() {
     paused_ = true;
+    count_payload();
     stop();
     return false;
 }

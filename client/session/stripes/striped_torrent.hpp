@@ -26,7 +26,9 @@ class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from
     [[nodiscard]] const lt::torrent_handle& torrent() const { return torrent_; }
     /// Null while no stripes run.
     [[nodiscard]] const StripeSet* stripes() const { return set_.get(); }
-    [[nodiscard]] const StripeTotals& totals() const { return *totals_; }
+    [[nodiscard]] std::uint64_t failed_bytes() const { return totals_->failed; }
+    /// Brings the totals of the torrent up to date with those of its stripes.
+    void count_payload() const { totals_->move_payload_to(torrent_); }
     void stop();
     /// Call this once a second while stripes run. libtorrent does not tick a torrent that seems idle to it.
     void supervise();

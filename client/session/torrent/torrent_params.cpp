@@ -10,9 +10,9 @@
 #include <string>
 #include <utility>
 
+#include "client/metainfo/magnet.hpp"
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/torrent/torrent_control.hpp"
-#include "client/source/magnet.hpp"
 #include "common/text/hex.hpp"
 
 namespace shoal::client {

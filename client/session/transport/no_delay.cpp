@@ -16,11 +16,11 @@ class TcpPeer : public lt::peer_plugin, public std::enable_shared_from_this<TcpP
     explicit TcpPeer(const lt::peer_connection_handle& connection)
         : connection_(connection), answers_(connection) {}
 
-    /// A socket that dials is not open before.
+    /// Only for a socket that dials. With TLS, the handshake is not its first write, and would be delayed.
+    void on_connected() override { disable_nagle(); }
+
     bool on_handshake(lt::span<const char>) override {
-        lt::error_code failed;  // where the peer has hung up: nothing is sent then
-        if (lt::tcp::socket* const socket = internals::tcp_socket(connection_))
-            socket->set_option(boost::asio::ip::tcp::no_delay(true), failed);
+        if (!connection_.is_outgoing()) disable_nagle();
         return true;
     }
 
@@ -37,6 +37,12 @@ class TcpPeer : public lt::peer_plugin, public std::enable_shared_from_this<TcpP
     }
 
   private:
+    void disable_nagle() const {
+        lt::error_code failed;  // where the peer has hung up: nothing is sent then
+        if (lt::tcp::socket* const socket = internals::tcp_socket(connection_))
+            socket->set_option(boost::asio::ip::tcp::no_delay(true), failed);
+    }
+
     lt::peer_connection_handle connection_;
     SendHold answers_;
 };

@@ -62,7 +62,8 @@ OwnAddress::OwnAddress() : dials_(std::make_shared<Dials>()) {}
 
 void OwnAddress::on_alert(const lt::alert* alert) {
     const auto* const listening = lt::alert_cast<lt::listen_succeeded_alert>(alert);
-    if (listening != nullptr && listening->socket_type == lt::socket_type_t::tcp)
+    if (listening != nullptr && (listening->socket_type == lt::socket_type_t::tcp ||
+                                 listening->socket_type == lt::socket_type_t::tcp_ssl))
         dials_->listens({listening->address, static_cast<std::uint16_t>(listening->port)});
 }
 

@@ -6,8 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "client/content/chunk_reuse.hpp"
-#include "client/content/remove_content.hpp"
+#include "client/receive/staging/remove_content.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -83,23 +82,6 @@ TEST_F(Content, IsRemovedAndWhatIsNotOfItStays) {
     write("a", "abc");
     remove_content(manifest_, root_);
     EXPECT_FALSE(fs::exists(root_));
-}
-
-bool go_on(const manifest::CreateProgress&) {
-    return true;
-}
-
-TEST_F(Content, IsCopiedOverWhatAKilledCopyLeft) {
-    const fs::path to = folder_ / "copy";
-    fs::create_directories(to);
-    std::ofstream(to / "rest") << "rest";
-    reuse_version("de", manifest_, root_, to, go_on);
-    EXPECT_TRUE(fs::exists(to / "sub/b"));
-    EXPECT_FALSE(fs::exists(to / "rest"));
-}
-
-TEST_F(Content, ThatCannotBeCopiedSaysWhy) {
-    EXPECT_THROW(reuse_version("de", manifest_, folder_ / "nowhere", folder_ / "copy", go_on), Error);
 }
 
 }  // namespace

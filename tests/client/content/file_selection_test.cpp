@@ -43,7 +43,8 @@ TEST(FileSelection, CountsFilesAndPiecesButNoPadding) {
     EXPECT_EQ(some.pieces, 4u);
     EXPECT_THAT(some.choices, ElementsAre(0, 0, -2));
     EXPECT_THAT(some.wanted, ElementsAre(true, false, true, false));
-    const manifest::Manifest restricted = some.restrict(example());
+    const manifest::Manifest restricted =
+        part_of(example(), [&](std::uint32_t file, const auto&) { return some.choices[file] == 0; });
     ASSERT_EQ(restricted.files.size(), 2u);
     EXPECT_EQ(restricted.files[1].path, "train/b.bin");
     EXPECT_EQ(restricted.total_size, 30u);

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "client/push/report_pause.hpp"
+
 namespace shoal::client::push {
 namespace {
 
@@ -37,12 +39,38 @@ TEST(HostStatus, BytesThatFallAndRiseAgainAreNoProgress) {
     EXPECT_THAT(failure_at(host, 60), testing::MatchesRegex("made no progress for .*: why: .*--timeout.*"));
 }
 
+TEST(HostStatus, AnAnnouncedPauseIsNoSilence) {
+    HostStatus host{"a"};
+    host.update({Progress::Step::kDownloading, 10, 10, 1, 1, "why", 0, 5000}, at_second(0));
+    EXPECT_EQ(host.activity(at_second(7)), "why");
+    EXPECT_THAT(host.activity(at_second(8)), testing::StartsWith("no response"));
+    EXPECT_NE(failure_at(host, 60), "");
+}
+
+TEST(ReportPause, AppliesOnlyToManyHostsOnSlowLinks) {
+    using namespace std::chrono_literals;
+    EXPECT_EQ(report_pause(1000, 100'000'000, 60s), 0s);
+    EXPECT_EQ(report_pause(10, 250'000, 60s), 0s);
+    EXPECT_EQ(report_pause(1000, 250'000, 60s), 5s);
+    EXPECT_EQ(report_pause(1000, 250'000, 3s), 300ms);
+    EXPECT_EQ(report_pause(1000, 0, 60s), 0s);
+}
+
 TEST(HostStatus, WaitsForASharedDirectoryWhileAnotherHostMakesProgress) {
     HostStatus host{"a"};
     host.update({Progress::Step::kWaiting, 0, 0, 0, 0, {}}, at_second(0));
     host.heard = at_second(500);
     EXPECT_EQ(failure_at(host, 500, 499), "");
     EXPECT_THAT(failure_at(host, 500, 400), testing::HasSubstr("waiting for another download"));
+}
+
+TEST(HostStatus, ItsTimeoutBeginsWhenItNoLongerWaitsForItsTurn) {
+    HostStatus host{"a"};
+    host.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, at_second(0));
+    host.passed_over = at_second(500);
+    host.heard = at_second(559);
+    EXPECT_EQ(failure_at(host, 559), "");
+    EXPECT_THAT(failure_at(host, 560), testing::StartsWith("made no progress"));
 }
 
 }  // namespace

@@ -33,6 +33,18 @@ TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
         EXPECT_THROW(decode_reply(line), Error) << line;
 }
 
+TEST(PushProtocol, ContentIsOrdinaryJson) {
+    const std::string line =
+        R"(@shoal {"attributes":"YQ==","draft":true,"manifest":"Pz8/","type":"content"})";
+    EXPECT_EQ(encode_request(Content{"???", "a", true}), line + "\n");
+    for (const std::string& form : std::vector<std::string>{
+             line, "0: " + line,
+             R"(@shoal {"attributes":"YQ==","manifest":"Pz8\/","type":"content","draft":true})"})
+        EXPECT_EQ(encode_request(decode_request(form).value()), line + "\n") << form;
+    for (std::size_t size = kMarker.size() + 1; size < line.size(); ++size)
+        EXPECT_THROW(decode_request(line.substr(0, size)), Error) << size;
+}
+
 TEST(PushProtocol, SplitsLinesAcrossReads) {
     LineBuffer lines(4);
     EXPECT_THAT(lines.add("a\nb"), testing::ElementsAre("a"));

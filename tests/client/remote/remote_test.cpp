@@ -65,6 +65,7 @@ TEST(Daemons, AreNamedOneByOneWithCommasAndInAFile) {
     const std::string file = (folder.path() / "hosts").string();
     std::ofstream(file) << "# rack 1\nnode1\n  node2:9092  # the second\r\n\nunix:/run/x\nnode1:9091\n";
     EXPECT_THAT(names_of(parse_daemons({"a, b", "c:1"})), ElementsAre("a", "b", "c:1"));
+    EXPECT_THAT(names_of(parse_daemons({"n[1-2]:1,[::1]:2"})), ElementsAre("n1:1", "n2:1", "[::1]:2"));
     EXPECT_THAT(names_of(parse_daemons({"@" + file})), ElementsAre("node1", "node2:9092", "unix:/run/x"))
         << "each once";
     EXPECT_THAT(names_of(parse_daemons({file, "node3"})),

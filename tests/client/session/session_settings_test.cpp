@@ -28,6 +28,17 @@ TEST(SessionSettings, IsSafeForAPrivateNetworkByDefault) {
     EXPECT_EQ(s.get_str(pack::peer_fingerprint).substr(0, 3), "-SH");
 }
 
+TEST(SessionSettings, GivesLibtorrentTheDocumentedResourceLimits) {
+    const pack s = settings({});
+    EXPECT_EQ(s.get_int(pack::max_peerlist_size), 3000);
+    EXPECT_EQ(s.get_int(pack::max_allowed_in_request_queue), 10'000);
+    EXPECT_EQ(s.get_int(pack::max_queued_disk_bytes), 8 << 20);
+    EXPECT_EQ(s.get_int(pack::max_metadata_size), 30 << 20);
+    EXPECT_EQ(s.get_int(pack::dht_max_torrents), 2000);
+    EXPECT_EQ(s.get_int(pack::dht_max_peers), 500);
+    EXPECT_EQ(s.get_int(pack::dht_max_dht_items), 700);
+}
+
 TEST(SessionSettings, RefusesUtpWhereItDialsOverTcpAlone) {
     const auto refusals = [](Network network) {
         SessionProfile profile;

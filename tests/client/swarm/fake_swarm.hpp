@@ -41,6 +41,8 @@ class FakeSwarm : public Swarm {
         torrents[id] = {spec, spec.paused, spec.file_choices, {}, {}, {}};
         return id;
     }
+    void add_piece(TorrentId id, std::uint32_t, std::vector<char>) override { called("add_piece", id); }
+    void prefer_pieces(TorrentId id, std::uint32_t, std::uint32_t) override { called("prefer_pieces", id); }
     void approve(TorrentId id) override { called("approve", id); }
     void remove(TorrentId id, bool delete_content) override {
         called(delete_content ? "delete" : "remove", id);

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "common/base/error.hpp"
+#include "common/http/event_channel.hpp"
 
 namespace shoal::http {
 namespace {
@@ -175,6 +176,7 @@ TEST_F(HttpServerTest, StopsWithIdleConnectionsOpen) {
 TEST_F(HttpServerTest, HoldsOnlySoMuchOfAllBodiesAtATime) {
     using testing::StartsWith;
     ServerOptions tight = options();
+    EXPECT_EQ(tight.bodies_limit, 1u << 30) << "the documented default";
     tight.bodies_limit = 150;
     Server other(tight, echo);
     other.start();
@@ -197,6 +199,27 @@ TEST_F(HttpServerTest, HoldsOnlySoMuchOfAllBodiesAtATime) {
     begin(third);
     third.send(std::string(10, 'a'));
     EXPECT_THAT(third.read_until("]"), StartsWith("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, DisconnectsASubscriberWithMoreThan32QueuedEvents) {
+    ServerOptions one_thread = options();
+    one_thread.threads = 1;  // No event is sent while the handler runs.
+    const auto events = std::make_shared<EventChannel>();
+    Server other(one_thread, [&](const Request& request, Response& response) {
+        if (request.path == "/events") response.events = events;
+        for (const char letter : request.query) events->publish("letter", std::string(1, letter));
+    });
+    other.start();
+    const Client subscriber(other.addresses().front());
+    subscriber.send("GET /events HTTP/1.1\r\n\r\n");
+    while (events->subscribers() == 0) std::this_thread::yield();
+    const Client publisher(other.addresses().front());
+    const auto delivers = [&](std::size_t count) {
+        publisher.send("GET /?" + std::string(count - 1, 'a') + "z HTTP/1.1\r\n\r\n");
+        return subscriber.read_until("z\n\n").ends_with("z\n\n");
+    };
+    EXPECT_TRUE(delivers(32));
+    EXPECT_FALSE(delivers(33));
 }
 
 TEST_F(HttpServerTest, AllowsALongerBodyToSomeRequests) {

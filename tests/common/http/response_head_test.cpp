@@ -33,7 +33,7 @@ TEST(ResponseHead, TellsStatusDateSizeAndTheHandlersHeaders) {
     response.body = "hello";
     response.headers.emplace_back("X-Extra", "1");
     std::string head = "of the answer before";
-    write_response_head(response, 11, true, "Sun, 06 Nov 1994 08:49:37 GMT", head);
+    write_response_head(response, response.body.size(), 11, true, "Sun, 06 Nov 1994 08:49:37 GMT", head);
     EXPECT_EQ(head,
               "HTTP/1.1 200 OK\r\nDate: Sun, 06 Nov 1994 08:49:37 GMT\r\nContent-Length: 5\r\n"
               "Content-Type: text/plain; charset=utf-8\r\nX-Extra: 1\r\n\r\n");
@@ -43,7 +43,7 @@ TEST(ResponseHead, TellsWhetherTheConnectionStaysWhereTheVersionDoesNot) {
     const Response response;
     const auto says = [&](int version, bool keep_alive, const char* line) {
         std::string head;
-        write_response_head(response, version, keep_alive, "", head);
+        write_response_head(response, response.body.size(), version, keep_alive, "", head);
         return head.find(line) != std::string::npos;
     };
     EXPECT_FALSE(says(11, true, "Connection:"));

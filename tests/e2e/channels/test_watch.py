@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import unittest
@@ -14,16 +15,22 @@ from shoal_testing.tools import program
 from tree_support import LOCAL
 
 SMALL = 50_000
+UNPRIVILEGED = ("setpriv", "--bounding-set=-all", "--inh-caps=-all")
 
 
 class WatchCase(ClipCase):
-    def watch(self, *words, settle="300ms"):
-        self.watcher = Background([program("shoal"), "publish", "camera/latest", self.clips, "--key", "camera.key", "--watch", "--settle", settle,
-                                   "--json", *LOCAL, *words], self.folder / "watcher", cwd=self.folder)
+    def watch(self, *words, settle="300ms", prefix=()):
+        self.watcher = Background([*prefix, program("shoal"), "publish", "camera/latest", self.clips, "--key", "camera.key", "--watch",
+                                   "--settle", settle, "--json", *LOCAL, *words], self.folder / "watcher", cwd=self.folder)
         self.addCleanup(self.watcher.stop)
 
     def events(self, name):
         return [event for event in map(json.loads, self.watcher.output().splitlines()) if event["event"] == name]
+
+    def mount(self, directory, *source):
+        directory.mkdir(exist_ok=True)
+        subprocess.run(["mount", *(source or ("-t", "tmpfs", "-o", "size=4m", "tmpfs")), directory], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", "--quiet", directory], check=False)
 
     def snapshots(self):
         return list(self.folder.glob(".shoal-snapshot-*"))
@@ -117,13 +124,13 @@ class WithoutADaemon(WatchCase):
             self.assertEqual(len(self.snapshots()), 1)
 
     def test_a_mount_point_holds_its_own_snapshots(self):
-        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", self.clips], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", self.clips], check=True)
+        self.mount(self.clips)
         self.watch("--no-whole-tree", "--hidden")
         for names in ("a", "ab"):
             self.record(names[-1], size=SMALL)
             self.wait_for_files(self.host, *names)
         self.assertEqual(((self.clips / "a").stat().st_nlink, self.snapshots()), (3, []))
+        self.assertIn("skip .shoal-snapshot-*", self.watcher.output())
 
     def test_frequent_releases_do_not_accumulate_on_a_follower(self):
         self.watch(settle="0s")
@@ -131,7 +138,99 @@ class WithoutADaemon(WatchCase):
             (self.folder / "next").write_text(str(number))
             (self.folder / "next").rename(self.clips / str(number))
             self.host.wait("healthy", number)
-        self.assertLessEqual(len(self.host.view()["kept"]), 7)
+        wait_until(lambda: len(self.host.view()["kept"]) <= 3, "older releases are deleted")
+
+    def test_removals_are_reported_and_limited(self):
+        self.record(*"abcd", size=SMALL)
+        self.watch("--max-delete", "1")
+        self.arrived(self.host, 1)
+        (self.clips / "a").unlink()
+        self.arrived(self.host, 2)
+        self.watcher.stop()
+        self.assertEqual([(event["removed"], event["removed_bytes"]) for event in self.events("published")], [([], 0), (["a"], SMALL)])
+        for name in "bc":
+            (self.clips / name).unlink()
+        self.watch("--max-delete", "1")
+        self.watcher.wait_for("would remove 2 files")
+        self.watcher.stop()
+        self.content = self.clips
+        self.assertIn("would remove 2 files", self.publish("--max-delete", "1", code=1))
+        self.assertIn("--max-delete", self.publish("--max-delete", "-1", code=2))
+        self.assertIn("removed 2 files (97.66 KiB): b, c", self.publish("--max-delete", "2"))
+
+    def test_a_lost_disk_stops_releases_until_it_is_back_also_after_a_restart(self):
+        self.mount(self.folder / "disk")
+        self.mount(self.clips, "--bind", self.folder / "disk")
+        self.record("a", size=SMALL)
+        self.watch()
+        self.wait_for_files(self.host, "a")
+        subprocess.run(["umount", "--lazy", self.clips], check=True)
+        self.record("stray", size=SMALL)
+        self.watcher.wait_for("unmounted or replaced")
+        self.watcher.stop()
+        self.watch()
+        self.watcher.wait_for("unmounted or replaced")
+        self.mount(self.clips, "--bind", self.folder / "disk")
+        self.record("b", size=SMALL)
+        self.wait_for_files(self.host, "a", "b")
+        self.assertEqual(self.latest()["release"], 2)
+
+    def test_deleting_a_version_1_record_of_mounts_accepts_the_loss(self):
+        self.publish()
+        record = self.folder / "camera-latest.channel.mounts"
+        record.write_text(f'shoal mounts 1\n"{self.clips}/" "ext4 /mnt/camera/ 5f3a"\n')
+        self.record("a", size=SMALL)
+        self.watch()
+        self.watcher.wait_for(f"delete {record}")
+        record.unlink()
+        self.watcher.wait_for('"release":2')
+
+    def test_it_follows_a_link_that_moves(self):
+        self.record("a", size=SMALL)
+        self.clips.symlink_to(self.clips.rename(self.folder / "first"))
+        self.watch()
+        self.wait_for_files(self.host, "a")
+        (self.folder / "second").mkdir()
+        (self.folder / "second" / "b").write_text("b")
+        self.clips.unlink()
+        self.clips.symlink_to("second")
+        self.wait_for_files(self.host, "b")
+
+    def test_an_unreadable_directory_keeps_its_files_and_blocks_no_other(self):
+        (self.clips / "lost+found").mkdir(mode=0)
+        (self.clips / "day").mkdir()
+        self.record("day/a", size=SMALL)
+        self.watch(prefix=UNPRIVILEGED)
+        self.wait_for_files(self.host, "day")
+        (self.clips / "day").chmod(0)
+        self.watcher.wait_for("day cannot be read.*--exclude")
+        self.record("b", size=SMALL)
+        self.wait_for_files(self.host, "b", "day")
+        self.assertTrue((self.host.to / "current/day/a").exists())
+        self.watcher.stop()
+        self.watch(prefix=UNPRIVILEGED)
+        self.watcher.wait_for("would delete the followers' copies")
+
+    def test_a_file_whose_writer_cannot_be_seen_waits_longer(self):
+        self.record("own", "old", "recent", size=SMALL)
+        os.utime(self.clips / "old", (0, 0))
+        for name in ("old", "recent"):
+            os.chown(self.clips / name, 1000, 1000)
+        self.watch("--settle-unseen", "1h", prefix=UNPRIVILEGED)
+        self.wait_for_files(self.host, "old", "own")
+        self.assertIn("cannot see the writers", self.watcher.output())
+
+    def test_it_registers_again_with_a_tracker_that_lost_its_database(self):
+        self.record("a", size=SMALL)
+        self.watch("--token-file", "token")
+        self.arrived(self.host, 1)
+        self.tracker.stop()
+        for file in self.folder.glob("db*"):
+            file.unlink()
+        self.tracker.start()
+        self.record("b", size=SMALL)
+        self.watcher.wait_for('"release":2')
+        self.assertEqual(self.latest()["release"], 2)
 
     def test_wrong_options_are_refused(self):
         publish = ("publish", "camera/latest", "--key", "camera.key")
@@ -150,11 +249,43 @@ class WithADaemon(WatchCase):
         for number in range(2, 6):
             self.record(str(number))
             self.assertEqual(self.arrived(host, number)["0"], first["0"])
+        wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 3, "as many as the channel keeps")
+        self.create("--after", "camera-latest.channel", "--keep", "2")
+        self.register()
+        wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 2, "as many as the new root keeps")
         (self.clips / "0").unlink()
         self.arrived(host, 6)
-        wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 3, "as many as the channel keeps")
+        wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 1, "none has the deleted clip")
         self.assertNotIn("content changed", self.publisher.output() + host.daemon.output())
         self.assertEqual(self.events("listening"), [])
+
+    def test_a_full_disk_gets_its_space_back_even_if_nothing_can_be_published(self):
+        self.start_publisher()
+        self.mount(self.clips)
+        self.record(*"abcd", size=1 << 20)
+        self.watch("--max-delete", "0")
+        self.wait_for_files(self.follower("host"), *"abcd")
+        self.assertEqual(shutil.disk_usage(self.clips).free, 0)
+        (self.clips / "a").unlink()
+        wait_until(lambda: shutil.disk_usage(self.clips).free == 1 << 20, "the space is free")
+        self.record("a", size=SMALL)
+        self.watcher.wait_for('"release":2')
+        self.watcher.stop()
+        (self.clips / "b").unlink()
+        self.watch("--max-delete", "0")
+        wait_until(lambda: shutil.disk_usage(self.clips).free > 1 << 20, "the earlier run's snapshot is deleted")
+
+    def test_an_appended_log_leaves_the_release_intact(self):
+        self.start_publisher()
+        (self.clips / "log").write_text("one\n")
+        self.watch()
+        self.watcher.wait_for('"published"')
+        with (self.clips / "log").open("ab", buffering=0) as log:
+            log.write(b"two\n")
+            host = self.follower("host")
+            host.wait("healthy", 1)
+            self.assertEqual(host.current(), {"log": b"one\n"})
+        self.arrived(host, 2)
 
     def test_it_seeds_while_the_daemon_is_away(self):
         self.start_publisher()

@@ -165,6 +165,16 @@ class Swarms(StripesTest):
         self.assertEqual(sorted(host[2] for host in hosts), sorted([port, int(self.address.split(":")[1])]))
         self.assertEqual(len({host[0] for host in hosts}), 1)
 
+    def test_announces_count_the_stripes(self):
+        def announced(event, total):
+            return max((int(query[total]) for query in list(self.tracker.heard) if query.get("event") == event), default=0)
+        self.striped_seed()
+        self.assert_arrives(self.leecher("striped", *THREADS), "striped")
+        self.assert_striped()
+        self.tracker_port_of_completed()
+        self.assertAlmostEqual(announced("completed", "downloaded"), 1.2 * SIZE, delta=0.3 * SIZE)
+        wait_until(lambda: announced(None, "uploaded") >= SIZE, "the seed announces its upload")
+
     def test_other_clients_download_beside_stripes(self):
         self.striped_seed(limit=("--limit-up", "8MB/s"))
         striped, single = self.leecher("striped", *THREADS), self.leecher("single", "--network-threads", "1")
@@ -319,10 +329,10 @@ class Trust(StripesTest):
         self.assert_striped()
         self.assertFalse(self.answers_plain_handshake())
 
-    def certificate(self, name, authority=None):
+    def certificate(self, name, authority=None, common_name="*"):
         pem, key = self.folder / f"{name}.pem", self.folder / f"{name}.key"
         signer = ("-CA", self.folder / f"{authority}.pem", "-CAkey", self.folder / f"{authority}.key") if authority else ()
-        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=*" if authority else f"/CN={name}",
+        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={common_name if authority else name}",
              "-keyout", key, "-out", pem, *signer]).check_returncode()
         return pem, key
 
@@ -340,12 +350,14 @@ class Trust(StripesTest):
     def test_an_ssl_torrent(self):
         authority, _ = self.certificate("fleet")
         self.certificate("strangers")
-        member = self.certificate("member", "fleet")
+        member = self.certificate("member", "fleet", "model.bin")
         options = ("--cert", member[0], "--key", member[1])
         self.torrent = self.make_torrent(self.content, *PIECES, "--ssl-ca", authority, name="ssl.torrent")
         self.striped_seed(*options)
         self.transfer(*options)
         self.assertTrue(self.answers_over_tls(member))
+        self.assertTrue(self.answers_over_tls(self.certificate("any", "fleet")))
+        self.assertFalse(self.answers_over_tls(self.certificate("other", "fleet", "other.bin")))
         self.assertFalse(self.answers_over_tls(self.certificate("stranger", "strangers")))
         self.assertFalse(self.answers_over_tls(None))
         self.assertFalse(self.answers_plain_handshake())

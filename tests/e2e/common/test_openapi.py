@@ -107,6 +107,7 @@ class Answers(DaemonTest):
         self.tracker_pages()
         self.tracker_api()
         self.channels()
+        self.leases()
         self.unwritable_database()
         self.daemon_pages()
         self.daemon_with_a_full_disk()
@@ -120,6 +121,12 @@ class Answers(DaemonTest):
     @staticmethod
     def announce_query(number, **more):
         return urllib.parse.urlencode({"info_hash": bytes.fromhex(HASH), "peer_id": peer_id(number), "port": 6000 + number, "left": 0, **more})
+
+    def leases(self):
+        port = self.tracker_of().port
+        for method in ("PUT", "DELETE"):
+            self.check(port, method, "/api/v1/leases/{lease}?holder=one", 200, lease=HASH)
+            self.check(port, method, "/api/v1/leases/{lease}", 400, lease=HASH)
 
     def announces(self):
         keys = self.folder / "keys"
@@ -250,6 +257,10 @@ class Answers(DaemonTest):
         self.check(port, "POST", one + "?forget", 401, b"0123", **name)
         for status, host in ((409, b"node1"), (200, b"0123"), (404, b"0123")):
             self.check(port, "POST", one + "?forget", status, host, ADMIN, **name)
+        heartbeat = {"name": "node1", "problem": "", "stopped": False, "interval": 15}
+        self.check(port, "POST", one + "?watcher", 200, json.dumps(heartbeat), **name)
+        self.check(port, "POST", one + "?watcher", 400, b"{}", **name)
+        self.check(port, "GET", one + "?status", 200, **name)
         self.check(port, "PATCH", one, 405, **name)
         self.check(port, "DELETE", one, 401, **name)
         self.check(port, "DELETE", one, 200, headers=ADMIN, **name)

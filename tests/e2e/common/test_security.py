@@ -1,18 +1,20 @@
 """What listens and what is written at the programs' defaults, beside the tables of docs/security.md."""
 
+import http.client
 import json
 import os
 import pathlib
 import re
+import resource
 import signal
 import tempfile
 import unittest
 
-from channel_support import ChannelCase
+from channel_support import ChannelCase, Machine
 from shoal_testing.clients import announce_url
 from shoal_testing.content import large_file
 from shoal_testing.network import Network
-from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.processes import PATIENCE, Background, run, wait_until
 from shoal_testing.tools import program
 
 DOCUMENT = pathlib.Path(__file__).parents[3] / "docs" / "security.md"
@@ -56,40 +58,6 @@ def written(root, name):
 
 
 _UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
-_TRACKER_CODE, _CLIENT_CODE, _SESSION = "tracker/web/api.cpp", "client/daemon/control_server.cpp", "client/session/session_settings.cpp"
-_REPORT = "tracker/web/host_report.cpp"
-
-# Where each figure of "Resource limits" comes from: an option's default, or a constant of a source.
-_LIMITS = {
-    "HTTP connections": "--max-connections",
-    "request line and headers": "--max-header-size",
-    "body of a request without a token": (_TRACKER_CODE, "kOthers"),
-    "bodies of all requests at a time": ("common/http/server.hpp", "bodies_limit"),
-    "peers in an answer": "--max-peers",
-    "swarms": "--max-swarms",
-    "peers of all swarms": "--max-total-peers",
-    "addresses whose requests are counted": ("tracker/access/rate_limiter.hpp", "kBuckets"),
-    "queued events of a subscriber": ("common/http/connection.cpp", "kMostFrames"),
-    "hosts that report, of all channels": ("tracker/channels/host_table.hpp", "most"),
-    "bytes of a host's id": (_REPORT, "kMostHost"),
-    "bytes of a host's name": (_REPORT, "kMostName"),
-    "bytes of a host's reason": (_REPORT, "kMostWhy"),
-    "labels of a host": ("channel/wave.hpp", "kMostLabels"),
-    "entries in a channel's log": ("tracker/channels/channel_log.hpp", "kMost"),
-    "channel changes queued for Redis": ("tracker/channels/channel_feed.cpp", "kMostWaiting"),
-    "connections of all torrents": "--max-peers",
-    "connections of one torrent in the daemon": "--max-peers-per-torrent",
-    "known peers of a torrent": (_SESSION, "max_peerlist_size"),
-    "queued requests of a peer": ("client/session/interop/request_limits.hpp", "kTakenFromOthers"),
-    "received, not yet written to the disk": (_SESSION, "max_queued_disk_bytes"),
-    "metadata of a magnet link": (_SESSION, "max_metadata_size"),
-    "DHT: torrents": (_SESSION, "dht_max_torrents"),
-    "DHT: peers of a torrent": (_SESSION, "dht_max_peers"),
-    "DHT: other items": (_SESSION, "dht_max_dht_items"),
-    "connections to the control port": (_CLIENT_CODE, "kMaxConnections"),
-    "body of an unauthenticated request": (_CLIENT_CODE, "kMaxBodyOfStrangers"),
-    "characters of a value in the log": ("common/base/log.cpp", "kMost"),
-}
 
 
 def amount(text):
@@ -98,32 +66,62 @@ def amount(text):
     return int(number) * _UNITS.get(unit, 1)
 
 
-def constant(source, name):
-    """The value of `name = VALUE;`, of a constructor's `name = VALUE) :`, or of libtorrent's setting `pack::name, VALUE)`."""
-    text = (DOCUMENT.parents[1] / source).read_text()
-    found = re.search(rf"\b(?:pack::{name},|{name} =) ([^;]*?)(?:\)?;|\) :)", text)
-    value = re.sub(r"std::size_t\{(\d+)\}", r"\1", found.group(1)).replace("'", "").replace("kMiB", str(1 << 20))
-    value = re.sub(r"(\d)u\b", r"\1", value)
-    product = re.fullmatch(r"\(?(\d+)\)?(?: (\*|<<) (\d+))?", value)
-    first, operation, second = product.groups()
-    return int(first) if operation is None else int(first) * int(second) if operation == "*" else int(first) << int(second)
+def limit(resource_name):
+    return next(amount(row[2]) for row in table("Resource limits") if row[1] == resource_name)
 
 
-class Limits(unittest.TestCase):
-    def test_the_figures_are_the_programs(self):
-        help_of = {name: " ".join(run([program(name.split()[0]), *name.split()[1:], "--help-all"]).stdout.split())
-                   for name in ("shoal-tracker", "shoal daemon")}
-        rows = table("Resource limits")
-        self.assertEqual([row[1] for row in rows], list(_LIMITS))
-        for name, what, most, beyond in rows:
-            with self.subTest(what):
-                source = _LIMITS[what]
-                if isinstance(source, tuple):
-                    self.assertEqual(amount(most), constant(*source))
-                    continue
-                text = help_of["shoal-tracker" if name == "shoal-tracker" else "shoal daemon"].split(f" {source} ")[1]
+class Limits(ChannelCase):
+    def connect(self, address):
+        connection = http.client.HTTPConnection(address, timeout=PATIENCE)
+        self.addCleanup(connection.close)
+        return connection
+
+    def test_the_figures_of_options_are_their_defaults(self):
+        rows = [(row[0], row[2], option[0]) for row in table("Resource limits") if (option := re.search(r"--[\w-]+", row[3]))]
+        self.assertTrue(rows)
+        for name, most, option in rows:
+            with self.subTest(f"{name} {option}"):
+                command = [program(name)] if name == "shoal-tracker" else [program("shoal"), "daemon"]
+                text = " ".join(run([*command, "--help-all"]).stdout.split()).split(f" {option} ")[1]
                 self.assertEqual(amount(most), amount(re.search(r"\[(\w+)\]|default: (\d+)", text)[0].strip("[]").removeprefix("default: ")))
-                self.assertIn(source, beyond)
+
+    def test_bodies_without_credentials(self):
+        daemon = Machine(self, "host", "--rpc-auth", "user:password")
+        for address, path, what, refusal in ((f"127.0.0.1:{self.port}", "/api/v1/channels/a/b", "body of a request without a token", 413),
+                                             (daemon.rpc, "/transmission/rpc", "body of an unauthenticated request", 401)):
+            for size, status in ((limit(what), 100), (limit(what) + 1, refusal)):
+                with self.subTest(what, size=size):
+                    connection = self.connect(address)
+                    connection.request("POST", path, headers={"Content-Length": str(size), "Expect": "100-continue"})
+                    with connection.sock.makefile("rb") as answer:
+                        self.assertEqual(int(answer.readline().split()[1]), status)
+
+    def test_connections_to_the_control_port(self):
+        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+        address = Machine(self, "host").rpc
+
+        def open_one_more():
+            connection = self.connect(address)
+            connection.request("GET", "/healthz")
+            connection.getresponse().read()
+
+        for _ in range(limit("connections to the control port")):
+            open_one_more()
+        self.assertRaises(ConnectionError, open_one_more)
+
+    def test_a_value_in_the_log(self):
+        machine = Machine(self, "host")
+        connection = self.connect(machine.rpc)
+        connection.request("POST", "/transmission/rpc")
+        answer = connection.getresponse()
+        answer.read()
+        session = {"X-Transmission-Session-Id": answer.getheader("X-Transmission-Session-Id")}
+        most = limit("characters of a value in the log")
+        for size, ending in ((most, " "), (most + 1, "... ")):
+            connection.request("POST", "/transmission/rpc", json.dumps({"method": "x" * size}), session)
+            connection.getresponse().read()
+            machine.daemon.wait_for(f"method=x{{{most}}}{re.escape(ending)}")
 
 
 class Channels(ChannelCase):
@@ -132,13 +130,12 @@ class Channels(ChannelCase):
         self.channel()
 
     def test_a_report_is_no_larger_than_told(self):
-        most = {row[1]: amount(row[2]) for row in table("Resource limits")}
         report = {"host": "1", "name": "", "state": "waiting", "why": "", "labels": [], "current": 0, "newest": 0, "sequence": 0}
         for what, field, one in (("bytes of a host's id", "host", "x"), ("bytes of a host's name", "name", "x"),
                                  ("bytes of a host's reason", "why", "x"), ("labels of a host", "labels", ["x"])):
             with self.subTest(what):
                 answers = [self.call("PUT", "?host", json.dumps({**report, field: one * count}).encode())[0]
-                           for count in (most[what], most[what] + 1)]
+                           for count in (limit(what), limit(what) + 1)]
                 self.assertEqual(answers, [200, 400])
 
     def test_a_stranger_adds_nothing_to_the_log(self):

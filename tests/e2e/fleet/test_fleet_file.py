@@ -88,7 +88,7 @@ class FleetFile(unittest.TestCase):
         good = self.file.read_text()
         secret = good.split("secrets = [")[1].split('"')[1]
         end = good.count("\n") + 1
-        cases = [(good.replace("format = 1", "format = 2"), ":3: this version of shoal reads only format 1"),
+        cases = [(good.replace("format = 1", "format = 3"), ":3: this version of shoal reads only formats 1 and 2"),
                  (good.replace(secret, secret[:-1]), ":7: a secret must be"),
                  (good.replace(f'"{secret}",', ""), ": 'secrets' is missing or empty"),
                  (good.replace("/announce", "/x"), ":4: a tracker must be"),
@@ -130,6 +130,22 @@ class FleetFile(unittest.TestCase):
             (self.folder / "tree").mkdir(exist_ok=True)
             shutil.copy(source, self.folder / "tree" / "notes")
             self.assertIn("contains a fleet's secret", self.shoal("share", "tree", "--fleet", "none", code=USAGE))
+
+    def test_each_command_sends_the_token_only_to_the_fleets_tracker(self):
+        other, seen_by_other = self.server()
+        own, seen_by_own = self.server(location=other + "/api/v1/channels/a/b")
+        self.init("--tracker", own)
+        fleet, rpc, listen = ("--fleet", self.file), ("--rpc", "unix:no-daemon"), ("--listen", "127.0.0.1:0")
+        for server, seen, header in ((own, seen_by_own, "Bearer " + derived(self.file, "api")), (other, seen_by_other, None)):
+            url = server + "/api/v1/channels/a/b"
+            for words in (["get", url, url + "c", *listen, *fleet], ["seed", url, ".", *listen, *fleet], ["doctor", url, *rpc, *fleet],
+                          ["channel", "import", url, *rpc, *fleet], ["wait", url, *rpc]):
+                with self.subTest(words[0], server=server):
+                    variable = "none" if "--fleet" in words else str(self.file)
+                    run([program("shoal"), *words], cwd=self.folder, env={**os.environ, "SHOAL_FLEET": variable})
+                    self.assertEqual(set(seen), {header})
+                    seen.clear()
+                    self.assertEqual(seen_by_own + seen_by_other, [])
 
     def test_nothing_goes_to_other_trackers_or_the_dht(self):
         other, seen_by_other = self.server()

@@ -201,7 +201,10 @@ class AsAPeer(Outsider):
         # A program with a fleet file uses neither the DHT nor local discovery.
         attempts = [(way, words, fleet) for fleet in ("none", self.wrong) for way, words in self.ways().items()
                     if fleet == "none" or way not in ("dht", "lsd")]
-        running = [self.start(self.outsider, "get", *words, "-o", f"loot/{number}", "--timeout", "5s", "--json", fleet=fleet)
+        # Local discovery announces one port for all addresses. If the attempts raced for ports, a magnet link's own announce could
+        # lead it to an attempt that has the manifest.
+        running = [self.start(self.outsider, "get", *words, "-o", f"loot/{number}", "--timeout", "5s", "--json",
+                              *(f"--listen={address}:{6881 + number}" for address in ("0.0.0.0", "[::]")), fleet=fleet)
                    for number, (_, words, fleet) in enumerate(attempts)]
         for (way, words, fleet), attempt in zip(attempts, running):
             with self.subTest(way, fleet=fleet):

@@ -132,7 +132,8 @@ class Failures(LauncherCase):
         self.assertEqual(self.processes(), {})
 
     def test_hosts_that_hang_or_stall_time_out(self):
-        self.network.unplug(self.other)
+        # This also stops the connection between a tunnel and the host's session.
+        self.other.run([tool("nft"), "add table inet t; add chain inet t in { type filter hook input priority 0; policy drop; }"], check=True)
         self.launcher(hanging="sleep 1000", silent="echo '@shoal {\"type\":\"hello\"}'; trap '' TERM; sleep 1000",
                       stalled=f'exec {tool("ip")} netns exec {self.other.namespace} sh -c "$2"')
         result = self.push("hanging,silent,stalled,good", "--json", "--timeout", SHORT, "--connect-timeout", SHORT, code=4)
@@ -150,6 +151,9 @@ class Failures(LauncherCase):
         self.addCleanup(push.process.kill)
         wait_until(lambda: self.processes() == {self.origin.namespace: [push.process.pid]}, "the agent exits")
         self.assertEqual([name[:7] for name in os.listdir(self.out("a"))], [".shoal-"])
+        push.process.send_signal(signal.SIGCONT)
+        self.assertEqual(push.wait(), 1, push.output())
+        self.assertIn("heard nothing from the origin", push.output())
 
     def test_a_source_that_changes_ends_the_push(self):
         push = self.start_slow_push("a")
@@ -159,6 +163,7 @@ class Failures(LauncherCase):
         self.assertEqual(self.processes(), {})
 
     def test_a_client_without_the_key_gets_nothing(self):
+        random_file(self.source / "sub" / ".config", 128 << 10)  # Whole pieces need no padding, so torrentgen finds the same info-hash.
         push = self.start_slow_push("a", "--piece-size", "128KiB", "--listen", f"{self.origin.address}:7000")
         torrent = self.folder / "model.torrent"
         run([program("torrentgen"), "create", self.source, "--whole-tree", "--piece-size", "128KiB", "-o", torrent]).check_returncode()

@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from client_support import MIB, random_file, tree
-from push_support import LauncherCase, events, record_name
+from push_support import LauncherCase, by_host, events, record_name
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program, tool
 
@@ -189,6 +189,21 @@ class Destinations(ExistingCase):
         os.lchown(self.model, NOBODY, NOBODY)
         self.assertIn("belongs to another user", self.push("a", code=5).stderr)
         self.assertEqual(os.listdir(target), ["file"])
+
+    def test_an_unfinished_push_without_padding_is_continued(self):
+        """Version 0.2.0 laid a directory out as torrentgen does."""
+        torrent = self.folder / "unpadded.torrent"
+        (self.source / "a.bin").write_bytes(b"a" * 1_000_001)
+        run([program("torrentgen"), "create", self.source, "--hidden", "--piece-size", "128KiB", "-o", torrent]).check_returncode()
+        info_hash = json.loads(run([program("torrentgen"), "show", torrent, "--json"]).stdout)["info_hash_v1"]
+        staging = self.out("a") / f".shoal-{info_hash[:16]}"
+        shutil.copytree(self.source, staging / "content" / "model")
+        os.truncate(staging / "content" / "model" / "weights.bin", 2 << 20)
+        torrent.rename(staging / "manifest")
+        result = self.push("a", "--json", "--piece-size", "128KiB")
+        self.assertNotEqual(by_host(result, "host_done", "info_hash")["a"], info_hash)
+        self.assertLess(by_host(result, "host_done", "downloaded")["a"], 1_300_000)
+        self.assert_delivered(self.out("a"))
 
     def test_only_abandoned_staging_of_the_same_name_is_removed(self):
         push = self.start_slow_push("a")

@@ -90,7 +90,9 @@ class Round:
             policy = self.random.choice(POLICIES)
             chmod = [f"--chmod={self.random.choice(CHMODS)}"] * (self.random.random() < 0.25)
             selection = self.selection_with_data(source)
-            self.push([*selection.options(self.site.folder / "list"), *policy, *chmod], Expectation(self.site, selection, policy, chmod))
+            # With small pieces, these trees have groups of files that an update leaves in place.
+            self.push(["--piece-size=16KiB", *selection.options(self.site.folder / "list"), *policy, *chmod],
+                      Expectation(self.site, selection, policy, chmod))
 
     def selection_with_data(self, editor):
         while True:

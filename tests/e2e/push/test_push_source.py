@@ -1,5 +1,6 @@
 """The permissions, times and patterns of `shoal push`, and sources that change."""
 
+import hashlib
 import os
 import shutil
 import stat
@@ -88,6 +89,40 @@ class Access(LauncherCase):
         self.assertEqual(os.listdir(self.out("a")), [])
         self.push("a", "--chmod", "a+rX")
         self.assert_delivered(self.out("a"))
+
+
+class HashCache(LauncherCase):
+    def test_an_edit_that_keeps_size_and_time_arrives(self):
+        self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
+        large = self.source / "large.bin"
+        random_file(large, 3 * MIB + 1, seed=3)
+        self.push("a", "--dry-run")
+        self.assertFalse((self.folder / "cache").exists())
+        self.push("a")
+        self.assertEqual(len(os.listdir(self.folder / "cache/shoal/hashes")), 1)
+        before = large.stat()
+        with open(large, "r+b") as file:
+            file.write(b"edited")
+        os.utime(large, ns=(before.st_atime_ns, before.st_mtime_ns))
+        [done] = events(self.push("a", "--json").stdout, "host_done")
+        self.assertLess(done["downloaded"], MIB)
+        self.assert_delivered(self.out("a"))
+
+    def test_an_unchanged_source_is_read_only_with_checksum(self):
+        self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
+        large = self.source / "large.bin"
+        random_file(large, 3 * MIB + 1, seed=3)
+        first_piece = hashlib.sha1(large.read_bytes()[:128 << 10]).digest()
+        self.push("a")
+        [record] = (self.folder / "cache/shoal/hashes").iterdir()
+        wait_until(lambda: self.push("a") and first_piece in record.read_bytes(), "the file is old enough to be cached")
+        # A wrong hash in the record shows whether the file was read.
+        title, _, rest = record.read_bytes().partition(b"\n")
+        body = rest[64:].replace(first_piece, bytes(20))
+        record.write_bytes(title + b"\n" + hashlib.sha256(body).hexdigest().encode() + body)
+        self.assertIn("would be replaced", self.push("a", "--dry-run").stdout)
+        self.assertIn("already up to date", self.push("a", "--checksum").stdout)
+        self.assertIn(first_piece, record.read_bytes())
 
 
 class ChangingSource(LauncherCase):

@@ -185,6 +185,11 @@ def chunk_index(box, _):
     return ["noise.torrent"]
 
 
+def tls_fleet_file(box, _):
+    box.run("shoal", "init", "--tls", "--tracker", ANNOUNCE, "-o", "fleet")
+    return ["fleet/fleet.toml"]
+
+
 def fleet_files(box, _):
     tracker = box.new_fleet()
     box.run("shoal", "init", "-o", "fleet", "--add-secret")
@@ -233,6 +238,7 @@ LD_PRELOAD={program("libcrash_point.so")} CRASH_UNDER={out} CRASH_AT={step} exec
 KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redis_keys, "shoal-tracker", MADE_AT),
          "daemon": (daemon_state, "shoal", None), "get": (interrupted_get, "shoal", None), "channel": (channel_files, "shoal", MADE_AT),
          "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None), "fleet": (fleet_files, "shoal", MADE_AT),
+         "tlsfleet": (tls_fleet_file, "shoal", None),
          "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None), "update": (interrupted_update, "shoal", None)}
 
 

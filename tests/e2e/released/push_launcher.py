@@ -37,8 +37,8 @@ def forward(sender, source, target, imitate, log):
                             continue
                         line = f"{encode(message)}\n".encode()
                     log.write(f"{sender} | ".encode() + line)
-                elif re.fullmatch(rb"\d{1,10}\n", line):  # the size of the archive, which ends without a line break
-                    line += source.read(int(line))
+                elif re.fullmatch(rb"(\d+ \w{64} )?\d{1,10}\n", line):  # the size of the archive or the relay, which end without a line break
+                    line += source.read(int(line.split()[-1]))
                 target.write(line)
                 target.flush()
     except AssertionError:

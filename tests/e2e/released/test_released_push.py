@@ -37,10 +37,10 @@ class RecordedOrigin(unittest.TestCase):
     """The current agent receives the recorded command and lines, unchanged."""
 
     def first_result(self, replies):
-        """No origin serves data here, so a host that needs some only becomes ready."""
+        """No origin serves data here, so a host that needs some only becomes ready. Asking for an index is optional."""
         kinds = []
         for reply in replies:
-            if reply and reply["type"] not in ("heartbeat", "progress"):
+            if reply and reply["type"] not in ("heartbeat", "progress", "needs_index"):
                 kinds.append(reply["type"])
                 if reply["type"] in ("ready", "done", "failed"):
                     return kinds, [reply.get(key) for key in ("outcome", "path", "code")]
@@ -111,6 +111,14 @@ class ReleasedAgent(PushCase):
         self.released_host("old")
         add_host(self.box, "new")
         self.assert_create_update_and_repeat("old", "new")
+
+    def test_a_released_host_gets_the_real_manifest_while_others_get_a_draft(self):
+        outs = [self.released_host("old"), add_host(self.box, "new")]
+        large = {"large": os.urandom(32 << 20)}
+        write_source(large)
+        push(self.box, "old,new")
+        for out in outs:
+            self.assertTrue(read(out / "model") == {**MODEL, **large}, out)
 
     def test_only_a_released_host_is_named_and_checked_first(self):
         self.recorded_host("released1", "dry-created", "created")

@@ -389,9 +389,17 @@ class FleetFile(FixtureCase):
             self.assertEqual(tomllib.loads(read("fleet/fleet.toml").decode()), {**before, "secrets": before["secrets"][1:]})
         self.for_each("fleet", check, THIRD_RELEASE)
 
+    def test_rewriting_keeps_tls(self):
+        def check(box):
+            before = tomllib.loads(read("fleet/fleet.toml").decode())
+            self.assertTrue(box.json("shoal", "init", "-o", "fleet", "--add-secret")["tls"])
+            after = tomllib.loads(read("fleet/fleet.toml").decode())
+            self.assertEqual({**after, "secrets": after["secrets"][:1]}, before)
+        self.for_each("tlsfleet", check, "95f19d4")
+
     def test_newer_file_is_refused(self):
         with unpacked(f"fleet-{THIRD_RELEASE}") as box:
-            replace_in("fleet/fleet.toml", b"format = 1\n", b"format = 2\n")
+            replace_in("fleet/fleet.toml", b"format = 1\n", b"format = 3\n")
             before = read("fleet")
             for words in (("shoal", "init", "-o", "fleet", "--add-secret"), ("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:")):
                 self.assertIn("upgrade shoal", box.run(*words, code=2, environment=FLEET).stderr)

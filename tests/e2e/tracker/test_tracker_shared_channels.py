@@ -66,6 +66,14 @@ class SharedChannels(FollowingCase):
         self.release(2)
         self.wait_for(self.other, 2)
 
+    def test_the_other_tracker_shows_the_watcher(self):
+        report = json.dumps({"name": "recorder", "problem": "disk full", "stopped": False, "interval": 300}).encode()
+        urllib.request.urlopen(self.url_of(self.tracker, "watcher"), report, timeout=PATIENCE).close()
+        watcher = wait_until(lambda: self.told(self.other).get("watcher"), "the heartbeat")
+        self.assertEqual(("failing", "disk full"), (watcher["state"], watcher["problem"]))
+        with self.another() as fresh:
+            self.assertEqual(watcher, self.told(fresh)["watcher"])
+
     def test_a_channel_that_is_removed_goes_everywhere(self):
         self.release(1)
         self.wait_for(self.other, 1)

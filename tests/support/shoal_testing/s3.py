@@ -7,6 +7,7 @@ import http.server
 import re
 import threading
 import urllib.parse
+from xml.sax.saxutils import escape
 
 _ALGORITHM = "AWS4-HMAC-SHA256"
 _FORM = "%Y%m%dT%H%M%SZ"
@@ -48,10 +49,16 @@ class ObjectStore:
         # connection ends in the middle of the answer). `look_faults` is the same for requests for the first byte.
         self.faults, self.look_faults = [], []
         self.ranges = []  # (Range, If-Match) of the requests for more than one byte
+        self.etags, self.headers = {}, {}  # by path: the ETag if it is not to be the MD5 digest, and further response headers
+        self.page_size = 1000
+        self.edit_page = lambda page: page  # may change the XML of a listing
+        self.body_bytes = 0  # of the responses with content
+        self._lock = threading.Lock()
         store = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
+            disable_nagle_algorithm = True
 
             def do_GET(self):
                 store._get(self)
@@ -61,6 +68,7 @@ class ObjectStore:
 
         self._server = http.server.ThreadingHTTPServer(at, Handler)
         self._server.daemon_threads = True
+        self._server.socket.listen(64)
         self._thread = threading.Thread(target=self._server.serve_forever, daemon=True)
         self._thread.start()
         host, port = self._server.server_address
@@ -84,7 +92,7 @@ class ObjectStore:
         try:
             how = self._verify(parts.path, query, headers)
             self.asked.append((handler.command, parts.path, how))
-            self._send(handler, parts.path, how)
+            self._send(handler, parts.path, how, dict(query))
         except _Refusal as refusal:
             self.asked.append((handler.command, parts.path, refusal.code))
             body = f"<?xml version='1.0'?><Error><Code>{refusal.code}</Code></Error>".encode()
@@ -124,10 +132,31 @@ class ObjectStore:
             raise _Refusal("SignatureDoesNotMatch")
         return how
 
-    def _send(self, handler, path, how):
+    def _etag(self, path):
+        return f'"{self.etags.get(path) or hashlib.md5(self.objects[path]).hexdigest()}"'
+
+    def _list(self, handler, bucket, query):
+        after = query.get("continuation-token", "").removeprefix("+/=")
+        paths = sorted(path for path in self.objects if path.startswith(bucket + query.get("prefix", "")) and path > after)
+        page, more = paths[:self.page_size], len(paths) > self.page_size
+        parts = [f"<Contents><Key>{urllib.parse.quote_plus(path.removeprefix(bucket), '/')}</Key><ETag>{self._etag(path)}</ETag>"
+                 f"<Size>{len(self.objects[path])}</Size></Contents>".replace('"', "&quot;") for path in page]
+        parts.append(f"<EncodingType>{query['encoding-type']}</EncodingType><IsTruncated>{str(more).lower()}</IsTruncated>")
+        if more:
+            parts.append(f"<NextContinuationToken>+/={escape(page[-1])}</NextContinuationToken>")
+        body = self.edit_page(f"<?xml version='1.0'?><ListBucketResult>{''.join(parts)}</ListBucketResult>").encode()
+        handler.send_response(200)
+        handler.send_header("Content-Length", str(len(body)))
+        handler.end_headers()
+        handler.wfile.write(body)
+
+    def _send(self, handler, path, how, query):
         key = urllib.parse.unquote(path)
         if how == "not at all" and key.split("/")[1] not in self.public:
             raise _Refusal("AccessDenied")
+        if query.get("list-type") == "2":
+            self._list(handler, key, query)
+            return
         data = self.objects.get(key)
         if data is None:
             raise _Refusal("NoSuchKey", 404)
@@ -138,7 +167,7 @@ class ObjectStore:
             self.ranges.append((handler.headers.get("Range"), handler.headers.get("If-Match")))
         if fault and fault != "break":
             raise _Refusal(*fault)
-        etag = f'"{hashlib.md5(data).hexdigest()}"'
+        etag = self._etag(key)
         if handler.headers.get("If-Match", etag) != etag:
             raise _Refusal("PreconditionFailed", 412)
         begin, end, status = 0, len(data), 200
@@ -147,8 +176,12 @@ class ObjectStore:
             begin, end, status = int(asked[1]), min(int(asked[2] or len(data)) + 1, len(data)), 206
             if begin >= len(data):
                 raise _Refusal("InvalidRange", 416)
-        body = data[begin:end]
+        body = memoryview(data)[begin:end]
+        with self._lock:
+            self.body_bytes += len(body)
         handler.send_response(status)
+        for name, value in self.headers.get(key, {}).items():
+            handler.send_header(name, value)
         handler.send_header("Content-Length", str(len(body)))
         handler.send_header("ETag", etag)
         handler.send_header("Accept-Ranges", "bytes")

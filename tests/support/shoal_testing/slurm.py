@@ -29,7 +29,10 @@ SelectTypeParameters=CR_CPU
 SlurmdParameters=config_overrides
 ReturnToService=2
 MessageTimeout=100
-NodeName={nodes} CPUs=2
+SchedulerParameters=bf_interval=1,batch_sched_delay=0
+GresTypes=gpu
+{settings}
+NodeName={nodes} CPUs={cpus} Gres=gpu:1
 PartitionName=all Nodes=ALL Default=YES State=UP
 """
 
@@ -37,12 +40,14 @@ PartitionName=all Nodes=ALL Default=YES State=UP
 class Slurm:
     """Starts the daemons, and returns when all nodes are idle. Slurm's commands need `environment`."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, settings="", cpus=2):
         self.cluster = cluster
         self.folder = cluster.folder / "slurm"
         (self.folder / "state").mkdir(parents=True)
         config = self.folder / "slurm.conf"
-        config.write_text(_CONFIG.format(folder=self.folder, tmp=TMPDIR, nodes=",".join(host.name for host in cluster.hosts)))
+        config.write_text(_CONFIG.format(folder=self.folder, tmp=TMPDIR, settings=settings, cpus=cpus,
+                                         nodes=",".join(host.name for host in cluster.hosts)))
+        (self.folder / "gres.conf").write_text("Name=gpu File=/dev/zero\n")
         (self.folder / "cgroup.conf").write_text("CgroupPlugin=cgroup/v1\n")  # detection would need a mounted /sys/fs/cgroup
         self.environment = {"PATH": PATH, "SLURM_CONF": str(config)}
         self._daemons = []

@@ -89,7 +89,7 @@ class SshHost:
     def command(self, args, cwd=None):
         pid = self._init.pid
         return [tool("nsenter"), f"--target={pid}", "--mount", "--uts", "--net", f"--pid=/proc/{pid}/ns/pid_for_children",
-                tool("env"), f"--chdir={cwd or HOME}", f"HOME={HOME}", f"TMPDIR={TMPDIR}", *map(str, args)]
+                tool("env"), "--unset=XDG_CACHE_HOME", f"--chdir={cwd or HOME}", f"HOME={HOME}", f"TMPDIR={TMPDIR}", *map(str, args)]
 
     def popen(self, args, cwd=None, **options):
         """Signals to the result reach the program."""

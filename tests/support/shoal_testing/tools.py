@@ -8,11 +8,15 @@ import tempfile
 _DEBIAN_PACKAGES = {
     "aria2c": "aria2",
     "bridge": "iproute2",
+    "ctr": "containerd",
     "curl": "curl",
     "groff": "groff-base",
     "ip": "iproute2",
+    "mkfs.btrfs": "btrfs-progs",
+    "mkfs.xfs": "xfsprogs",
     "munged": "munge",
     "mypy": "mypy",
+    "nft": "nftables",
     "nginx": "nginx-light",
     "opentracker": "opentracker",
     "parallel-rsync": "pssh",
@@ -31,8 +35,6 @@ _DEBIAN_PACKAGES = {
     "transmission-create": "transmission-cli",
     "transmission-remote": "transmission-cli",
     "transmission-show": "transmission-cli",
-    "udp-receiver": "udpcast",
-    "udp-sender": "udpcast",
 }
 
 

@@ -130,6 +130,20 @@ TEST_F(ChannelFeedTest, ReportsDoNotPileUpWhileTheDatabaseTakesNone) {
     }
 }
 
+TEST(ChannelFeed, DropsChangesForOtherTrackersBeyondTheDocumentedNumber) {
+    Channels channels;
+    ChannelFeed feed(channels);
+    feed.share();
+    const auto queued_of = [&](int events) {
+        for (int event = 0; event < events; ++event) channels.log.add({"camera", event, "", ""});
+        Changes changes;
+        feed.for_trackers().take_changes(changes);
+        return changes.size();
+    };
+    EXPECT_EQ(queued_of(100'000), 100'000u);
+    EXPECT_EQ(queued_of(100'001), 0u);
+}
+
 TEST_F(ChannelFeedTest, AnEventIsWrittenDownOnceAndInOrder) {
     exchange();
     two.channels.log.add({kName, 102, "10.0.0.2", "later"});

@@ -339,6 +339,15 @@ std::string listed_ids(const HostTable& table) {
     return ids;
 }
 
+TEST(HostTable, HoldsTheDocumentedNumberOfHosts) {
+    HostTable table;
+    HostRecord host = report_of("1", "node", "");
+    for (int count = 1; count <= 200'001; ++count) {
+        host.channel = std::to_string(count);
+        ASSERT_EQ(table.report(host), count <= 200'000);
+    }
+}
+
 TEST(HostTable, ANewIdReplacesOnlyTheHostWithTheSameNameAndPlace) {
     HostTable table;
     table.report(report_of("a", "node1", "10.0.0.1 srv"));
@@ -435,7 +444,7 @@ TEST(ChannelLog, ForgetsTheOldestEntries) {
     ChannelLog log;
     for (std::size_t entry = 0; entry <= ChannelLog::kMost; ++entry)
         log.add({"camera", 100, "10.0.0.1", std::to_string(entry)});
-    EXPECT_EQ(log.of("camera").size(), ChannelLog::kMost);
+    EXPECT_EQ(log.of("camera").size(), 1000u);
     EXPECT_EQ(log.of("camera").front().what, "1");
 }
 

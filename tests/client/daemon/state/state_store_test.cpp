@@ -27,9 +27,8 @@ TorrentRecord record() {
     record.name = "caf\xe9 \xe2\x82\xac";  // not UTF-8
     record.folder = "/srv/\xe2\x82\xac";
     record.started = false;
-    record.foreign = true;
     record.hook_owed = true;
-    record.placed = {true, false};
+    record.restore({.foreign = true, .placed = {true, false}});
     record.uploaded = 1ull << 40;
     record.done_at = 1'700'000'000;
     record.settings.limited_up = true;
@@ -63,9 +62,9 @@ TEST(StateStore, BringsBackARecordAsItWas) {
     EXPECT_EQ(back.name, expected.name);
     EXPECT_EQ(back.have, expected.have);
     EXPECT_EQ(back.swarm_state, expected.swarm_state);
-    EXPECT_TRUE(back.foreign);
+    EXPECT_TRUE(back.is_unverified());
     EXPECT_TRUE(back.hook_owed);
-    EXPECT_EQ(back.placed, (std::vector<bool>{true, false}));
+    EXPECT_EQ(back.stored().placed, (std::vector<bool>{true, false}));
     EXPECT_EQ(back.file_choices, expected.file_choices);
     EXPECT_EQ(back.settings.ratio_limit, 1.25);
     EXPECT_EQ(back.settings.priority, TorrentPriority::kHigh);
@@ -327,12 +326,13 @@ TEST(StateStore, ForgetsAManifestWhoseRecordWasNeverWritten) {
 
 TEST(StateStore, KeepsWhatBelongsToAnUpdate) {
     TorrentRecord one = record();
-    one.replaces = one.keep_old = one.removing = true;
+    one.restore({.replaces = true});
+    one.keep_old = one.removing = true;
     one.reuse = "/srv/older \xff";
     one.watched = "model.torrent";
     one.content_mark = 0xfedcba9876543210;
     const TorrentRecord back = read_record(write_record(one));
-    EXPECT_TRUE(back.replaces && back.keep_old && back.removing);
+    EXPECT_TRUE(back.may_replace() && back.keep_old && back.removing);
     EXPECT_EQ(back.reuse, one.reuse);
     EXPECT_EQ(back.watched, one.watched);
     EXPECT_EQ(back.content_mark, one.content_mark);

@@ -84,8 +84,8 @@ TEST_F(ContentRoundsTest, OneTorrentsTroubleEndsNoRound) {
 
 TEST_F(ContentRoundsTest, LooksOnlyAtWhatIsServedFromItsPlace) {
     serve(2).activity.paused = true;
-    serve(3).record.foreign = true;
-    serve(4).record.staged = true;
+    serve(3).destination.distrust();
+    serve(4).destination.stage();
     for (const TorrentNumber number : {2, 3, 4}) edit(number);
     rounds_.tick();
     EXPECT_THAT(changed_, IsEmpty());

@@ -19,7 +19,7 @@ class StagingPoolTest : public testing::Test {
         pool->open(torrent);
     }
     [[nodiscard]] bool directory_exists() const {
-        return std::filesystem::exists(torrent.hidden_folder().folder());
+        return std::filesystem::exists(torrent.destination.staging_layout().folder());
     }
 
     test::TemporaryFolder folder;

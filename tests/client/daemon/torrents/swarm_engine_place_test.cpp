@@ -6,7 +6,7 @@
 #include <fstream>
 #include <string>
 
-#include "client/content/staging_folder.hpp"
+#include "client/receive/staging/staging_folder.hpp"
 #include "common/base/error.hpp"
 #include "tests/client/daemon/torrents/swarm_engine_fixture.hpp"
 
@@ -57,7 +57,7 @@ TEST_F(SwarmEnginePlaceTest, GivesAPathToANewVersionWhenItIsComplete) {
     EXPECT_TRUE(engine_.view(old_version).displaced);
     EXPECT_EQ(engine_.view(old_version).state, TorrentState::kStopped);
     EXPECT_EQ(engine_.view(old_version).left, 2 * kPieceBytes);
-    EXPECT_TRUE(store_.load(old_version)->displaced);  // also after a kill now
+    EXPECT_TRUE(store_.load(old_version)->is_displaced());  // also after a kill now
     EXPECT_THROW(engine_.verify(old_version), Error);
     EXPECT_THROW(engine_.start(old_version), Error);
     EXPECT_NO_THROW(engine_.tick());
@@ -72,7 +72,7 @@ TEST_F(SwarmEnginePlaceTest, GivesAPathToANewVersionWhenItIsComplete) {
 
 TEST_F(SwarmEnginePlaceTest, KnowsAfterARestartThatAnotherTorrentTookItsPlace) {
     TorrentRecord taken = record();
-    taken.displaced = true;
+    taken.restore({.displaced = true});
     store_.save_manifest(kTorrent, manifest());
     store_.save(taken);
     engine_.load();
@@ -112,8 +112,8 @@ TEST_F(SwarmEnginePlaceTest, ChangesNothingInThePlaceUntilWhatReplacesItIsComple
     const TorrentNumber number = add(manifest());
     ASSERT_TRUE(wait_until(number, in_trouble));
     engine_.start(number);
-    EXPECT_TRUE(store_.load(number)->staged);  // also after a kill now
-    EXPECT_TRUE(store_.load(number)->replaces);
+    EXPECT_TRUE(store_.load(number)->is_staged());  // also after a kill now
+    EXPECT_TRUE(store_.load(number)->may_replace());
     // What is there was its start: one piece differs.
     ASSERT_TRUE(wait_until(number, [](const TorrentView& torrent) {
         return torrent.state == TorrentState::kDownloading && torrent.left == kPieceBytes;
@@ -136,7 +136,7 @@ TEST_F(SwarmEnginePlaceTest, KeepsWhatItReplacesWhereAsked) {
     EXPECT_EQ(content()[kDamagedAt], '\0');
     EXPECT_EQ(content("content.old")[kDamagedAt], '!');
     EXPECT_TRUE(wait_until_gone(downloads_ / ".shoal-"));
-    EXPECT_FALSE(store_.load(number)->staged);
+    EXPECT_FALSE(store_.load(number)->is_staged());
 }
 
 TEST_F(SwarmEnginePlaceTest, StartsFromAnOlderVersionElsewhere) {
@@ -158,7 +158,7 @@ TEST_F(SwarmEnginePlaceTest, StartsFromAnOlderVersionElsewhere) {
 TEST_F(SwarmEnginePlaceTest, GoesOnWithACopyThatWasKilled) {
     write_content('!');
     TorrentRecord one = record();
-    one.staged = one.replaces = true;
+    one.restore({.staged = true, .replaces = true});
     one.reuse = (downloads_ / "content").string();
     store_.save_manifest(kTorrent, manifest());
     store_.save(one);
@@ -173,7 +173,8 @@ TEST_F(SwarmEnginePlaceTest, GoesOnWithACopyThatWasKilled) {
 TEST_F(SwarmEnginePlaceTest, KnowsADeliveryThatWasKilledBeforeItWasNoted) {
     write_content('!');
     TorrentRecord one = record();
-    one.staged = one.replaces = one.keep_old = true;
+    one.restore({.staged = true, .replaces = true});
+    one.keep_old = true;
     one.have.assign(kPieces, true);
     store_.save_manifest(kTorrent, manifest());
     store_.save(one);

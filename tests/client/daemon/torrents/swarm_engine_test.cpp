@@ -123,13 +123,13 @@ TEST_F(SwarmEngineTest, RemembersTheStagingBeforeTheMetadata) {
     change_state("CREATE TRIGGER refuse BEFORE INSERT ON manifest BEGIN SELECT RAISE(ABORT, 'no'); END");
     engine_.handle(metadata());
     EXPECT_EQ(engine_.view(number).trouble, TroubleKind::kLocal);
-    EXPECT_TRUE(store_.load(number)->staged);
+    EXPECT_TRUE(store_.load(number)->is_staged());
     change_state("DROP TRIGGER refuse");
     engine_.start(number);
     engine_.handle(metadata(2));
     EXPECT_EQ(engine_.view(number).name, "content");
     // Killed now, it finds both.
-    EXPECT_TRUE(store_.load(number)->staged);
+    EXPECT_TRUE(store_.load(number)->is_staged());
     EXPECT_EQ(store_.manifest(number), manifest());
     EXPECT_FALSE(std::filesystem::exists(downloads_ / "content"));
 }
@@ -140,7 +140,7 @@ TEST_F(SwarmEngineTest, StagesWhatAnOlderStateWouldDownloadUnderItsFinalName) {
     store_.save(record());
     engine_.load();
     EXPECT_TRUE(std::filesystem::exists(downloads_ / (".shoal-" + std::string(16, '0'))));
-    EXPECT_TRUE(store_.load(kTorrent)->staged);
+    EXPECT_TRUE(store_.load(kTorrent)->is_staged());
 }
 
 TEST_F(SwarmEngineTest, FinishesAMoveInWhichItWasKilled) {

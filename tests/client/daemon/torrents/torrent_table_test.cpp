@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/base/error.hpp"
+#include "tests/client/swarm/fake_swarm.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -50,14 +51,16 @@ TEST_F(TorrentTableTest, AHashNamesOneTorrent) {
 
 TEST_F(TorrentTableTest, FindsWhoTheSwarmMeansWhileItIsThere) {
     Torrent& torrent = insert(3);
-    table_.join(torrent, 70);
-    EXPECT_EQ(table_.of_swarm(70), &torrent);
+    client::FakeSwarm swarm;
+    torrent.transfer.join(swarm, {});
+    const client::TorrentId id = torrent.transfer.id();
+    table_.join(torrent);
+    EXPECT_EQ(table_.of_swarm(id), &torrent);
     table_.leave(torrent);
-    EXPECT_EQ(table_.of_swarm(70), nullptr);
-    EXPECT_EQ(torrent.swarm_id, 0u);
-    table_.join(torrent, 71);
+    EXPECT_EQ(table_.of_swarm(id), nullptr);
+    table_.join(torrent);
     table_.erase(torrent);
-    EXPECT_EQ(table_.of_swarm(71), nullptr);
+    EXPECT_EQ(table_.of_swarm(id), nullptr);
 }
 
 TEST_F(TorrentTableTest, GoesRound) {

@@ -7,41 +7,16 @@ namespace shoal::daemon {
 namespace {
 
 using client::TorrentActivity;
-using testing::ElementsAre;
-using testing::IsEmpty;
-
-TEST(Torrent, AwaitsFilesThatAreWantedAndNotInTheirPlaces) {
-    Torrent torrent;
-    EXPECT_FALSE(torrent.awaits_files());
-    torrent.set_placed({true, false, false});
-    EXPECT_TRUE(torrent.awaits_files());
-    torrent.record.file_choices = {0, -2, -2};
-    EXPECT_FALSE(torrent.awaits_files());
-    torrent.record.file_choices = {0, -2, 1};
-    EXPECT_TRUE(torrent.awaits_files());
-    torrent.record.staged = true;  // then all of it waits, and not for files
-    EXPECT_FALSE(torrent.awaits_files());
-}
-
-TEST(Torrent, RemembersNothingOfFilesThatAreAllInTheirPlaces) {
-    Torrent torrent;
-    torrent.set_placed({true, false});
-    EXPECT_THAT(torrent.record.placed, ElementsAre(true, false));
-    torrent.set_placed({true, true});
-    EXPECT_THAT(torrent.record.placed, IsEmpty());
-    EXPECT_TRUE(torrent.placed(1));
-}
 
 TEST(Torrent, OwnsItsPlaceUnlessTheContentIsElsewhereOrSomebodyElses) {
     Torrent torrent;
     EXPECT_FALSE(torrent.owns_place());
     torrent.has_metadata = true;
     EXPECT_TRUE(torrent.owns_place());
-    for (bool TorrentRecord::*const flag : std::initializer_list<bool TorrentRecord::*>{
-             &TorrentRecord::staged, &TorrentRecord::foreign, &TorrentRecord::displaced}) {
-        torrent.record.*flag = true;
+    for (const auto& state :
+         std::vector<TorrentRecord::Stored>{{.staged = true}, {.foreign = true}, {.displaced = true}}) {
+        torrent.record.restore(state);
         EXPECT_FALSE(torrent.owns_place());
-        torrent.record.*flag = false;
     }
 }
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "tests/client/channels/fake_requests.hpp"
+#include "tests/client/channels/tracker_api/fake_requests.hpp"
 
 namespace shoal::client {
 namespace {

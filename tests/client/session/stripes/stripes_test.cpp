@@ -26,7 +26,9 @@ TEST(StripeLayout, StripesHoldEveryNthPieceAndSmallTorrentsHaveNone) {
     EXPECT_EQ(second->num_pieces(), 64);
     EXPECT_EQ(second->hash_for_piece(lt::piece_index_t(2)),
               content.info().hash_for_piece(lt::piece_index_t(9)));
-    EXPECT_EQ(second->name(), fmt::format("{}.1.4", hex(content.info().info_hashes().v1.to_string())));
+    EXPECT_EQ(second->name(), content.info().name());
+    EXPECT_EQ(second->info("name").string_value(),
+              fmt::format("{}.1.4", hex(content.info().info_hashes().v1.to_string())));
 }
 
 TEST(StripeOffer, IsReadAsWrittenAndRefusedIfMalformed) {

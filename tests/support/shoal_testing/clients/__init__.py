@@ -2,7 +2,7 @@
 
 `CLIENTS` and `ALL` seed and download in folders of their own on a host (`Place`), each with its own defaults. What is set is what the
 conditions need (ports, folders, no search for peers outside), nothing that makes a client slower or faster; where one would stop seeding
-by itself it is told not to. `daemons.DAEMONS` take orders on loopback. The functions below start a program on a host, as the tests of
+by itself it is told not to. `daemons.ShoalDaemon` takes orders on loopback. The functions below start a program on a host, as the tests of
 other projects' clients want them."""
 
 import pathlib
@@ -25,9 +25,9 @@ __all__ = ["ALL", "CLIENTS", "TRACKER_PORT", "announce_url", "local_tracker", "m
 # One command each, which the races start.
 CLIENTS = {client.name: client for client in (Shoal(), Aria2(), Transmission(), QBittorrent(), RTorrent(), Libtorrent())}
 
-# All, with our profile for strangers, and those that are a daemon and an order to it: bench/clients starts both.
+# Also those that are a daemon and an order to it.
 ALL = {client.name: client for client in (
-    CLIENTS["shoal"], Shoal("shoal-internet", "internet"), CLIENTS["aria2"], CLIENTS["transmission"], TransmissionDaemon(),
+    CLIENTS["shoal"], CLIENTS["aria2"], CLIENTS["transmission"], TransmissionDaemon(),
     CLIENTS["qbittorrent"], CLIENTS["rtorrent"], Deluge(), CLIENTS["libtorrent"])}
 
 

@@ -7,12 +7,11 @@ _STAY = "24h"
 
 
 class Shoal(Client):
-    """`profile` is what --profile names; None leaves it at its default. `path` is that of another build's program."""
+    """`path` is that of another build's program."""
 
-    def __init__(self, name="shoal", profile=None, path=None):
+    def __init__(self, name="shoal", path=None):
         self.name = name
         self._path = path
-        self._profile = ["--profile", profile] if profile else []
 
     def version(self):
         return first_line([self._program(), "--version"])
@@ -30,7 +29,7 @@ class Shoal(Client):
 
     def _options(self, place):
         encryption = ["--encryption", "required"] if place.choices.encrypted else []
-        return ["--no-dht", "--no-lsd", "--json", *self._profile, *encryption, *place.choices.shoal_options]
+        return ["--no-dht", "--no-lsd", "--json", *encryption, *place.choices.shoal_options]
 
     def done_at(self, place):
         # It moves the content into place when all of it is verified, and the move sets the change time.

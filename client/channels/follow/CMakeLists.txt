@@ -1,0 +1,20 @@
+add_library(shoal_follow STATIC
+  channel_followers.cpp
+  follow_hooks.cpp
+  follow_options.cpp
+  follow_record.cpp
+  follow_store.cpp
+  follower.cpp
+  item_exchange.cpp
+  kept_releases.cpp
+  linked_tree.cpp
+  local_releases.cpp
+  release_fetch.cpp
+  release_folders.cpp
+  release_marker.cpp
+  release_readers.cpp
+  release_request.cpp
+  trusted_head.cpp)
+target_link_libraries(shoal_follow
+  PUBLIC shoal_daemon shoal_session shoal_receive shoal_manifest shoal_client_channels
+  PRIVATE shoal_warnings nlohmann_json::nlohmann_json)

@@ -1,0 +1,441 @@
+#include "client/channels/follow/channel_followers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "channel/ed25519.hpp"
+#include "channel/release_item.hpp"
+#include "channel/wave.hpp"
+#include "client/channels/follow/follow_options.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
+#include "client/content/existing_content.hpp"
+#include "client/content/file_copy.hpp"
+#include "client/receive/staging/finish_tree.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/text/hex.hpp"
+#include "manifest/manifest.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t kMostPackage = client::kMaxManifestOfRelease + (std::size_t{64} << 10);
+constexpr long kFound = 200;
+
+std::string what_of(const std::exception_ptr& failure) {
+    try {
+        std::rethrow_exception(failure);
+    } catch (const std::exception& known) {
+        return known.what();
+    }
+}
+
+}  // namespace
+
+ChannelFollowers::ChannelFollowers(Engine& engine, client::Swarm& swarm, const fs::path& state_folder,
+                                   std::string host_name, std::function<double()> random,
+                                   fetch::Authorize authorize)
+    : engine_(engine),
+      items_(swarm, engine, random),
+      store_(state_folder),
+      host_name_(std::move(host_name)),
+      host_(store_.host_id(host_name_)),
+      random_(std::move(random)),
+      http_(0, std::move(authorize)) {}
+
+ChannelFollowers::~ChannelFollowers() = default;
+
+void ChannelFollowers::load() {
+    for (FollowRecord& record : store_.load()) {
+        try {
+            const channel::SignedRoot root = channel::read_signed_root(record.root, "the channel's file");
+            FollowHooks hooks = store_.hooks(root.root.name);
+            record.folder = plain_folder(record.folder);
+            insert(std::move(record), std::move(hooks)).follower->go_on();
+        } catch (const std::exception& failure) {
+            log::error("a channel is not followed any more", {{"why", failure.what()}});
+        }
+    }
+}
+
+ChannelFollowers::Followed& ChannelFollowers::insert(FollowRecord record, FollowHooks hooks) {
+    Followed one;
+    FollowerCalls& calls = *this;
+    one.follower = std::make_unique<Follower>(std::move(record), std::move(hooks), host_, calls);
+    const std::string name = one.follower->name();
+    Followed& inserted = followed_.insert_or_assign(name, std::move(one)).first->second;
+    listen(inserted);
+    return inserted;
+}
+
+void ChannelFollowers::listen(Followed& one) {
+    one.feeds.clear();
+    one.roots.clear();
+    one.urls.clear();
+    for (const std::string& tracker : one.follower->root().trackers) {
+        one.urls.push_back(client::channels_url(tracker) + "/" + one.follower->name());
+        one.feeds.push_back(std::make_unique<client::HeadFeed>(http_, one.urls.back(), random_));
+        one.feeds.back()->tick(std::chrono::steady_clock::now());
+        one.roots.push_back(std::make_unique<client::RootFeed>(http_, one.urls.back()));
+    }
+    one.reports = std::make_unique<client::HostReports>(http_, one.urls, random_);
+    if (one.release_request != 0) ask_for_release(*one.follower, *one.wish);
+}
+
+std::vector<int> ChannelFollowers::file_descriptors() const {
+    return {http_.file_descriptor(), hooks_.file_descriptor(), jobs_.file_descriptor()};
+}
+
+void ChannelFollowers::work(Time now) {
+    if (followed_.empty() && departures_.empty()) return;
+    for (const fetch::HttpLoop::News& news : http_.take()) {
+        departures_.take(news, now);
+        for (auto& [name, one] : followed_) take(one, news, now);
+    }
+    for (const HookResult& result : hooks_.collect(now)) {
+        for (auto& [name, one] : followed_) {
+            if (one.hook != result.torrent) continue;
+            one.hook = 0;
+            one.follower->hook_ended(result);
+            break;
+        }
+    }
+    for (const client::FileJobs::Ended& ended : jobs_.take()) {
+        const auto found = std::find_if(followed_.begin(), followed_.end(),
+                                        [&](const auto& entry) { return entry.second.file_job == ended.id; });
+        if (found != followed_.end())
+            found->second.follower->written_out(ended.failure);
+        else if (ended.failure)
+            log::warning("cannot delete an old release", {{"why", what_of(ended.failure)}});
+    }
+    for (auto& [name, one] : followed_) {
+        one.follower->look();
+        report(one, now, false);
+    }
+}
+
+void ChannelFollowers::tick(Time now) {
+    for (auto& [name, one] : followed_) {
+        for (const auto& feed : one.feeds) feed->tick(now);
+        items_.look(one.follower->root(), is_deaf(one), now);
+        one.follower->tick();
+        if (std::exchange(one.fetches, false) || one.reports->is_due(now)) one.changed = true;
+        report(one, now, true);
+    }
+    items_.tick(now);
+    departures_.tick(now);
+}
+
+void ChannelFollowers::report(Followed& one, Time now, bool all) {
+    if (!std::exchange(one.changed, false)) return;
+    const FollowView view = one.follower->view();
+    one.fetches = !all && view.state == FollowState::kFetching;
+    if (one.fetches) return;
+    client::HostReport report = report_of(view);
+    if (view.state == FollowState::kFetching)
+        report.download = client::HostReport::Download{view.progress, view.rate, one.follower->bottleneck()};
+    one.reports->tell(report, now);
+}
+
+client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
+    return {host_,    host_name_,   view.folder, view.labels,   std::string(name_of(view.state)),
+            view.why, view.current, view.newest, view.sequence, std::nullopt};
+}
+
+void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Time now) {
+    if (one.reports->take(news, now)) {
+        one.changed = true;  // what came meanwhile
+        return;
+    }
+    if (news.id == one.release_request) return take_release(one, news);
+    for (std::size_t i = 0; i < one.feeds.size(); ++i) {
+        if (one.roots[i]->owns(news.id)) return take_root(one, i, news, now);
+        if (!one.feeds[i]->owns(news.id)) continue;
+        for (const client::HeadNews& said : one.feeds[i]->take(news, now)) {
+            one.roots[i]->look(said.root_version, one.follower->root().version, now);
+            if (!said.head.empty()) one.follower->take_head(said.head, HeadSource::kTracker);
+        }
+        return;
+    }
+}
+
+void ChannelFollowers::take_root(Followed& one, std::size_t tracker, const fetch::HttpLoop::News& news,
+                                 Time now) {
+    client::RootFeed& feed = *one.roots[tracker];
+    const auto file = feed.take(news, one.follower->root().version, now);
+    if (!file) return;
+    const std::vector<std::string> trackers = one.follower->root().trackers;
+    if (!one.follower->take_root(*file)) return feed.refuse(now);
+    if (one.follower->root().trackers != trackers) return listen(one);
+    feed.go_on(one.follower->root().version, now);
+}
+
+void ChannelFollowers::take_item(const client::ItemReceived& received) {
+    if (channel::claims_to_be_head(received.item)) {
+        // Whose it is stands in it; the follower judges all else.
+        for (auto& [name, one] : followed_)
+            if (received.item.find(fmt::format("4:salt{}:{}3:seq", name.size(), name)) != std::string::npos)
+                one.follower->take_head(received.item, HeadSource::kPeer);
+        return;
+    }
+    for (auto& [name, one] : followed_) take_release_item(one, received);
+}
+
+void ChannelFollowers::take_release_item(Followed& one, const client::ItemReceived& received) {
+    const auto& head = one.follower->head();
+    if (!head || received.item.find(channel::view(head->head.digest)) == std::string::npos) return;
+    try {
+        one.released = channel::read_release_item(received.item, one.follower->root(), "a release");
+    } catch (const Error& failure) {
+        log::warning("release refused", {{"channel", one.follower->name()}, {"why", failure.what()}});
+        return;
+    }
+    constexpr std::size_t kMostPeers = 10;
+    if (received.from.port != 0 && one.peers.size() < kMostPeers)
+        one.peers.push_back(received.from.to_string());
+    help(one);
+}
+
+void ChannelFollowers::help(Followed& one) {
+    Follower& follower = *one.follower;
+    if (one.bundled && follower.asks_for(one.bundled->release.name())) {
+        const channel::Publication given = std::move(*std::exchange(one.bundled, std::nullopt));
+        http_.cancel(std::exchange(one.release_request, 0));
+        return follower.take_package(channel::write_package(given.release, given.manifest), "the bundle",
+                                     one.bundled_content);
+    }
+    // A tracker's manifest has the chunk index, which saves bytes: peers have none.
+    if (one.released && one.release_request == 0) follower.take_release(*one.released, one.peers);
+}
+
+void ChannelFollowers::take_release(Followed& one, const fetch::HttpLoop::News& news) {
+    one.release_request = 0;
+    if (!news.error && news.head.status == kFound)
+        return one.follower->take_package(news.body, url_to_ask(one));
+    std::string why =
+        news.error ? news.error->what() : fmt::format("{} answers {}", url_to_ask(one), news.head.reason);
+    if (++one.asked % one.urls.size() != one.first) return ask_tracker(one);
+    one.follower->package_failed(why);
+    help(one);
+    const auto& head = one.follower->head();
+    if (head && one.follower->asks_for(*one.wish)) items_.ask_for_release(*head, *one.wish);
+}
+
+const std::string& ChannelFollowers::url_to_ask(const Followed& one) {
+    return one.urls[one.asked % one.urls.size()];
+}
+
+void ChannelFollowers::ask_tracker(Followed& one) {
+    const std::string digest = hex(channel::view(one.wish->digest));
+    one.release_request =
+        http_.ask(client::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
+}
+
+FollowHooks ChannelFollowers::hooks_for(const FollowRequest& request, const channel::SignedRoot& root,
+                                        const Follower* known) const {
+    if (!request.hooks_mark.empty()) {
+        FollowHooks hooks = store_.hooks(root.root.name);
+        if (hooks.mark == request.hooks_mark) return hooks;
+        throw Error(ExitCode::kUsage, root.root.name, "its hooks can be changed only on the daemon's host",
+                    "run 'shoal follow' there");
+    }
+    if (known == nullptr) {
+        store_.remove_hooks(root.root.name);
+        return {};
+    }
+    check_root_change(*known, root);
+    return known->hooks();
+}
+
+void ChannelFollowers::follow(const FollowRequest& request) {
+    const auto named = followed_.find(request.name);
+    if (request.channel.empty() && named == followed_.end())
+        throw Error(ExitCode::kUsage, request.name, "is not followed here",
+                    "pass its channel file and a directory");
+    const std::string file =
+        request.channel.empty() ? named->second.follower->record().root : request.channel;
+    const channel::SignedRoot root = channel::read_signed_root(file, "the channel's file");
+    const std::string& name = root.root.name;
+    const auto found = followed_.find(name);
+    const Follower* const known = found == followed_.end() ? nullptr : found->second.follower.get();
+    FollowRecord record = record_after(request, name, known == nullptr ? nullptr : &known->record());
+    for (const auto& [other, one] : followed_)
+        if (other != name && one.follower->record().folder == record.folder)
+            throw Error(ExitCode::kUsage, record.folder, fmt::format("is the directory of '{}'", other),
+                        "choose another directory");
+    FollowHooks hooks = hooks_for(request, root, known);
+    if (known != nullptr && known->record().folder == record.folder) {
+        found->second.follower->change(file, record.labels, std::move(hooks), record.placement);
+        return listen(found->second);
+    }
+    ReleaseFolders(record.folder, record.placement).open();
+    store_.save(name, record);
+    log::info("channel followed", {{"channel", name}, {"folder", record.folder}});
+    if (known != nullptr) stop(found->second);
+    departures_.cancel(name);
+    Followed& one = insert(record, hooks);
+    if (record.root == file) return one.follower->go_on();
+    one.follower->change(file, record.labels, std::move(hooks), record.placement);
+    listen(one);
+}
+
+void ChannelFollowers::stop(Followed& one) {
+    one.leaving = true;
+    one.follower->leave();
+    items_.pass_on(one.follower->name(), {});
+    http_.cancel(one.release_request);
+}
+
+void ChannelFollowers::unfollow(std::string_view channel) {
+    const auto found = followed_.find(channel);
+    if (found == followed_.end())
+        throw Error(ExitCode::kUsage, channel, "is not followed here",
+                    "'shoal follow' lists the followed channels");
+    Followed& one = found->second;
+    // First what a restart would read.
+    store_.remove(channel);
+    stop(one);
+    departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
+                    std::chrono::steady_clock::now());
+    followed_.erase(found);
+    log::info("channel unfollowed", {{"channel", std::string(channel)}});
+}
+
+std::vector<FollowView> ChannelFollowers::followed() const {
+    std::vector<FollowView> all;
+    for (const auto& [name, one] : followed_) {
+        FollowView view = one.follower->view();
+        if (is_deaf(one)) view.tracker_trouble = one.feeds.front()->trouble();
+        for (const auto& roots : one.roots)
+            if (view.tracker_trouble.empty()) view.tracker_trouble = roots->trouble();
+        all.push_back(std::move(view));
+    }
+    return all;
+}
+
+bool ChannelFollowers::is_deaf(const Followed& one) {
+    return std::all_of(one.feeds.begin(), one.feeds.end(),
+                       [](const auto& feed) { return !feed->trouble().empty(); });
+}
+
+void ChannelFollowers::say(std::string_view channel, std::vector<std::string> items) {
+    items_.say(std::string(channel), items, std::chrono::steady_clock::now());
+    for (std::string& item : items) take_item({std::move(item), {}});
+}
+
+std::string ChannelFollowers::take_bundle(const std::string& bytes, const std::string& content) {
+    const channel::Bundle bundle = channel::read_bundle(bytes, client::kMaxManifestOfRelease, "the bundle");
+    const std::string name = channel::read_signed_root(bundle.root, "the bundle").root.name;
+    const auto found = followed_.find(name);
+    if (found == followed_.end())
+        throw Error(ExitCode::kUsage, name, "is not followed here", "'shoal follow' it first");
+    if (!content.empty() && !fs::path(content).is_absolute())
+        throw Error(ExitCode::kUsage, content, "not an absolute path",
+                    "give the full path on the daemon's host");
+    Followed& one = found->second;
+    const std::vector<std::string> trackers = one.follower->root().trackers;
+    for (const std::string& root : bundle.earlier_roots) one.follower->take_root(root);
+    one.follower->take_root(bundle.root);
+    if (one.follower->root().trackers != trackers) listen(one);
+    try {
+        one.bundled = channel::read_publication(bundle.publication, one.follower->root(),
+                                                client::kMaxManifestOfRelease, "the bundle");
+    } catch (const Error& failure) {
+        return failure.what();
+    }
+    one.bundled_content = content;
+    const std::string head = channel::write_head(one.bundled->head);
+    std::string why = one.follower->take_head(head);
+    if (!why.empty()) one.bundled.reset();
+    help(one);
+    return why;
+}
+
+void ChannelFollowers::save(const Follower& follower) {
+    if (!of(follower).leaving) store_.save(follower.name(), follower.record());
+}
+
+void ChannelFollowers::changed(const Follower& follower) {
+    Followed& one = of(follower);
+    one.changed = true;
+    if (one.leaving) return;
+    const auto& head = follower.head();
+    if (!head) return;
+    // With its release: who hears of a head hangs up on the peers of the one before.
+    const auto& released = follower.released();
+    const bool known = released && released->name() == head->head.newest();
+    const LocalRelease* const here = follower.record().releases.find(head->head.newest());
+    if (!known && (here == nullptr || !here->complete)) return;
+    std::vector<std::string> items{channel::write_head(*head)};
+    if (known)
+        if (auto item = channel::write_release_item(*released, nullptr)) items.push_back(std::move(*item));
+    items_.pass_on(follower.name(), std::move(items));
+}
+
+void ChannelFollowers::ask_for_release(const Follower& follower, const channel::ReleaseName& name) {
+    Followed& one = of(follower);
+    if (one.release_request != 0) http_.cancel(one.release_request);
+    one.wish = name;
+    // With another one each time: what the first one gives may be of no use.
+    one.first = ++one.asked % one.urls.size();
+    ask_tracker(one);
+}
+
+void ChannelFollowers::run(const Follower& follower, HookJob job) {
+    Followed& one = of(follower);
+    job.torrent = one.hook = ++last_hook_;
+    one.hook_event = job.event;
+    one.changed = true;
+    hooks_.submit(std::move(job), std::chrono::steady_clock::now());
+}
+
+void ChannelFollowers::stop_hook(const Follower& follower) {
+    Followed& one = of(follower);
+    if (one.hook != 0) hooks_.cancel(one.hook_event, std::exchange(one.hook, 0));
+}
+
+void ChannelFollowers::write_out(const Follower& follower, const fs::path& folder) {
+    of(follower).file_job = ++last_job_;
+    jobs_.start(last_job_, [folder](const client::FileJobs::Stopped&) { daemon::write_out(folder); });
+}
+
+void ChannelFollowers::copy(const Follower& follower, const std::string& manifest, const fs::path& from,
+                            const fs::path& to) {
+    of(follower).file_job = ++last_job_;
+    jobs_.start(last_job_, [manifest, from, to](const client::FileJobs::Stopped& stopped) {
+        const auto go_on = [&](const manifest::CreateProgress&) { return !stopped(); };
+        const manifest::Manifest facts = manifest::parse_manifest(manifest, "the release");
+        const ReleaseFolders folders(to.parent_path().parent_path());
+        const std::string release = to.parent_path().filename().string();
+        folders.make_writable(release);  // of an attempt that was cut off
+        const auto difference = [&] {
+            return client::difference(manifest, facts, to, manifest::Match::kBytes, go_on);
+        };
+        // A copy whose bytes are intact may be in use, so it is repaired where it is.
+        if (!difference().empty()) {
+            delete_all(to);
+            client::copy_content(facts, from, to, go_on);
+            if (const std::string differs = difference(); !differs.empty())
+                throw Error(ExitCode::kMismatch, from.string(), differs,
+                            "it was changed since it was published");
+        }
+        for (const std::string& extra : manifest::extra_paths(facts, to)) delete_all(to / extra);
+        for (const manifest::FileDifference& other :
+             manifest::compare_tree(facts, to, manifest::Match::kTree))
+            if (other.state != manifest::FileState::kWrongMode) delete_all(to / other.path);
+        client::finish_tree(facts, to, manifest::Match::kExact);
+        folders.make_read_only(release);
+        daemon::write_out(to.parent_path());
+    });
+}
+
+void ChannelFollowers::delete_later(const fs::path& folder) {
+    jobs_.start(++last_job_, [folder](const client::FileJobs::Stopped&) { delete_all(folder); });
+}
+
+}  // namespace shoal::daemon

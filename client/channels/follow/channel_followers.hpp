@@ -1,0 +1,136 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "channel/publication.hpp"
+#include "client/channels/follow/follow_store.hpp"
+#include "client/channels/follow/follower.hpp"
+#include "client/channels/follow/item_exchange.hpp"
+#include "client/channels/tracker_api/head_feed.hpp"
+#include "client/channels/tracker_api/host_reports.hpp"
+#include "client/channels/tracker_api/root_feed.hpp"
+#include "client/content/file_jobs.hpp"
+#include "client/daemon/api/channels.hpp"
+#include "client/daemon/api/engine.hpp"
+#include "client/hooks/hook_runner.hpp"
+#include "client/swarm/events.hpp"
+#include "common/fetch/http_loop.hpp"
+
+namespace shoal::daemon {
+
+/// The channels that this machine follows: a Follower each, and for all of them the connections to trackers,
+/// the programs, and the thread that waits for the disk. Everything but that thread and the one of HttpLoop
+/// is the daemon's loop. At rest it costs what the trackers' reminders cost.
+class ChannelFollowers final : public Channels, private FollowerCalls {
+  public:
+    using Time = std::chrono::steady_clock::time_point;
+
+    /// @param random  0 to 1
+    ChannelFollowers(Engine& engine, client::Swarm& swarm, const std::filesystem::path& state_folder,
+                     std::string host_name, std::function<double()> random, fetch::Authorize authorize);
+    ~ChannelFollowers() override;
+
+    /// Goes on with what is followed, once the engine has its torrents.
+    void load();
+    /// Each is readable when `work` has something to do.
+    [[nodiscard]] std::vector<int> file_descriptors() const;
+    /// When `work` has something to do without that.
+    [[nodiscard]] std::optional<Time> deadline() const { return hooks_.deadline(); }
+    void work(Time now);
+    /// Once a second.
+    void tick(Time now);
+
+    void follow(const FollowRequest& request) override;
+    void unfollow(std::string_view channel) override;
+    [[nodiscard]] std::vector<FollowView> followed() const override;
+    void say(std::string_view channel, std::vector<std::string> items) override;
+    std::string take_bundle(const std::string& bytes, const std::string& content) override;
+
+    /// Heads and releases that came without a tracker.
+    void take_item(const client::ItemReceived& received);
+
+  private:
+    struct Followed {
+        std::unique_ptr<Follower> follower;
+        // One a tracker.
+        std::vector<std::unique_ptr<client::HeadFeed>> feeds;
+        std::vector<std::unique_ptr<client::RootFeed>> roots;
+        std::vector<std::string> urls;  ///< of the channel
+        std::unique_ptr<client::HostReports> reports;
+        bool changed = true;   ///< there may be something to report
+        bool fetches = false;  ///< that is to be reported, where it lasts
+        fetch::HttpLoop::Id release_request = 0;
+        std::size_t asked = 0;                     ///< which tracker, counted on and on
+        std::size_t first = 0;                     ///< the one that was asked first for it
+        std::optional<channel::ReleaseName> wish;  ///< that it is asked for
+        std::int64_t hook = 0;                     ///< number of the program that runs for it
+        std::string hook_event;
+        std::int64_t file_job = 0;
+        bool leaving = false;  ///< nothing of it is saved any more
+        // What came of a release otherwise.
+        std::optional<channel::SignedRelease> released;
+        std::vector<std::string> peers;  ///< "HOST:PORT" of who may have it
+        std::optional<channel::Publication> bundled;
+        std::string bundled_content;  ///< to start from; empty: none
+    };
+
+    Followed& insert(FollowRecord record, FollowHooks hooks);
+    /// The hooks that the channel has after the request. Throws Error (kUsage).
+    /// @param known  null: it is not followed yet
+    [[nodiscard]] FollowHooks hooks_for(const FollowRequest& request, const channel::SignedRoot& root,
+                                        const Follower* known) const;
+    /// Stops a follower without touching its record. Its releases stay.
+    void stop(Followed& one);
+    [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
+    void listen(Followed& one);
+    Followed& of(const Follower& follower) { return followed_.at(follower.name()); }
+    void take(Followed& one, const fetch::HttpLoop::News& news, Time now);
+    void take_release(Followed& one, const fetch::HttpLoop::News& news);
+    void ask_tracker(Followed& one);
+    static const std::string& url_to_ask(const Followed& one);
+    /// @param all  also that it fetches a release: who has it within a second says that alone
+    void report(Followed& one, Time now, bool all);
+    [[nodiscard]] static bool is_deaf(const Followed& one);
+    /// From a tracker; more may follow it there.
+    void take_root(Followed& one, std::size_t tracker, const fetch::HttpLoop::News& news, Time now);
+    void take_release_item(Followed& one, const client::ItemReceived& received);
+    /// What is known of a release without a tracker, where that is what its follower waits for.
+    void help(Followed& one);
+
+    // FollowerCalls
+    Engine& engine() override { return engine_; }
+    void changed(const Follower& follower) override;
+    void save(const Follower& follower) override;
+    void ask_for_release(const Follower& follower, const channel::ReleaseName& name) override;
+    void run(const Follower& follower, HookJob job) override;
+    void stop_hook(const Follower& follower) override;
+    void write_out(const Follower& follower, const std::filesystem::path& folder) override;
+    void copy(const Follower& follower, const std::string& manifest, const std::filesystem::path& from,
+              const std::filesystem::path& to) override;
+    void delete_later(const std::filesystem::path& folder) override;
+
+    Engine& engine_;
+    ItemExchange items_;
+    FollowStore store_;
+    std::string host_name_;
+    std::string host_;
+    std::function<double()> random_;
+    fetch::HttpLoop http_;
+    HookRunner hooks_;
+    client::FileJobs jobs_;
+    std::int64_t last_job_ = 0;
+    std::int64_t last_hook_ = 0;
+    client::Departures departures_;
+    std::map<std::string, Followed, std::less<>> followed_;
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "channel/wave.hpp"
+#include "client/channels/follow/local_releases.hpp"
+#include "client/daemon/api/channels.hpp"
+
+namespace shoal::daemon {
+
+/// What survives of a followed channel when the daemon ends, however it ends. Which release is the current
+/// one stands nowhere here: the link `current` says it.
+struct FollowRecord {
+    std::string root;  ///< the `.channel` file that is believed
+    std::string folder;
+    Placement placement = Placement::kLink;
+    std::vector<std::string> labels;
+    std::string ratchet;  ///< channel::Ratchet's
+    std::string head;     ///< the newest that was believed; empty: none
+    LocalReleases releases;
+    /// The release of which those who use it were told last, and whether that is over.
+    std::optional<channel::ReleaseName> told;
+    bool told_ended = false;
+    std::int64_t given_up = 0;  ///< sequence of the head whose release has failed here; 0: none
+    std::string failure;        ///< why
+};
+
+/// JSON. Reading throws Error (kFailed) for what is not such a record.
+std::string write_record(const FollowRecord& record);
+FollowRecord read_follow_record(const std::string& text);
+
+/// One release of a record. Reading throws Error or nlohmann::json::exception.
+nlohmann::json release_json(const LocalRelease& release);
+LocalRelease release_from(const nlohmann::json& from);
+
+}  // namespace shoal::daemon

@@ -1,0 +1,112 @@
+#include "client/channels/follow/follow_store.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <exception>
+#include <system_error>
+
+#include "channel/ed25519.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/hex.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t kMostBytes = 4u << 20;
+constexpr const char* kFolder = "channels";
+constexpr const char* kHost = "host";
+
+/// "camera/latest" -> "camera+latest": no name of a channel holds a '+'.
+std::string file_name(std::string_view channel, std::string_view ending) {
+    std::string name(channel);
+    std::replace(name.begin(), name.end(), '/', '+');
+    return name.append(ending);
+}
+
+void remove_file(const fs::path& path) {
+    std::error_code error;
+    fs::remove(path, error);
+    if (error) throw file_error(path.string(), error.value());
+}
+
+}  // namespace
+
+FollowStore::FollowStore(const fs::path& state_folder) : folder_(state_folder / kFolder) {
+    make_directories(folder_);
+    // Whoever writes here has programs run: nobody but the owner, whatever the umask.
+    ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
+}
+
+std::vector<FollowRecord> FollowStore::load() const {
+    std::vector<fs::path> files;
+    std::error_code error;
+    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error))
+        if (entry->path().extension() == ".json") files.push_back(entry->path());
+    if (error) throw file_error(folder_.string(), error.value());
+    std::sort(files.begin(), files.end());
+    std::vector<FollowRecord> records;
+    for (const fs::path& file : files) {
+        try {
+            records.push_back(read_follow_record(read_file(file, kMostBytes)));
+        } catch (const std::exception& failure) {
+            fs::rename(file, file.string() + ".damaged", error);
+            log::error("record of a followed channel set aside",
+                       {{"file", file.string()}, {"why", failure.what()}});
+        }
+    }
+    return records;
+}
+
+void FollowStore::save(std::string_view channel, const FollowRecord& record) const {
+    write_file_atomically(folder_ / file_name(channel, ".json"), write_record(record), Overwrite::kYes, 0640);
+}
+
+void FollowStore::remove(std::string_view channel) const {
+    remove_file(folder_ / file_name(channel, ".json"));
+    remove_hooks(channel);
+    sync_folder(folder_);
+}
+
+FollowHooks FollowStore::hooks(std::string_view channel) const {
+    const fs::path path = folder_ / file_name(channel, ".hooks");
+    struct stat info {};
+    if (::lstat(path.c_str(), &info) != 0) {
+        if (errno == ENOENT) return {};
+        throw file_error(path.string(), errno);
+    }
+    if (!S_ISREG(info.st_mode) || (info.st_uid != 0 && info.st_uid != ::geteuid()))
+        throw Error(ExitCode::kUsage, path.string(),
+                    "is not a regular file owned by the daemon's user or root", "follow the channel again");
+    return read_hooks(read_file(path, kMostBytes));
+}
+
+void FollowStore::remove_hooks(std::string_view channel) const {
+    remove_file(folder_ / file_name(channel, ".hooks"));
+}
+
+std::string FollowStore::host_id(std::string_view host_name) const {
+    const fs::path path = folder_ / kHost;
+    std::error_code error;
+    if (!fs::exists(path, error)) {
+        channel::Sha256 random{};
+        channel::fill_randomly(random.data(), random.size());
+        write_file_atomically(path, hex(channel::view(random)), Overwrite::kYes, 0640);
+    }
+    constexpr std::size_t kDigits = 16;
+    const std::string seed = fmt::format("{}\n{}", read_file(path, kMostBytes), host_name);
+    return hex(channel::view(channel::sha256(seed))).substr(0, kDigits);
+}
+
+fs::path hooks_path(const fs::path& state_folder, std::string_view channel) {
+    return state_folder / kFolder / file_name(channel, ".hooks");
+}
+
+}  // namespace shoal::daemon

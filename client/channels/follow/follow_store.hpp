@@ -1,0 +1,41 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/channels/follow/follow_hooks.hpp"
+#include "client/channels/follow/follow_record.hpp"
+
+namespace shoal::daemon {
+
+/// The folder `channels` of the daemon's state: for each followed channel a record, NAME.json, and where
+/// programs are run for it NAME.hooks; '/' in the channel's name is '+'. Each is replaced as a whole. What
+/// cannot be read is set aside as NAME.damaged and logged. Throws Error (kFileSystem).
+class FollowStore {
+  public:
+    /// @param state_folder  the daemon's, locked by it
+    explicit FollowStore(const std::filesystem::path& state_folder);
+
+    /// By name.
+    [[nodiscard]] std::vector<FollowRecord> load() const;
+    void save(std::string_view channel, const FollowRecord& record) const;
+    void remove(std::string_view channel) const;
+
+    /// None where there is no such file. One that is not a file of ours or of root's is an Error (kUsage).
+    [[nodiscard]] FollowHooks hooks(std::string_view channel) const;
+    void remove_hooks(std::string_view channel) const;
+
+    /// What tells this machine from others: 16 hex digits that stay as long as the folder and the machine's
+    /// name do. So a machine that was cloned is another one as soon as it has a name of its own.
+    [[nodiscard]] std::string host_id(std::string_view host_name) const;
+
+  private:
+    std::filesystem::path folder_;
+};
+
+/// Where who may write it puts the programs for a channel.
+std::filesystem::path hooks_path(const std::filesystem::path& state_folder, std::string_view channel);
+
+}  // namespace shoal::daemon

@@ -1,0 +1,261 @@
+#include "client/channels/follow/kept_releases.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "client/channels/follow/linked_tree.hpp"
+#include "client/channels/follow/release_marker.hpp"
+#include "client/channels/follow/release_request.hpp"
+#include "client/content/existing_content.hpp"
+#include "client/daemon/api/trouble_reason.hpp"
+#include "client/receive/reuse/reuse.hpp"
+#include "client/receive/staging/staging_folder.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/text/hex.hpp"
+
+namespace shoal::daemon {
+
+KeptReleases::KeptReleases(const channel::Root& root, FollowRecord& record, Engine& engine, Calls calls)
+    : root_(root),
+      record_(record),
+      engine_(engine),
+      calls_(std::move(calls)),
+      folders_(record.folder, record.placement),
+      readers_(record.folder),
+      started_at_(engine.now()) {}
+
+KeptReleases::Identity KeptReleases::identity() const {
+    struct stat info {};
+    if (::stat(record_.folder.c_str(), &info) != 0) return std::nullopt;
+    return std::pair(info.st_dev, info.st_ino);
+}
+
+bool KeptReleases::holds_releases() const {
+    namespace fs = std::filesystem;
+    const std::vector<std::string> folders = numbered_folders(record_.folder);
+    // The engine creates the directory of a torrent that it loads, but neither marks it nor makes it
+    // read-only.
+    return std::any_of(folders.begin(), folders.end(), [&](const std::string& folder) {
+        std::error_code error;
+        return (fs::status(folders_.path(folder), error).permissions() & fs::perms::owner_write) ==
+                   fs::perms::none ||
+               read_marker(record_.folder, root_, folder).has_value();
+    });
+}
+
+void KeptReleases::note_vanishing() {
+    const bool had_any =
+        record_.releases.last_of([](const LocalRelease& one) { return one.complete; }) != nullptr;
+    if (had_any && !holds_releases() && !std::exchange(vanished_, true))
+        log::warning("a channel's directory has vanished with its releases: is its disk mounted?",
+                     {{"channel", root_.name}, {"directory", record_.folder}});
+}
+
+bool KeptReleases::open() {
+    const bool replaced = was_replaced();
+    if (replaced && holds_releases()) vanished_ = false;
+    note_vanishing();
+    folders_.open();
+    if (replaced) forget_what_was_replaced();
+    opened_ = identity();
+    // An earlier version wrote no markers.
+    for (const LocalRelease& release : record_.releases.all())
+        if (release.complete && client::is_there(folders_.path(release.root)) && !is_marked(release))
+            mark(release);
+    return adopt() || replaced;
+}
+
+bool KeptReleases::is_marked(const LocalRelease& release) const {
+    const auto marked = read_marker(record_.folder, root_, release.folder);
+    return marked && marked->hash == release.hash;
+}
+
+void KeptReleases::mark(const LocalRelease& release) const {
+    try {
+        write_marker(record_.folder, root_, release);
+    } catch (const Error& failure) {
+        log::warning("a release has no marker, so a reinstalled daemon will not adopt it",
+                     {{"channel", root_.name}, {"why", failure.what()}});
+    }
+}
+
+void KeptReleases::forget_what_was_replaced() {
+    log::info("a channel's directory was replaced", {{"channel", root_.name}, {"directory", record_.folder}});
+    record_.told_ended = false;  // its users have read the other directory
+    std::vector<channel::ReleaseName> foreign;
+    for (const LocalRelease& release : record_.releases.all()) {
+        const bool is_foreign = client::is_there(folders_.path(release.folder)) && !is_marked(release);
+        if (is_foreign) foreign.push_back(release.name);
+        // An unfinished download has its files open in the other directory.
+        if (const auto torrent = torrent_of(release); torrent && (is_foreign || !release.complete))
+            engine_.remove(*torrent, false);
+    }
+    for (const channel::ReleaseName& name : foreign) record_.releases.remove(name);
+}
+
+bool KeptReleases::adopt() {
+    bool any = false;
+    for (const std::string& folder : numbered_folders(record_.folder)) {
+        if (record_.releases.last_of([&](const LocalRelease& one) { return one.folder == folder; }) !=
+            nullptr)
+            continue;
+        auto found = read_marker(record_.folder, root_, folder);
+        if (!found || record_.releases.find(found->name) != nullptr) {
+            log::warning("a directory is left alone: it is not known to be a release of this channel",
+                         {{"channel", root_.name}, {"directory", folders_.path(folder).string()}});
+            continue;
+        }
+        found->complete = found->adopted =
+            !found->root.empty() && client::is_there(folders_.path(found->root));
+        found->healthy = found->complete && folders_.is_current(found->target());
+        found->used_at = 0;
+        LocalRelease& release = record_.releases.add(std::move(*found));
+        if (release.healthy) record_.releases.use(release);
+        log::info("release adopted",
+                  {{"channel", root_.name}, {"release", std::to_string(release.name.number)}});
+        any = true;
+    }
+    return any;
+}
+
+bool KeptReleases::current_holds_data() const {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const fs::file_status status = fs::symlink_status(folders_.link(), error);
+    if (!fs::is_directory(status)) return fs::exists(status) && !fs::is_symlink(status);
+    for (fs::recursive_directory_iterator entry(folders_.link(), error), end; !error && entry != end;
+         entry.increment(error))
+        if (!entry->is_symlink() && !entry->is_directory() && entry->hard_link_count() == 1) return true;
+    return static_cast<bool>(error);
+}
+
+const LocalRelease* KeptReleases::current() const {
+    // One look at the link, not one for each release.
+    const std::string target = folders_.link_target();
+    return record_.releases.last_of([&](const LocalRelease& one) {
+        return target.empty() ? folders_.is_current(one.target()) : one.target() == target;
+    });
+}
+
+void KeptReleases::switch_to(const LocalRelease& release) {
+    if (record_.placement == Placement::kLink && current() == nullptr && current_holds_data())
+        throw Error(ExitCode::kFileSystem, folders_.link().string(),
+                    "contains files that belong to no release", "move it away");
+    const LocalRelease* const before = current();
+    folders_.point_to(release.target());
+    if (before != nullptr) replaced_at_[before->folder] = engine_.now();
+    drop_partial();
+}
+
+std::optional<TorrentNumber> KeptReleases::torrent_of(const LocalRelease& release) const {
+    const auto torrent = engine_.find(release.hash);
+    if (!torrent || engine_.view(*torrent).folder != folders_.path(release.folder)) return {};
+    return torrent;
+}
+
+bool KeptReleases::was_changed(const LocalRelease& release) const {
+    if (!release.complete) return false;
+    std::error_code error;
+    if (!std::filesystem::exists(folders_.path(release.root), error)) return true;
+    if (const auto torrent = torrent_of(release)) return content_was_changed(engine_.view(*torrent));
+    // A release that was published on this machine is a copy, which no torrent watches.
+    const auto original = engine_.find(release.hash);
+    return original && !engine_.has_same_tree(*original, folders_.path(release.root).string());
+}
+
+bool KeptReleases::current_was_changed(const LocalRelease& release) {
+    constexpr std::int64_t kFilesPerSecond = 500;  // keeps the comparison near one percent of a core
+    if (record_.placement != Placement::kExchange || engine_.now() < compare_at_) return false;
+    const auto torrent = engine_.find(release.hash);
+    compare_at_ = engine_.now() + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
+    return !is_linked_tree(folders_.link(), folders_.path(release.target()));
+}
+
+LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
+    const channel::ReleaseName name = release.name();
+    LocalRelease& entry = record_.releases.enter(name, hash_of(release.release), [&] {
+        return folders_.free_name(name.number, hex(channel::view(name.digest)));
+    });
+    entry.publisher = channel::key_name(release.signature.id);
+    return entry;
+}
+
+void KeptReleases::reopen(const LocalRelease& release) {
+    const auto torrent = torrent_of(release);
+    record_.releases.doubt(release.folder);
+    calls_.save();
+    folders_.make_writable(release.folder);
+    if (torrent) engine_.remove(*torrent, false);
+}
+
+bool KeptReleases::is_retained(const LocalRelease& release, std::size_t keep, Retain retain) {
+    constexpr std::int64_t kGraceSeconds = 10;
+    constexpr std::size_t kMaxExtraReleases = 100;
+    if (!release.complete || retain == Retain::kNone) return false;
+    const std::int64_t now = engine_.now();
+    if (retain == Retain::kAll && record_.releases.all().size() <= keep + kMaxExtraReleases) {
+        const auto replaced = replaced_at_.find(release.folder);
+        const std::int64_t since = replaced == replaced_at_.end() ? started_at_ : replaced->second;
+        if (release.used_at != 0 && std::abs(now - since) < kGraceSeconds) return true;
+        const auto torrent = torrent_of(release);
+        if (torrent && engine_.view(*torrent).peers_receiving > 0) return true;
+    }
+    return !record_.releases.shares_folder(release) &&
+           (readers_.is_in_use(release.target(), now) ||
+            readers_.is_in_use(ReleaseFolders::tree_name(release.folder), now));
+}
+
+bool KeptReleases::tidy(std::size_t keep, Retain retain,
+                        const std::function<bool(const channel::ReleaseName&)>& wanted) {
+    bool any = false;
+    for (const channel::ReleaseName& name : record_.releases.spare(keep, current(), wanted)) {
+        const LocalRelease& release = *record_.releases.find(name);
+        if (is_retained(release, keep, retain)) continue;
+        remove(release);
+        any = true;
+    }
+    return any;
+}
+
+void KeptReleases::remove(const LocalRelease& release) {
+    if (!record_.releases.shares_folder(release)) {
+        if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
+        if (!release.complete) keep_partial(release);
+        if (const std::filesystem::path hidden = folders_.hide(release.folder); !hidden.empty())
+            calls_.delete_later(hidden);
+        remove_marker(record_.folder, release.folder);
+        replaced_at_.erase(release.folder);
+    }
+    log::info("release removed", {{"channel", root_.name}, {"release", std::to_string(release.name.number)}});
+    record_.releases.remove(release.name);
+}
+
+void KeptReleases::keep_partial(const LocalRelease& release) {
+    namespace fs = std::filesystem;
+    if (release.root.empty()) return;
+    const fs::path staged = client::StagingFolder(folders_.path(release.folder), release.hash)
+                                .content(fs::path(release.root).filename());
+    if (!client::is_there(staged)) return;
+    drop_partial();
+    std::error_code lost;  // then the data is downloaded again
+    fs::rename(staged, folders_.path(client::kPartialRelease), lost);
+}
+
+void KeptReleases::drop_partial() {
+    if (const std::filesystem::path hidden = folders_.hide(client::kPartialRelease); !hidden.empty())
+        calls_.delete_later(hidden);
+}
+
+void KeptReleases::leave() {
+    drop_partial();
+    for (const LocalRelease& release : record_.releases.all())
+        if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,111 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "channel/release.hpp"
+#include "channel/root.hpp"
+#include "client/channels/follow/follow_record.hpp"
+#include "client/channels/follow/release_folders.hpp"
+#include "client/channels/follow/release_readers.hpp"
+#include "client/daemon/api/engine.hpp"
+
+namespace shoal::daemon {
+
+/// The releases of one channel that are on this machine: what is recorded of them, their folders, and the
+/// daemon's torrents that serve them.
+class KeptReleases {
+  public:
+    struct Calls {
+        std::function<void()> save;  ///< the record, before anybody acts on what is in it
+        std::function<void(const std::filesystem::path&)> delete_later;
+    };
+
+    /// @param root    the one that is believed at any time; it and `record` outlive this
+    KeptReleases(const channel::Root& root, FollowRecord& record, Engine& engine, Calls calls);
+
+    [[nodiscard]] const ReleaseFolders& folders() const { return folders_; }
+    /// From now on `current` is placed as the record says.
+    void place() { folders_ = ReleaseFolders(record_.folder, record_.placement); }
+
+    /// Creates the channel's directory where it is missing, and adopts the releases in it that are not in the
+    /// record. Throws Error as ReleaseFolders::open().
+    /// @return whether the record has changed; that is not saved yet
+    bool open();
+    /// Whether the channel's directory is gone, or is another one than at open(), as after a mount.
+    [[nodiscard]] bool was_replaced() const { return opened_ && opened_ != identity(); }
+    /// Warns where the channel's directory had releases and has none any more.
+    void note_vanishing();
+    /// Whether that has happened. It stays true until a directory with releases takes its place.
+    [[nodiscard]] bool has_vanished() const { return vanished_; }
+    void forget_vanishing() { vanished_ = false; }
+    /// Whether `current` holds data that a switch would delete: it is no link, and has a file of its own.
+    [[nodiscard]] bool current_holds_data() const;
+    /// Writes the marker of its directory: see release_marker.hpp. A failure is only logged.
+    void mark(const LocalRelease& release) const;
+
+    /// The one that `current` leads to; null: none that is known.
+    [[nodiscard]] const LocalRelease* current() const;
+    void switch_to(const LocalRelease& release);
+    [[nodiscard]] std::optional<TorrentNumber> torrent_of(const LocalRelease& release) const;
+    /// Has somebody written to its files since it was complete, or removed them? So it looks too where we
+    /// were killed while it went.
+    [[nodiscard]] bool was_changed(const LocalRelease& release) const;
+    /// With Placement::kExchange, checks whether `current` differs from the release that it shows.
+    [[nodiscard]] bool current_was_changed(const LocalRelease& release);
+
+    /// Its entry, a new one where it has none.
+    LocalRelease& enter(const channel::SignedRelease& release);
+    /// It is to be fetched again into its folder.
+    void reopen(const LocalRelease& release);
+    /// Which releases stay although there are too many.
+    enum class Retain {
+        kAll,    ///< those that are in use, are being uploaded, or were current a moment ago
+        kInUse,  ///< only those that a program on this host uses
+        kNone
+    };
+    /// Removes releases until at most `keep` are left. The current one stays, and so do the one before, those
+    /// that are wanted, and those that `retain` names. What is unfinished and not wanted goes.
+    /// @return whether any has gone; that is not saved yet
+    bool tidy(std::size_t keep, Retain retain,
+              const std::function<bool(const channel::ReleaseName&)>& wanted);
+    /// The daemon serves them no more.
+    void leave();
+
+  private:
+    using Identity = std::optional<std::pair<dev_t, ino_t>>;
+
+    [[nodiscard]] Identity identity() const;
+    [[nodiscard]] bool holds_releases() const;
+    [[nodiscard]] bool is_marked(const LocalRelease& release) const;
+    /// After a mount the recorded names may belong to other directories.
+    void forget_what_was_replaced();
+    bool adopt();
+    [[nodiscard]] bool is_retained(const LocalRelease& release, std::size_t keep, Retain retain);
+    void remove(const LocalRelease& release);
+    /// Saves an unfinished download for the next one, so that a host catches up although releases come faster
+    /// than it can download a whole one.
+    void keep_partial(const LocalRelease& release);
+    void drop_partial();
+
+    const channel::Root& root_;
+    FollowRecord& record_;
+    Engine& engine_;
+    Calls calls_;
+    ReleaseFolders folders_;
+    ReleaseReaders readers_;
+    std::int64_t started_at_;
+    std::map<std::string, std::int64_t> replaced_at_;  ///< by directory: when it ceased to be current
+    Identity opened_;                                  ///< of the channel's directory
+    bool vanished_ = false;
+    std::int64_t compare_at_ = 0;  ///< the earliest time for the next current_was_changed()
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,105 @@
+#include "client/channels/follow/local_releases.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::daemon {
+
+const LocalRelease* LocalReleases::last_of(const std::function<bool(const LocalRelease&)>& fits) const {
+    const LocalRelease* last = nullptr;
+    for (const LocalRelease& release : all_)
+        if (fits(release) && (last == nullptr || release.used_at > last->used_at)) last = &release;
+    return last;
+}
+
+const LocalRelease* LocalReleases::find(const channel::ReleaseName& name) const {
+    return last_of([&](const LocalRelease& one) { return one.name == name; });
+}
+
+LocalRelease* LocalReleases::find(const channel::ReleaseName& name) {
+    const auto found =
+        std::find_if(all_.begin(), all_.end(), [&](const LocalRelease& one) { return one.name == name; });
+    return found == all_.end() ? nullptr : &*found;
+}
+
+const LocalRelease* LocalReleases::with_hash(std::string_view hash) const {
+    return last_of([&](const LocalRelease& one) { return one.hash == hash; });
+}
+
+const LocalRelease* LocalReleases::last_healthy(const channel::ReleaseName& other,
+                                                const std::vector<channel::PublicKey>& publishers) const {
+    const auto may_publish = [&](const std::string& name) {
+        return name.empty() ||
+               std::any_of(publishers.begin(), publishers.end(),
+                           [&](const channel::PublicKey& key) { return channel::key_name(key.id) == name; });
+    };
+    return last_of([&](const LocalRelease& one) {
+        return one.complete && one.healthy && one.used_at != 0 && one.name != other &&
+               may_publish(one.publisher);
+    });
+}
+
+bool LocalReleases::shares_folder(const LocalRelease& release) const {
+    return std::any_of(all_.begin(), all_.end(), [&](const LocalRelease& one) {
+        return one.folder == release.folder && one.name != release.name;
+    });
+}
+
+LocalRelease& LocalReleases::enter(const channel::ReleaseName& name, const std::string& hash,
+                                   const std::function<std::string()>& folder) {
+    if (LocalRelease* const there = find(name)) return *there;
+    LocalRelease fresh;
+    if (const LocalRelease* const twin = with_hash(hash)) {
+        fresh = *twin;
+        fresh.used_at = 0;
+    } else {
+        fresh.hash = hash;
+        fresh.folder = folder();
+    }
+    fresh.name = name;
+    return add(std::move(fresh));
+}
+
+void LocalReleases::remove(const channel::ReleaseName& name) {
+    // A copy: the name may be that of the release which goes.
+    std::erase_if(all_, [wish = name](const LocalRelease& one) { return one.name == wish; });
+}
+
+void LocalReleases::use(LocalRelease& release) {
+    std::int64_t last = 0;
+    for (const LocalRelease& one : all_) last = std::max(last, one.used_at);
+    release.used_at = last + 1;
+}
+
+void LocalReleases::doubt(std::string_view folder) {
+    for (LocalRelease& one : all_)
+        if (one.folder == folder) one.complete = one.adopted = false;
+}
+
+std::vector<channel::ReleaseName> LocalReleases::spare(
+    std::size_t keep, const LocalRelease* current,
+    const std::function<bool(const channel::ReleaseName&)>& wanted) const {
+    const LocalRelease* const before =
+        last_of([&](const LocalRelease& one) { return &one != current && one.used_at != 0; });
+    std::vector<const LocalRelease*> others;
+    std::vector<channel::ReleaseName> spare;
+    for (const LocalRelease& release : all_) {
+        if (&release == current || &release == before || wanted(release.name)) continue;
+        if (release.complete)
+            others.push_back(&release);
+        else
+            spare.push_back(release.name);
+    }
+    std::sort(others.begin(), others.end(), [](const LocalRelease* a, const LocalRelease* b) {
+        return std::pair(a->used_at, a->name.number) < std::pair(b->used_at, b->name.number);
+    });
+    auto complete = static_cast<std::size_t>(
+        std::count_if(all_.begin(), all_.end(), [](const LocalRelease& one) { return one.complete; }));
+    for (const LocalRelease* const release : others) {
+        if (complete-- <= keep) break;
+        spare.push_back(release->name);
+    }
+    return spare;
+}
+
+}  // namespace shoal::daemon

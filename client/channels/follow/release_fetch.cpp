@@ -1,0 +1,254 @@
+#include "client/channels/follow/release_fetch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "channel/publication.hpp"
+#include "client/channels/follow/release_request.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "manifest/manifest.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::int64_t kLongestWait = 10;  // seconds until what has failed is tried again
+constexpr std::int64_t kStallTime = 10;    // seconds without a byte until a reason is given
+constexpr std::int64_t kPatience = 3;      // seconds without a byte until a newer release is preferred
+
+/// In a large swarm most hosts are not connected to a seed, so the trackers' counts matter too.
+bool has_seed(const Engine& engine, const TorrentView& torrent) {
+    const std::vector<TrackerView> trackers = engine.trackers(torrent.number);
+    return torrent.available > 0 || std::any_of(trackers.begin(), trackers.end(),
+                                                [](const TrackerView& one) { return one.seeds > 0; });
+}
+
+}  // namespace
+
+ReleaseFetch::ReleaseFetch(std::string channel, const Follower& follower, FollowerCalls& calls,
+                           FollowRecord& record, KeptReleases& kept, std::function<void()> save)
+    : channel_(std::move(channel)),
+      follower_(follower),
+      calls_(calls),
+      record_(record),
+      kept_(kept),
+      save_(std::move(save)) {}
+
+void ReleaseFetch::begin(const channel::ReleaseName& name) {
+    stop();
+    if (const LocalRelease* const release = record_.releases.find(name)) {
+        if (const auto torrent = kept_.torrent_of(*release)) {
+            state_ = Fetching{name, *torrent, 0};
+            return;
+        }
+    }
+    if (std::exchange(asked_, name) != name) in_vain_ = 0;
+    state_ = Asking{name, 0};
+    calls_.ask_for_release(follower_, name);
+}
+
+void ReleaseFetch::stop() {
+    state_ = Idle{};
+    trouble_.clear();
+}
+
+bool ReleaseFetch::is_advancing(const channel::ReleaseName& name) const {
+    if (const auto* const fetching = std::get_if<Fetching>(&state_))
+        return fetching->name == name && !fetching->stalled;
+    if (const auto* const writing = std::get_if<WritingOut>(&state_)) return writing->name == name;
+    return asks_for(name) && in_vain_ == 0;
+}
+
+bool ReleaseFetch::is_far_from_done() const {
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    return fetching != nullptr && fetching->far_from_done;
+}
+
+bool ReleaseFetch::asks_for(const channel::ReleaseName& name) const {
+    const auto* const asking = std::get_if<Asking>(&state_);
+    return asking != nullptr && asking->name == name;
+}
+
+bool ReleaseFetch::asks_again(std::int64_t now) const {
+    const auto* const asking = std::get_if<Asking>(&state_);
+    return asking != nullptr && asking->again_at != 0 && now >= asking->again_at;
+}
+
+void ReleaseFetch::package_failed(const std::string& why) {
+    auto* const asking = std::get_if<Asking>(&state_);
+    if (asking == nullptr) return;
+    // A tracker that is only started again is back within a second.
+    const std::int64_t wait = std::min(kLongestWait, std::int64_t{1} << std::min(in_vain_, 4));
+    asking->again_at = calls_.engine().now() + wait;
+    ++in_vain_;
+    trouble_ = fmt::format("cannot get release {}: {}", asking->name.number, why);
+    log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", trouble_}});
+}
+
+bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
+                                const std::string& content) {
+    const auto* const asking = std::get_if<Asking>(&state_);
+    if (asking == nullptr) return false;
+    channel::Package package;
+    try {
+        package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source);
+        if (package.release.name() != asking->name)
+            throw Error(ExitCode::kRefused, source, "sent a different release than requested");
+    } catch (const Error& failure) {
+        package_failed(failure.what());
+        return false;
+    }
+    in_vain_ = 0;
+    const manifest::Manifest facts = manifest::parse_manifest(package.manifest, "the release");
+    released_ = package.release;
+    LocalRelease& release = kept_.enter(package.release);
+    release.root = release.folder + "/" + facts.name;
+    release.single_file = facts.single_file;
+    AddRequest request;
+    request.manifest = std::move(package.manifest);
+    request.reuse = content;
+    return fetch(release, std::move(request));
+}
+
+bool ReleaseFetch::take_release(const channel::SignedRelease& release, const channel::Root& root,
+                                const std::vector<std::string>& peers) {
+    if (!asks_for(release.name())) return false;
+    log::info("downloading a release without a tracker",
+              {{"channel", channel_}, {"release", std::to_string(release.release.number)}});
+    released_ = release;
+    return fetch(kept_.enter(release), magnet_request(release.release, root, peers));
+}
+
+bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
+    save_();
+    if (release.complete) return true;
+    const ReleaseFolders& folders = kept_.folders();
+    folders.make(release.folder);
+    folders.make_writable(release.folder);  // it may be on a disk that was mounted since
+    kept_.mark(release);
+    request.folder = folders.path(release.folder).string();
+    request.paused = false;
+    request.replace = true;
+    request.first = true;
+    request.role = TorrentRole::kRelease;
+    request.labels = {channel_};
+    const LocalRelease* const start = kept_.current();
+    std::error_code error;
+    if (request.reuse.empty() && start != nullptr && start->complete &&
+        fs::exists(folders.path(start->root), error))
+        request.reuse = folders.path(start->root).string();
+    const AddResult added = calls_.engine().add(request);
+    const TorrentView torrent = calls_.engine().view(added.number);
+    if (torrent.folder == request.folder)
+        state_ = Fetching{release.name, added.number, 0};
+    else
+        copy_from(torrent, release, request.manifest);
+    return false;
+}
+
+void ReleaseFetch::copy_from(const TorrentView& other, const LocalRelease& release,
+                             const std::string& manifest) {
+    if (other.left != 0 || other.done_at == 0 || manifest.empty())
+        throw Error(ExitCode::kFailed, other.name,
+                    fmt::format("the daemon has it already, as {} in {}, and {}", other.number, other.folder,
+                                manifest.empty() ? "no tracker has its manifest" : "it is not complete"),
+                    "it will be copied from there once that is resolved");
+    state_ = WritingOut{release.name};
+    calls_.copy(follower_, manifest, fs::path(other.folder) / other.name, kept_.folders().path(release.root));
+}
+
+bool ReleaseFetch::look() {
+    auto* const fetching = std::get_if<Fetching>(&state_);
+    if (fetching == nullptr) return true;
+    const TorrentView torrent = calls_.engine().view(fetching->torrent);
+    const std::int64_t now = calls_.engine().now();
+    if (torrent.trouble == TroubleKind::kLocal || torrent.displaced) {
+        trouble_ = torrent.trouble_text;
+        fetching->stalled = true;
+        const bool full = torrent.trouble_reason == TroubleReason::kDiskFull;
+        if (fetching->again_at == 0) fetching->again_at = now + kLongestWait;
+        if (now < fetching->again_at) return !full;
+        fetching->again_at = fetching->explain_at = 0;
+        // Where the daemon was killed after it had made it read-only, and content was lost with that.
+        kept_.folders().make_writable(record_.releases.find(fetching->name)->folder);
+        calls_.engine().start(fetching->torrent);
+        return !full;
+    }
+    watch_progress(*fetching, torrent, now);
+    const bool at_rest = torrent.state == TorrentState::kSeeding || torrent.state == TorrentState::kStopped;
+    if (at_rest && torrent.done_at != 0 && torrent.left == 0) fetched(fetching->name, fetching->torrent);
+    return true;
+}
+
+void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now) {
+    const bool waits = torrent.state == TorrentState::kDownloading || torrent.state == TorrentState::kStopped;
+    if (std::exchange(fetching.downloaded, torrent.downloaded) != torrent.downloaded || !waits ||
+        fetching.fed_at == 0)
+        fetching.fed_at = now;
+    fetching.stalled =
+        torrent.state == TorrentState::kStopped || std::abs(now - fetching.fed_at) >= kPatience;
+    constexpr std::int64_t kRateSettles = 8;  // seconds
+    constexpr std::uint64_t kSoon = 30;       // seconds
+    fetching.far_from_done = now - torrent.started_at >= kRateSettles && torrent.rate_down > 0 &&
+                             torrent.left / torrent.rate_down > kSoon;
+    const bool moved = std::exchange(fetching.left, torrent.left) != torrent.left || torrent.rate_down > 0 ||
+                       !waits || torrent.done_at != 0 || fetching.explain_at == 0;
+    if (!moved && now < fetching.explain_at) return;
+    fetching.explain_at = now + kStallTime;
+    std::string why;
+    const SlowView slow = moved ? SlowView{} : calls_.engine().slow(fetching.torrent);
+    const std::int64_t number = fetching.name.number;
+    if (!moved && torrent.state == TorrentState::kStopped) {
+        why = fmt::format("release {} is paused: 'shoal resume {}' continues it", number, torrent.number);
+    } else if (slow.cause == "peers" && !has_seed(calls_.engine(), torrent)) {
+        why = fmt::format("no host serves release {}: {}: publish it again", number, slow.why);
+    } else if (slow.cause == "peers" || slow.cause == "tracker") {
+        why = fmt::format("release {} does not arrive: {}", number, slow.why);
+    }
+    if (why == trouble_) return;
+    if (trouble_.empty()) log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", why}});
+    trouble_ = std::move(why);
+    calls_.changed(follower_);
+}
+
+void ReleaseFetch::fetched(const channel::ReleaseName& name, TorrentNumber torrent) {
+    LocalRelease& release = *record_.releases.find(name);
+    if (release.root.empty()) {  // its manifest came from peers
+        release.root = release.folder + "/" + calls_.engine().view(torrent).name;
+        release.single_file = fs::is_regular_file(kept_.folders().path(release.root));
+        kept_.mark(release);
+    }
+    calls_.engine().flush_delivered();  // nothing in a read-only folder can be removed
+    kept_.folders().make_read_only(release.folder);
+    calls_.engine().content_touched(torrent);
+    const fs::path folder = kept_.folders().path(release.folder);
+    state_ = WritingOut{release.name};
+    calls_.write_out(follower_, folder);
+}
+
+bool ReleaseFetch::written_out(const std::exception_ptr& failure) {
+    const auto* const writing = std::get_if<WritingOut>(&state_);
+    if (writing == nullptr) return false;
+    if (failure) {
+        // A second fsync would succeed although data is missing.
+        if (const auto torrent = kept_.torrent_of(*record_.releases.find(writing->name)))
+            calls_.engine().verify(*torrent);
+        std::rethrow_exception(failure);
+    }
+    record_.releases.find(writing->name)->complete = true;
+    save_();
+    log::info("release downloaded",
+              {{"channel", channel_}, {"release", std::to_string(writing->name.number)}});
+    state_ = Idle{};
+    return true;
+}
+
+}  // namespace shoal::daemon

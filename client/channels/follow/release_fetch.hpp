@@ -1,0 +1,109 @@
+#pragma once
+
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "channel/release.hpp"
+#include "channel/root.hpp"
+#include "client/channels/follow/follower_calls.hpp"
+#include "client/channels/follow/kept_releases.hpp"
+
+namespace shoal::daemon {
+
+/// One release of a channel on its way to this machine:
+///
+///     Idle        nothing is fetched
+///     Asking      for the release's manifest
+///     Fetching    the daemon's torrent brings its content, starting from that of the current release
+///     WritingOut  read-only by now, and on its way to the disk
+///
+/// What one of its functions throws ends it: the caller calls stop(), and begin() when it tries again.
+class ReleaseFetch {
+  public:
+    /// @param follower  whose it is
+    /// @param save      the follower's record, before the daemon has a torrent that only that knows of
+    ReleaseFetch(std::string channel, const Follower& follower, FollowerCalls& calls, FollowRecord& record,
+                 KeptReleases& kept, std::function<void()> save);
+
+    void begin(const channel::ReleaseName& name);
+    /// Its torrent goes on, and is found by the next begin().
+    void stop();
+    /// What holds it up; empty: nothing.
+    [[nodiscard]] const std::string& trouble() const { return trouble_; }
+    /// The release whose torrent was added last, since the daemon's start.
+    [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return released_; }
+
+    /// Whether it works on this release, and that has neither failed nor been without data for some seconds.
+    [[nodiscard]] bool is_advancing(const channel::ReleaseName& name) const;
+    /// Whether its rate shows that the download needs more than half a minute yet.
+    [[nodiscard]] bool is_far_from_done() const;
+    /// Does it wait for a manifest?
+    [[nodiscard]] bool asks() const { return std::holds_alternative<Asking>(state_); }
+    /// Does it wait for the manifest of this release?
+    [[nodiscard]] bool asks_for(const channel::ReleaseName& name) const;
+    /// Nobody had the manifest, and it is time to look again.
+    [[nodiscard]] bool asks_again(std::int64_t now) const;
+    void package_failed(const std::string& why);
+    // These two return true where the release is here already.
+    /// @param content  what to start from in place of the current release; empty: that
+    bool take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
+                      const std::string& content);
+    /// Without a manifest.
+    /// @param peers  "HOST:PORT" of who may have it
+    bool take_release(const channel::SignedRelease& release, const channel::Root& root,
+                      const std::vector<std::string>& peers);
+
+    /// How far is its torrent? Cheap.
+    /// @return false where the disk is too full for it
+    bool look();
+    /// @return true where the release is here with that
+    bool written_out(const std::exception_ptr& failure);
+
+  private:
+    struct Idle {};
+    struct Asking {
+        channel::ReleaseName name;
+        std::int64_t again_at = 0;  ///< seconds since 1970; 0: an answer is on its way
+    };
+    struct Fetching {
+        channel::ReleaseName name;
+        TorrentNumber torrent = 0;
+        std::int64_t again_at = 0;     ///< where the torrent has stopped
+        std::uint64_t left = 0;        ///< bytes, when it was last looked at
+        std::int64_t explain_at = 0;   ///< when to say why nothing arrives, if `left` stays as it is
+        std::uint64_t downloaded = 0;  ///< bytes, when it was last looked at
+        std::int64_t fed_at = 0;       ///< when it last received data or did not wait for any
+        bool stalled = false;
+        bool far_from_done = false;
+    };
+    struct WritingOut {
+        channel::ReleaseName name;
+    };
+
+    bool fetch(const LocalRelease& release, AddRequest request);
+    /// Somebody else's torrent of the daemon has the very content, in another place.
+    void copy_from(const TorrentView& other, const LocalRelease& release, const std::string& manifest);
+    /// Puts into trouble() why nothing has arrived for a while.
+    void watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now);
+    void fetched(const channel::ReleaseName& name, TorrentNumber torrent);
+
+    std::string channel_;
+    const Follower& follower_;
+    FollowerCalls& calls_;
+    FollowRecord& record_;
+    KeptReleases& kept_;
+    std::function<void()> save_;
+    std::variant<Idle, Asking, Fetching, WritingOut> state_;
+    std::string trouble_;
+    std::optional<channel::SignedRelease> released_;
+    channel::ReleaseName asked_;  ///< last
+    int in_vain_ = 0;             ///< times, one after the other, that its manifest was asked for
+};
+
+}  // namespace shoal::daemon

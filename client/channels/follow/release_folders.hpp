@@ -1,0 +1,85 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/daemon/api/channels.hpp"
+
+namespace shoal::daemon {
+
+/// A channel's folder on a machine that follows it:
+///
+///     current     a relative link to the files of the current release: "43/today"; or a folder, as below
+///     42/ 43/     a folder a release, read-only from when it is complete
+///     .gone-41/   one that is being deleted
+///
+/// With Placement::kExchange no reader needs to follow a link: `current` is a folder with hard links to the
+/// release's files. At a switch it is exchanged for that of the next release, and stays for who has it open:
+///
+///     .tree-42/   what `current` was with release 42, and will be again
+///     .linked-977 a symbolic link to "42": the release of the tree with that inode. Releases share files, so
+///                 the files alone do not show it.
+///
+/// Throws Error (kFileSystem).
+class ReleaseFolders {
+  public:
+    explicit ReleaseFolders(std::filesystem::path folder, Placement placement = Placement::kLink)
+        : folder_(std::move(folder)), placement_(placement) {}
+
+    /// Makes the folder where it is missing. Also an Error where `current` is neither a link nor a folder
+    /// that point_to() made.
+    void open() const;
+
+    [[nodiscard]] std::filesystem::path path(std::string_view below) const { return folder_ / below; }
+    [[nodiscard]] std::filesystem::path link() const { return folder_ / "current"; }
+
+    /// ".tree-42" for "42".
+    [[nodiscard]] static std::string tree_name(std::string_view release);
+    /// "43/today"; empty: `current` is no link.
+    [[nodiscard]] std::string link_target() const;
+    /// @param content  below the folder: "43/today"
+    [[nodiscard]] bool is_current(std::string_view content) const;
+    /// In one step: who opens `current` finds the old release or the new one. On the disk when it returns.
+    void point_to(std::string_view content) const;
+
+    /// "43", or with some digits of `digest` behind it where something has that name already.
+    [[nodiscard]] std::string free_name(std::int64_t number, std::string_view digest) const;
+    void make(std::string_view release) const;
+    /// Nobody may write to it any more, but for root.
+    void make_read_only(std::string_view release) const;
+    /// Files that have another name stay read-only, because another release may share them.
+    void make_writable(std::string_view release) const;
+
+    /// Out of sight at once; the caller deletes what it returns. Empty: it was not there.
+    [[nodiscard]] std::filesystem::path hide(std::string_view release) const;
+    /// What a daemon that was killed has left hidden.
+    [[nodiscard]] std::vector<std::filesystem::path> hidden() const;
+
+  private:
+    void point_link_to(std::string_view content) const;
+    void put_tree_of(std::string_view content) const;
+    /// `next` becomes `current`, and what that was is called `next` then. False: there was none.
+    [[nodiscard]] bool exchange(const std::filesystem::path& next) const;
+    /// What has left its place as `current`, at `old`, is kept under its release's name, or deleted.
+    void put_away(const std::filesystem::path& old) const;
+    /// The name of the release whose files a tree shows; empty: none of those here.
+    [[nodiscard]] std::string release_of(const std::filesystem::path& tree) const;
+    /// Where the name of a tree's release is recorded.
+    [[nodiscard]] std::filesystem::path tree_marker(const std::filesystem::path& tree) const;
+    void mark_tree(const std::filesystem::path& tree, const std::string& release) const;
+    void remove_stale_markers() const;
+
+    std::filesystem::path folder_;
+    Placement placement_;
+};
+
+/// Writes the files and folders below `path`, and itself, through to the disk. Throws Error after
+/// deleting damaged files. It skips hard links, which were written with the release that had them first.
+void write_out(const std::filesystem::path& path);
+/// Deletes it with all that is below, also where that is read-only.
+void delete_all(const std::filesystem::path& path);
+
+}  // namespace shoal::daemon

@@ -1,0 +1,173 @@
+#include "client/channels/init/fleet_setup.hpp"
+
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <functional>
+
+#include "client/channels/publish/key_files.hpp"
+#include "client/fleet/operator_files.hpp"
+#include "common/base/error.hpp"
+#include "common/fleet/fleet.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+using fleet::FleetFile;
+using fleet::StandardClient;
+
+constexpr unsigned kPrivateFile = 0600;
+constexpr unsigned kPrivateDirectory = 0700;
+constexpr unsigned kFleetFileMode = 0640;
+
+/// Returns the SHA-256 of the new token.
+std::string create_token(const fs::path& path) {
+    const std::string token = fleet::new_secret();
+    write_file_atomically(path, token + "\n", Overwrite::kNo, kPrivateFile);
+    return fleet::sha256_hex(token);
+}
+
+/// The new file keeps the owner, group and mode of the old one, on which the services' access depends.
+void edit_fleet_file(const fs::path& link_or_file, const std::function<void(FleetFile&)>& edit) {
+    const fs::path path = fs::canonical(link_or_file);
+    const FileDescriptor directory = open_directory(path.parent_path());
+    if (directory.get() < 0 || ::flock(directory.get(), LOCK_EX) != 0)
+        throw file_error(path.parent_path().string(), errno);
+    FleetFile file = fleet::read_fleet_file(path);
+    edit(file);
+    struct stat old {};
+    if (::stat(path.c_str(), &old) != 0) throw file_error(path.string(), errno);
+    const fs::path next = path.parent_path() / fmt::format(".{}.new", path.filename().string());
+    write_file_atomically(next, fleet::fleet_file_text(file), Overwrite::kYes, kPrivateFile);
+    if (::chown(next.c_str(), old.st_uid, old.st_gid) != 0 ||
+        ::chmod(next.c_str(), old.st_mode & ACCESSPERMS) != 0 || ::rename(next.c_str(), path.c_str()) != 0) {
+        const int error = errno;
+        ::unlink(next.c_str());
+        throw file_error(path.string(), error);
+    }
+    sync_folder(path.parent_path());
+}
+
+fs::path client_url_file(const fs::path& path, const std::string& name) {
+    return OperatorFiles(path).directory / (name + ".url");
+}
+
+}  // namespace
+
+void create_fleet(const fs::path& path, const std::vector<std::string>& trackers, bool tls) {
+    FleetFile file;
+    file.tls = tls;
+    for (const std::string& url : trackers) {
+        const auto tracker = fleet::normalized_tracker(url);
+        if (!tracker)
+            throw Error(ExitCode::kUsage, "--tracker", fmt::format("'{}' is not a tracker's HTTP URL", url),
+                        "write it like http://10.0.0.1:6969/announce, without a key or password");
+        if (std::ranges::count(file.trackers, *tracker) == 0) file.trackers.push_back(*tracker);
+    }
+    const OperatorFiles files(path);
+    for (const fs::path& existing : {path, files.directory})
+        if (fs::exists(fs::symlink_status(existing)))
+            throw Error(ExitCode::kFileSystem, existing.string(),
+                        "it exists already, and is never overwritten", "choose another directory with -o");
+    make_directories(path.parent_path());
+    if (::mkdir(files.directory.c_str(), kPrivateDirectory) != 0)
+        throw file_error(files.directory.string(), errno);
+    try {
+        const std::string root = write_public_key(create_key(files.root_key, files.root_public_key));
+        create_key(files.publisher_key, files.publisher_public_key);
+        file.root_keys.emplace_back(split_at(root, '\n').at(1));
+        file.operator_token_sha256 = create_token(files.token);
+        file.read_token_sha256 = create_token(files.read_token);
+        file.secrets = {fleet::new_secret()};
+        write_file_atomically(path, fleet::fleet_file_text(file), Overwrite::kNo, kFleetFileMode);
+    } catch (const Error&) {
+        delete_recursively(files.directory);
+        throw;
+    }
+    // The services read the file through its group, whatever the operator's umask is.
+    if (const int error = change_mode(path, kFleetFileMode)) throw file_error(path.string(), error);
+}
+
+void set_fleet_tls(const fs::path& path, bool tls) {
+    edit_fleet_file(path, [&](FleetFile& file) {
+        if (tls && !file.clients.empty())
+            throw Error(
+                ExitCode::kUsage, "--tls",
+                fmt::format("the standard client '{}' could no longer connect", file.clients.front().name),
+                "remove it first with --revoke");
+        file.tls = tls;
+    });
+}
+
+std::size_t add_secret(const fs::path& path) {
+    std::size_t count = 0;
+    edit_fleet_file(path, [&](FleetFile& file) {
+        if (file.secrets.size() == fleet::kMaxSecrets)
+            throw Error(ExitCode::kUsage, path.string(),
+                        fmt::format("it has the maximum of {} secrets", fleet::kMaxSecrets),
+                        "copy it to all hosts, and run 'shoal init --retire-secrets' first");
+        file.secrets.push_back(fleet::new_secret());
+        count = file.secrets.size();
+    });
+    return count;
+}
+
+std::size_t retire_secrets(const fs::path& path) {
+    std::size_t count = 0;
+    edit_fleet_file(path, [&](FleetFile& file) {
+        count = file.secrets.size() - 1;
+        if (count == 0)
+            throw Error(ExitCode::kUsage, path.string(), "it has only one secret",
+                        "run 'shoal init --add-secret' first, and copy the file to all hosts");
+        file.secrets.erase(file.secrets.begin(), file.secrets.end() - 1);
+    });
+    return count;
+}
+
+fs::path admit_client(const fs::path& path, const std::string& client) {
+    std::string_view rest = client;
+    const std::string name(take_until(rest, '='));
+    const auto address = IpNetwork::parse(rest);
+    if (!fleet::is_client_name(name) || !address)
+        throw Error(ExitCode::kUsage, "--admit", fmt::format("'{}' is not NAME=ADDRESS", client),
+                    "write it like nas=10.0.0.50; a name has letters, digits, '-' and '_'");
+    if (address->prefix_bits == 0)
+        throw Error(ExitCode::kUsage, "--admit", "this network would admit everyone",
+                    "name the client's address");
+    fs::path urls = client_url_file(path, name);
+    edit_fleet_file(path, [&](FleetFile& file) {
+        if (file.tls)
+            throw Error(ExitCode::kUsage, "--admit", "a standard client cannot join a fleet with TLS",
+                        "run shoal on that machine, or turn TLS off with 'shoal init --no-tls'");
+        if (std::ranges::count(file.clients, name, &StandardClient::name) != 0)
+            throw Error(ExitCode::kUsage, "--admit", fmt::format("'{}' is admitted already", name),
+                        "choose another name, or remove it first with --revoke");
+        file.clients.push_back({name, *address, fleet::new_announce_key()});
+        std::string text;
+        for (const std::string& tracker : file.trackers)
+            text += fmt::format("{}/{}\n", tracker, file.clients.back().key);
+        if (::mkdir(urls.parent_path().c_str(), kPrivateDirectory) != 0 && errno != EEXIST)
+            throw file_error(urls.parent_path().string(), errno);
+        write_file_atomically(urls, text, Overwrite::kYes, kPrivateFile);
+    });
+    return urls;
+}
+
+void revoke_client(const fs::path& path, const std::string& name) {
+    edit_fleet_file(path, [&](FleetFile& file) {
+        if (std::erase_if(file.clients, [&](const StandardClient& one) { return one.name == name; }) == 0)
+            throw Error(ExitCode::kUsage, "--revoke", fmt::format("no client is named '{}'", name),
+                        fmt::format("the clients are the [client.NAME] tables in {}", path.string()));
+    });
+    delete_recursively(client_url_file(path, name));
+}
+
+}  // namespace shoal::client

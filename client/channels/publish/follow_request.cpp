@@ -1,0 +1,143 @@
+#include "client/channels/publish/follow_request.hpp"
+
+#include <sys/types.h>
+
+#include <cerrno>
+
+#include "channel/channel_name.hpp"
+#include "channel/ed25519.hpp"
+#include "channel/publication.hpp"
+#include "client/channels/follow/follow_store.hpp"
+#include "client/channels/publish/channel_file.hpp"
+#include "client/channels/publish/fleet_channels.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
+#include "client/content/existing_content.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+using nlohmann::json;
+
+constexpr std::size_t kMostBundle = kMaxManifestOfRelease + (std::size_t{1} << 20);
+
+/// @param path  or an http(s) URL
+std::string load_bundle(const fs::path& path, const FleetAccess& fleet) {
+    if (!fetch::is_http(path.native())) return read_file(path, kMostBundle);
+    fetch::HttpRequest request;
+    request.url = path.native();
+    fleet.authorize(request);
+    return fetch::get_text(request, kMostBundle);
+}
+
+ChannelRequest follow_request(const FollowOptions& options) {
+    ChannelRequest request{options.channel, {{"name", options.channel}}};
+    // A daemon that follows the channel has its file.
+    const bool by_name =
+        !options.channel.ends_with(".channel") && channel::name_problem(options.channel).empty() &&
+        !fs::is_regular_file(options.channel) && !is_there(channel::channel_file_name(options.channel));
+    if (!by_name) {
+        const ChannelFile file = load_channel(options.channel, options.fleet);
+        request = {file.root.root.name, {{"channel", encode_base64(channel::write_signed_root(file.root))}}};
+    }
+    if (!options.to.empty()) {
+        if (!options.rpc.addresses.empty() && !options.to.is_absolute())
+            throw Error(ExitCode::kUsage, "--to " + options.to.string(), "not an absolute path",
+                        "give the full path on the daemon's host");
+        request.arguments["folder"] = fs::absolute(options.to).lexically_normal().string();
+    }
+    if (!options.place.empty()) request.arguments["place"] = options.place;
+    if (!options.labels.empty())
+        request.arguments["labels"] =
+            options.labels == std::vector<std::string>{""} ? json::array() : json(options.labels);
+    return request;
+}
+
+/// Returns the daemon's view of the channel, or null if it does not follow it.
+json followed_view(remote::Rpc& client, const std::string& name) {
+    const json answer = client.call("channel-get", json::object());
+    for (const json& view : answer.at("channels"))
+        if (view.at("name") == name) return view;
+    return nullptr;
+}
+
+/// The daemon runs programs only for a caller who may write into its state directory; the random mark in the
+/// file and in the request proves that.
+void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, ChannelRequest request,
+                       bool followed) {
+    constexpr std::size_t kMaxHooksBytes = std::size_t{1} << 20;
+    constexpr mode_t kMode = 0640;
+    const json session = client.call("session-get", json::object());
+    const fs::path path = daemon::hooks_path(session.at("config-dir").get<std::string>(), request.name);
+    std::optional<std::string> before;
+    try {
+        if (is_there(path)) before = read_file(path, kMaxHooksBytes);
+        daemon::FollowHooks hooks = before && followed ? daemon::read_hooks(*before) : daemon::FollowHooks{};
+        hooks.check = options.check.value_or(hooks.check);
+        hooks.on_switch = options.on_switch.value_or(hooks.on_switch);
+        if (options.hook_timeout)
+            hooks.seconds = std::chrono::ceil<std::chrono::seconds>(*options.hook_timeout).count();
+        channel::Sha256 random{};
+        channel::fill_randomly(random.data(), random.size());
+        request.arguments["hooks-mark"] = hooks.mark = hex(channel::view(random));
+        write_file_atomically(path, daemon::write_hooks(hooks), Overwrite::kYes, kMode);
+    } catch (const Error& failure) {
+        throw Error(failure.code(), path.string(), failure.what(),
+                    "hooks run with the daemon's rights: run follow on its host, as its user or as root");
+    }
+    try {
+        client.call("channel-follow", request.arguments);
+    } catch (const Error&) {
+        // The next start of the daemon that owns the file must not load hooks that were refused.
+        if (before)
+            write_file_atomically(path, *before, Overwrite::kYes, kMode);
+        else
+            fs::remove(path);
+        throw;
+    }
+}
+
+}  // namespace
+
+remote::Replies<json> follow_channel(const FollowOptions& options) {
+    const ChannelRequest request = follow_request(options);
+    const bool sets_hooks = options.check || options.on_switch || options.hook_timeout;
+    if (sets_hooks && daemons_of(options.rpc).size() > 1)
+        throw Error(ExitCode::kUsage, "--check, --on-switch, --hook-timeout",
+                    "apply only to the daemon on this host", "run follow on each host");
+    if (options.hook_timeout && options.hook_timeout->count() <= 0)
+        throw Error(ExitCode::kUsage, "--hook-timeout", "is zero", "allow at least 1s");
+    wait_for_daemon_restart(options.rpc);
+    return remote::ask_each(options.rpc, [&](remote::Rpc& client) {
+        const json before = followed_view(client, request.name);
+        ChannelRequest own = request;
+        if (before.is_null()) complete_first_follow(client, options.channel, options.fleet, own.arguments);
+        if (sets_hooks)
+            follow_with_hooks(client, options, own, !before.is_null());
+        else
+            client.call("channel-follow", own.arguments);
+        json after = followed_view(client, request.name);
+        if (!before.is_null() && before.at("folder") != after.at("folder"))
+            after["previousFolder"] = before["folder"];
+        return after;
+    });
+}
+
+ChannelRequest import_request(const fs::path& path, const fs::path& content, const remote::RpcTargets& rpc,
+                              const FleetAccess& fleet) {
+    const std::string bytes = load_bundle(path, fleet);
+    const channel::Bundle bundle = channel::read_bundle(bytes, kMaxManifestOfRelease, path.string());
+    const std::string name = channel::read_signed_root(bundle.root, path.string()).root.name;
+    json request{{"file", encode_base64(bytes)}};
+    if (!content.empty()) {
+        if (rpc.addresses.empty() && !is_there(content)) throw file_error(content.string(), ENOENT);
+        request["content"] = fs::absolute(content).lexically_normal().string();
+    }
+    return {name, std::move(request)};
+}
+
+}  // namespace shoal::client

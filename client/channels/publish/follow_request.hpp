@@ -1,0 +1,44 @@
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/fleet/fleet_access.hpp"
+#include "client/remote/daemons.hpp"
+
+namespace shoal::client {
+
+/// For a channel that is already followed, an option that is absent or empty stays as it is.
+struct FollowOptions {
+    remote::RpcTargets rpc;
+    FleetAccess fleet;
+    std::string channel;
+    std::filesystem::path to;
+    std::string place;
+    std::vector<std::string> labels;       ///< replace all others; an empty string alone clears them
+    std::optional<std::string> check;      ///< an empty string clears it
+    std::optional<std::string> on_switch;  ///< the same
+    std::optional<std::chrono::milliseconds> hook_timeout;
+};
+
+/// A request to daemons about one channel.
+struct ChannelRequest {
+    std::string name;  ///< of the channel
+    nlohmann::json arguments;
+};
+
+/// Calls channel-follow, and returns each daemon's view of the channel. Hooks are written into the daemon's
+/// state directory first, and taken back if the call fails. Throws Error.
+remote::Replies<nlohmann::json> follow_channel(const FollowOptions& options);
+
+/// For channel-import, with which a daemon validates a bundle as if a tracker had sent it. Throws Error.
+/// @param path  of what export_channel() has written, or an http(s) URL
+/// @param content  of the release, on the daemon's machine; empty: it comes from peers
+ChannelRequest import_request(const std::filesystem::path& path, const std::filesystem::path& content,
+                              const remote::RpcTargets& rpc, const FleetAccess& fleet);
+
+}  // namespace shoal::client

@@ -1,0 +1,145 @@
+#include "client/channels/publish/local_daemon.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "client/remote/add_request.hpp"
+#include "client/send/content_snapshot.hpp"
+#include "common/base/error.hpp"
+#include "common/net/ip_address.hpp"
+#include "common/text/base64.hpp"
+#include "manifest/manifest.hpp"
+
+namespace shoal::client {
+namespace {
+
+using nlohmann::json;
+
+constexpr int kSeeding = 6;
+constexpr int kDownloading = 4;
+constexpr int kLocalError = 3;
+
+bool is_on_this_host(const remote::RpcAddress& address) {
+    std::string host = address.url.substr(address.url.find("//") + 2);
+    host =
+        host.starts_with('[') ? host.substr(1, host.find(']') - 1) : host.substr(0, host.find_first_of(":/"));
+    const auto literal = IpAddress::parse(host);
+    return !address.unix_socket.empty() || host == "localhost" || (literal && literal->is_loopback());
+}
+
+}  // namespace
+
+bool LocalDaemon::Place::is_snapshot_of(const std::string& channel) const {
+    return ContentSnapshot::is_folder(folder) && std::ranges::count(labels, channel) > 0;
+}
+
+remote::RpcAddress LocalDaemon::address_of(const remote::RpcTargets& targets, const Warn& warn) {
+    const std::vector<remote::RpcAddress> named = remote::daemons_of(targets);
+    if (named.size() == 1 && is_on_this_host(named.front())) return named.front();
+    // SHOAL_RPC may name other hosts for other commands, but only a local daemon can read the content.
+    remote::RpcTargets local = targets;
+    local.addresses.clear();
+    warn("--rpc does not name one loopback address or Unix socket: using " + remote::RpcAddress().name);
+    return remote::daemons_of(local).front();
+}
+
+std::optional<LocalDaemon> LocalDaemon::find(const remote::RpcAddress& address, const Warn& warn) {
+    try {
+        auto client = std::make_shared<remote::RpcClient>(address);
+        client->call("session-get", {{"fields", {"version"}}});
+        return LocalDaemon(std::move(client));
+    } catch (const Error& failure) {
+        if (failure.code() == ExitCode::kUsage || address.name != remote::RpcAddress().name)
+            warn(std::string("the local daemon is not used: ") + failure.what());
+        return std::nullopt;
+    }
+}
+
+std::filesystem::path LocalDaemon::serve(const std::string& manifest, const std::filesystem::path& content,
+                                         const std::filesystem::path& source, const std::string& label) {
+    const std::string hash = manifest::parse_manifest(manifest, content.string()).info_hash();
+    std::filesystem::path before;
+    std::vector<std::int64_t> old;
+    for (const Place& place : places()) {
+        const bool in_source = place.folder == source.parent_path() && place.name == source.filename();
+        if (place.hash == hash)
+            before = place.folder;
+        else if (in_source &&
+                 std::find(place.labels.begin(), place.labels.end(), label) != place.labels.end())
+            old.push_back(place.torrent);
+    }
+    const json request{{"metainfo", encode_base64(manifest)},
+                       {"download-dir", content.parent_path().string()},
+                       {"labels", json::array({label})},
+                       {"paused", false},
+                       {"source", true}};
+    const json answer = client_->call("torrent-add", request);
+    const remote::Added added = remote::added_of(answer);
+    torrent_ = added.id;
+    was_there_ = added.duplicate;
+    if (was_there_ && !answer.contains("source")) {
+        // An older daemon keeps the torrent in its old directory, and starting it could overwrite that.
+        remove({torrent_});
+        torrent_ = remote::added_of(client_->call("torrent-add", request)).id;
+    }
+    remove(old);
+    return before;
+}
+
+std::filesystem::path LocalDaemon::folder() const {
+    for (const Place& place : places())
+        if (place.torrent == torrent_) return place.folder;
+    return {};
+}
+
+std::vector<LocalDaemon::Place> LocalDaemon::places() const {
+    const json all = client_->call(
+        "torrent-get", {{"fields", {"id", "name", "downloadDir", "labels", "hashString", "peersConnected"}}});
+    std::vector<Place> places;
+    for (const json& one : all.at("torrents"))
+        places.push_back({one.at("id"), one.at("downloadDir").get<std::string>(), one.at("name"),
+                          one.at("labels").get<std::vector<std::string>>(), one.at("hashString"),
+                          one.value("peersConnected", 0)});
+    return places;
+}
+
+void LocalDaemon::remove(const std::vector<std::int64_t>& torrents) {
+    if (!torrents.empty()) client_->call("torrent-remove", {{"ids", torrents}});
+}
+
+bool LocalDaemon::serves() {
+    const json answer =
+        client_->call("torrent-get",
+                      {{"ids", {torrent_}}, {"fields", {"status", "leftUntilDone", "error", "errorString"}}});
+    const json& found = answer.at("torrents");
+    if (found.empty()) throw Error(ExitCode::kFailed, "the daemon", "no longer has the torrent");
+    const json& one = found.front();
+    if (one.at("error") == kLocalError)
+        throw Error(ExitCode::kFailed, "the daemon", one.at("errorString").get<std::string>());
+    if (one.at("status") == kDownloading && one.at("leftUntilDone") != 0)
+        throw Error(ExitCode::kMismatch, "the daemon", "found different content: nothing was published",
+                    "publish again when no program writes to it");
+    return one.at("status") == kSeeding && one.at("leftUntilDone") == 0;
+}
+
+void LocalDaemon::announce() {
+    client_->call("torrent-reannounce", {{"ids", {torrent_}}});
+}
+
+bool LocalDaemon::say(const std::string& channel, const std::vector<std::string>& items) {
+    json list = json::array();
+    for (const std::string& item : items) list.push_back(encode_base64(item));
+    try {
+        client_->call("channel-say", {{"name", channel}, {"items", list}});
+        return true;
+    } catch (const Error&) {
+        return false;
+    }
+}
+
+void LocalDaemon::forget() {
+    if (!was_there_) remove({torrent_});
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/channels/publish/channel_file.hpp"
+#include "client/remote/daemons.hpp"
+#include "client/remote/rpc_client.hpp"
+
+namespace shoal::client {
+
+/// The daemon of this machine, for who has content to be served for longer than a command runs.
+class LocalDaemon {
+  public:
+    /// Returns the address that the options name if it is one of this host, and otherwise the default one.
+    /// Throws Error for options that cannot be read.
+    static remote::RpcAddress address_of(const remote::RpcTargets& targets, const Warn& warn);
+    /// Returns nothing if no daemon answers or it refuses the credentials. Warns unless the default address
+    /// is merely unused.
+    static std::optional<LocalDaemon> find(const remote::RpcAddress& address, const Warn& warn);
+    explicit LocalDaemon(std::shared_ptr<remote::Rpc> client) : client_(std::move(client)) {}
+
+    /// A torrent, and the folder that its content is in.
+    struct Place {
+        std::int64_t torrent = 0;
+        std::filesystem::path folder;
+        std::string name;
+        std::vector<std::string> labels;
+        std::string hash;
+        int peers = 0;
+
+        [[nodiscard]] bool is_snapshot_of(const std::string& channel) const;
+    };
+
+    /// Gives it complete content, which it only ever reads. It verifies all of it first.
+    /// @param source  where it comes from, which may be the same: what else the daemon has in that place with
+    /// the same label is of an older version, and goes
+    /// @return the directory from which the daemon served this content before; empty if it did not
+    std::filesystem::path serve(const std::string& manifest, const std::filesystem::path& content,
+                                const std::filesystem::path& source, const std::string& label);
+    /// Where it serves that content from: a followed channel may have it as a release.
+    [[nodiscard]] std::filesystem::path folder() const;
+    [[nodiscard]] std::vector<Place> places() const;
+    /// Their content stays.
+    void remove(const std::vector<std::int64_t>& torrents);
+    /// Does it serve the content by now? Throws Error where it cannot: say it may not read it.
+    [[nodiscard]] bool serves();
+    /// A tracker that has just learnt of the torrent is asked again at once.
+    void announce();
+    /// What a publisher has signed, for the DHT and for peers. False where it is too old for that.
+    bool say(const std::string& channel, const std::vector<std::string>& items);
+    /// Takes back what serve() gave, unless it was there before.
+    void forget();
+
+  private:
+    std::shared_ptr<remote::Rpc> client_;
+    std::int64_t torrent_ = 0;
+    bool was_there_ = false;
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,336 @@
+#include "client/channels/publish/publish.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ctime>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "channel/release_manifest.hpp"
+#include "client/receive/reuse/chunk_reuse.hpp"
+#include "client/send/range_fetcher.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
+#include "sources/local_source.hpp"
+
+namespace shoal::client {
+namespace {
+
+using Outcome = Published::Outcome;
+
+/// What comes after the current release.
+struct Next {
+    channel::Release release;
+    std::int64_t sequence = 1;
+    std::optional<channel::ReleaseName> everybodys;  ///< what followers have; none: nothing yet
+    std::optional<channel::InfoHash> torrent;        ///< of that
+};
+
+Next next_release(const PublishOptions& options, const Publisher& publisher,
+                  const std::optional<CurrentHead>& current, const std::string& manifest) {
+    Next next;
+    channel::Release& release = next.release;
+    release.channel = publisher.root().name;
+    release.note = options.note;
+    std::optional<channel::ReleaseName> before;
+    if (current) {
+        next.sequence = current->said.head.head.sequence + 1;
+        release.number = current->said.head.head.release + 1;
+        before = next.everybodys = current->everybodys();
+        next.torrent = current->said.head.head.info_hash;
+    }
+    try {
+        const ChannelTrackers::History history = publisher.history();
+        // After a rollback the current one is not the newest.
+        for (const channel::ReleaseName& kept : history.releases)
+            release.number = std::max(release.number, kept.number + 1);
+        if (!current) {
+            next.sequence = history.sequence + 1;
+            before = history.last;
+            if (history.sequence > 0) next.everybodys = before;
+            if (next.everybodys && options.staged) next.torrent = publisher.torrent_of(*next.everybodys);
+        }
+    } catch (const Error& failure) {
+        if (!current || current->at_trackers || failure.code() != ExitCode::kNoPeer) throw;
+    }
+    if (before) release.previous = before->digest;
+    channel::describe(manifest, release);
+    return next;
+}
+
+Published result_of(Outcome outcome, const channel::Release& release, std::optional<std::int64_t> sequence,
+                    std::optional<std::uint64_t> to_fetch = {},
+                    std::optional<Published::Removed> removed = {}) {
+    return {outcome,  release.channel, release.number, static_cast<std::uint64_t>(release.size),
+            sequence, to_fetch,        false,          std::move(removed)};
+}
+
+bool is_current(const std::optional<CurrentHead>& current, const std::string& manifest) {
+    return current && current->said.release &&
+           channel::manifest_problem(current->said.release->release, manifest).empty();
+}
+
+/// What followers have to fetch; nothing where that cannot be told.
+std::optional<std::uint64_t> to_fetch_after(const std::optional<CurrentHead>& current,
+                                            const std::string& manifest) {
+    if (!current || current->manifest.empty()) return std::nullopt;
+    try {
+        return bytes_to_fetch(manifest, current->manifest);
+    } catch (const Error&) {  // nobody has signed the manifest that the tracker sent: it holds nothing up
+        return std::nullopt;
+    }
+}
+
+/// The sizes of a release's files and links, by path.
+std::map<std::string, std::uint64_t> sizes_by_path(const std::string& manifest) {
+    const manifest::Manifest parsed = manifest::parse_manifest(manifest, "the release");
+    std::map<std::string, std::uint64_t> sizes;
+    for (const manifest::FileEntry& file : parsed.files)
+        if (!file.pad) sizes[file.path] = file.size;
+    for (const manifest::TreeEntry& entry : parsed.tree_entries)
+        if (!entry.link.empty()) sizes[entry.path] = 0;
+    return sizes;
+}
+
+/// Returns nothing if the current release's files are unknown. Throws Error if --max-delete may be exceeded.
+std::optional<Published::Removed> check_removals(const PublishOptions& options,
+                                                 const std::optional<CurrentHead>& current,
+                                                 const std::string& manifest,
+                                                 const std::string& last_manifest) {
+    Published::Removed removed;
+    if (!current) return removed;
+    const std::string& before = current->manifest.empty() ? last_manifest : current->manifest;
+    if (before.empty() || !is_current(current, before)) {
+        if (!options.max_delete) return std::nullopt;
+        throw Error(ExitCode::kNoPeer, "--max-delete",
+                    "no tracker supplies the current release to compare with",
+                    "wait for a tracker, or publish once without the limit");
+    }
+    const auto kept = sizes_by_path(manifest);
+    for (const auto& [path, size] : sizes_by_path(before)) {
+        if (kept.contains(path)) continue;
+        removed.paths.push_back(path);
+        removed.bytes += size;
+    }
+    if (options.max_delete && removed.paths.size() > *options.max_delete)
+        throw Error(ExitCode::kFailed, fmt::format("--max-delete {}", *options.max_delete),
+                    fmt::format("nothing was published, because the release would remove {} (the first: {})",
+                                count_of(removed.paths.size(), "file"), printable(removed.paths.front())),
+                    "restore the files, or raise the limit");
+    return removed;
+}
+
+/// Signs the head again if it is old, ends its staging, or did not reach the trackers. They may find a head
+/// too old that they never had.
+void refresh_head(const Publisher& publisher, CurrentHead& current, bool switches,
+                  const std::string& manifest, bool others) {
+    SaidHead& said = current.said;
+    const channel::Head& head = said.head.head;
+    const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
+    if (!old && !switches && current.at_trackers) return;
+    std::optional<channel::Wave> wave = head.wave;
+    std::optional<channel::InfoHash> torrent = head.info_hash;
+    if (switches) {
+        wave = channel::Wave{channel::kBuckets, {}, wave->others};
+        torrent = said.release->release.info_hash_v1;
+    }
+    const channel::SignedHead again =
+        publisher.sign(head.sequence + 1, head.newest(), std::move(wave), torrent);
+    if (current.at_trackers)
+        publisher.point(again);
+    else
+        current.at_trackers = publisher.publish({again, *said.release, manifest}, others);
+    said.head = again;
+}
+
+/// @param said  is set to the current release afterwards
+Published make_current(const PublishOptions& options, const Publisher& publisher, const std::string& manifest,
+                       const std::string& last_manifest, ReleaseContent& content, SaidHead& said) {
+    // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
+    const bool others = options.seeding.profile.dht;
+    auto current = publisher.current();
+    // Where an earlier run was killed after it had published: the same command only seeds.
+    if (is_current(current, manifest)) {
+        const bool switches = current->said.head.head.staged() && !options.staged;
+        refresh_head(publisher, *current, switches, manifest, others);
+        said = std::move(current->said);
+        return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
+                         said.head.head.sequence);
+    }
+    const auto removed = check_removals(options, current, manifest, last_manifest);
+    const auto to_fetch = to_fetch_after(current, manifest);
+    const Next next = next_release(options, publisher, current, manifest);
+    const channel::SignedRelease made = publisher.sign(next.release);
+    std::optional<channel::Wave> wave;
+    if (options.staged) wave = channel::Wave{0, {}, next.everybodys};
+    const auto& torrent = options.staged ? next.torrent : next.release.info_hash_v1;
+    said = {publisher.sign(next.sequence, made.name(), std::move(wave), torrent), made};
+    content.require_unchanged();
+    publisher.publish({said.head, made, manifest}, others);
+    return result_of(Outcome::kNew, made.release, next.sequence, to_fetch, removed);
+}
+
+/// The same without a head, which others sign: the trackers keep the release until then.
+Published offer(const PublishOptions& options, const Publisher& publisher, const std::string& manifest,
+                ReleaseContent& content) {
+    const auto current = publisher.current();
+    if (is_current(current, manifest))
+        return result_of(Outcome::kThere, current->said.release->release, current->said.head.head.sequence);
+    // Where an earlier run was killed after it.
+    const std::vector<channel::ReleaseName> kept = publisher.history().releases;
+    if (!kept.empty()) {
+        const channel::Package newest = publisher.trackers().package(kept.back());
+        if (channel::manifest_problem(newest.release.release, manifest).empty())
+            return result_of(Outcome::kThere, newest.release.release, std::nullopt);
+    }
+    const auto removed = check_removals(options, current, manifest, {});
+    const channel::SignedRelease made =
+        publisher.sign(next_release(options, publisher, current, manifest).release);
+    content.require_unchanged();
+    publisher.trackers().offer(made, manifest);
+    return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
+}
+
+/// Says when all known followers have the release, but not within the first ten seconds.
+std::function<bool()> until_all_have(const Publisher& publisher, const channel::Head& head) {
+    // A tracker that is away for a while is not worth a warning each second.
+    const auto trackers = std::make_shared<const ChannelTrackers>(publisher.trackers().without_warnings());
+    return [trackers, head, earliest = std::chrono::steady_clock::now() + std::chrono::seconds(10)] {
+        if (std::chrono::steady_clock::now() < earliest) return false;
+        try {
+            const std::int64_t now = std::time(nullptr);
+            return all_have(read_hosts(trackers->ask("hosts"), now), head.release, head.sequence, now);
+        } catch (const Error&) {
+            return false;
+        }
+    };
+}
+
+bool has_padding(const std::string& manifest) {
+    const auto files = manifest::parse_manifest(manifest, "the release").files;
+    return std::any_of(files.begin(), files.end(), [](const manifest::FileEntry& file) { return file.pad; });
+}
+
+/// Returns the manifest of `release` if it has the created content, and otherwise an empty string.
+/// @param manifest  of `release`; empty: unknown
+std::string manifest_if_same(const channel::Release& release, const std::string& manifest,
+                             const PrepareOptions& options, const Seed& created) {
+    if (static_cast<std::uint64_t>(release.size) != created.facts.bytes) return {};
+    const bool known = !manifest.empty() && channel::manifest_problem(release, manifest).empty();
+    // The chunk index may differ, because its sizes depend on earlier releases.
+    if (release.info_hash_v1 == from_hex<20>(created.facts.info_hash))
+        return known ? manifest : std::string();
+    if (!has_padding(created.manifest) || (known && has_padding(manifest))) return {};
+    const auto create =
+        created.snapshot ? options_for_snapshot(options.create, *created.snapshot) : options.create;
+    const manifest::Walk walk = manifest::walk_content(create.content, manifest::walk_options(create));
+    std::string unpadded = manifest::create_manifest(create, walk, options.progress).bytes;
+    return channel::manifest_problem(release, unpadded).empty() ? std::move(unpadded) : std::string();
+}
+
+}  // namespace
+
+manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
+    manifest::CreateOptions create = options.create;
+    create.trackers = {publisher.root().trackers};
+    create.chunk_index = true;
+    // Publishing changes these, so content that included them would never be the same twice.
+    for (const char* ending : {".said", ".seen", ".back", ".hashes", ".mounts"})
+        create.ignore.push_back(publisher.beside(ending));
+    return create;
+}
+
+Seed seed_to_publish(const Publisher& publisher, const PrepareOptions& options, Prepared prepared,
+                     bool offline_too) {
+    for (const std::string& warning : prepared.warnings) options.warn(warning);
+    Seed seed = std::move(prepared.seed);
+    if (seed.facts.bytes <= manifest::kDefaultPieceSize) return seed;  // it has only one layout
+    std::string same;
+    const auto current = publisher.current();
+    if (current && current->said.release && (offline_too || !current->manifest.empty()))
+        same = manifest_if_same(current->said.release->release, current->manifest, options, seed);
+    if (same.empty() && !publisher.signs_heads()) {
+        if (const auto kept = publisher.history().releases; !kept.empty()) {
+            const channel::Package newest = publisher.trackers().package(kept.back());
+            same = manifest_if_same(newest.release.release, newest.manifest, options, seed);
+        }
+    }
+    if (same.empty()) return seed;
+    seed.facts = facts_of(manifest::parse_manifest(same, seed.facts.name));
+    seed.manifest = std::move(same);
+    return seed;
+}
+
+Announced announce_release(const Publisher& publisher, const PublishOptions& options, ReleaseContent& content,
+                           Job& job, const std::string& last_manifest) {
+    const std::string& manifest = content.seed().manifest;
+    job.facts = content.seed().facts;
+    Announced announced;
+    // Before anybody hears of it, so that who follows here too finds it.
+    announced.by_daemon =
+        !options.seeding.seed_for && !options.no_daemon && content.hand_over(publisher.root().name, job.stop);
+    Published result = publisher.signs_heads() ? make_current(options, publisher, manifest, last_manifest,
+                                                              content, announced.said.emplace())
+                                               : offer(options, publisher, manifest, content);
+    result.snapshot = content.source_is_free();
+    job.report.published(job.facts, result);
+    return announced;
+}
+
+std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishOptions& options,
+                                      const std::string& manifest) {
+    auto current = publisher.current();
+    if (current && (current->at_trackers || is_current(current, manifest)))
+        refresh_head(publisher, *current, false, manifest, options.seeding.profile.dht);
+    return current;
+}
+
+void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
+             std::shared_ptr<LocalCopy> copy) {
+    if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed());
+    const channel::Root& root = publisher.root();
+    const manifest::CreateOptions create = release_options(publisher, options);
+    sources::LocalSource source(create.content);
+    job.facts.name = source.name();
+    SourceRecord record(publisher.beside(".hashes"));
+    PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets, &record};
+    prepare.snapshot = [&](const manifest::Walk& walk) {
+        // Hard links suffice for a copy, whose files are replaced but never rewritten.
+        if (copy)
+            return ContentSnapshot::take_selected(create.content, walk, [&](const auto& file) {
+                return ContentSnapshot::FileSource{record.unchanged_copy(file)};
+            });
+        return ContentSnapshot::take(create.content, manifest::walk_options(create), walk, job.warn(),
+                                     clone_file,
+                                     [&](const auto& file) { return record.unchanged_copy(file); });
+    };
+    Prepared prepared = prepare_content(source, prepare);
+    try {
+        record.save(options.create.content);
+    } catch (const Error& failure) {
+        job.report.warning(job.facts,
+                           fmt::format("{}: the next release will hash all files again", failure.what()));
+    }
+    ReleaseContent content(create.content, seed_to_publish(publisher, prepare, std::move(prepared), true),
+                           job.warn(), [&] { return publisher.local_daemon(); });
+    const Announced announced = announce_release(publisher, options, content, job);
+    if (announced.by_daemon) {
+        if (!content.source_is_free())
+            job.report.tell(
+                fmt::format("the daemon serves {}: leave it unchanged until the followers have it",
+                            printable(create.content.string())));
+        return content.published(root.name, static_cast<std::size_t>(root.keep));
+    }
+    const std::optional<SaidHead>& said = announced.said;
+    copy.reset();  // the next command need not wait until the snapshot has been served
+    SeedingReport seeding(options.seeding, job);
+    seeding.seeder().add(content.seed());
+    if (said) seeding.seeder().set_items(job.facts.info_hash, publisher.items_of(*said));
+    seeding.run(false,
+                said && !options.seeding.seed_for ? until_all_have(publisher, said->head.head) : nullptr);
+}
+
+}  // namespace shoal::client

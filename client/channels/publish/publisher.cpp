@@ -1,0 +1,152 @@
+#include "client/channels/publish/publisher.hpp"
+
+#include <fmt/format.h>
+
+#include <ctime>
+#include <utility>
+
+#include "channel/release_item.hpp"
+#include "client/channels/publish/key_files.hpp"
+#include "client/channels/tracker_api/tracker_json.hpp"
+#include "client/content/existing_content.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/secret_file.hpp"
+#include "common/text/parse_json.hpp"
+
+namespace shoal::client {
+
+Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
+    : file_(std::make_unique<const ChannelFile>(load_newest_channel(options.channel, options.fleet, warn))),
+      warn_(std::move(warn)),
+      trackers_(root(), options.fleet, options.token.empty() ? std::string() : read_secret(options.token),
+                warn_),
+      daemon_address_(LocalDaemon::address_of(options.rpc, warn_)) {
+    for (const std::filesystem::path& path : options.keys) {
+        const channel::SecretKey key = load_secret_key(path);
+        const channel::PublicKey& open = key.public_key();
+        const bool releases = channel::holds_key(root().publish_keys, open.key);
+        const bool heads = channel::holds_key(root().head_keys, open.key);
+        if (!releases && !heads)
+            throw Error(
+                ExitCode::kRefused, path.string(),
+                fmt::format("key {} may not publish in '{}'", channel::key_name(open.id), root().name),
+                "'shoal channel show' lists the permitted keys");
+        if (releases) release_key_.emplace(key);
+        if (heads) head_key_.emplace(key);
+    }
+    if (what == Signs::kReleases && !release_key_)
+        throw Error(ExitCode::kRefused, options.keys.front().string(),
+                    fmt::format("this key may only sign rollouts and rollbacks in '{}'", root().name),
+                    "add --key with a publisher key: 'shoal channel show' lists them");
+    if (what == Signs::kHeads && !head_key_)
+        throw Error(ExitCode::kRefused, options.keys.front().string(),
+                    fmt::format("it may only sign releases of '{}'", root().name),
+                    "pass a head key: 'shoal channel show' lists them");
+    if (root().expires <= std::time(nullptr))
+        throw Error(ExitCode::kRefused, file_->path.string(),
+                    "the channel's root has expired according to this host's clock",
+                    "create the next root with 'shoal channel create --after'");
+}
+
+std::optional<LocalDaemon> Publisher::local_daemon() const {
+    return LocalDaemon::find(daemon_address_, [this](const std::string& text) {
+        if (!std::exchange(warned_of_daemon_, true)) warn_(text);
+    });
+}
+
+std::optional<CurrentHead> Publisher::current() const {
+    constexpr std::size_t kMostSaid = std::size_t{16} << 10;
+    std::optional<SaidHead> said;
+    if (is_there(said_path()))
+        said = read_said(read_file(said_path(), kMostSaid), root(), said_path().string());
+    try {
+        auto newest = trackers_.current();
+        if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence))
+            return CurrentHead{{newest->head, std::move(newest->release)}, true, std::move(newest->manifest)};
+        // Others have published since, and the last of them by a key that was revoked.
+        if (!newest && said && said->head.head.sequence < trackers_.history().sequence) return std::nullopt;
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kNoPeer || !said) throw;
+        warn_(fmt::format("{}: continuing from the last head signed on this host, release {}", failure.what(),
+                          said->head.head.release));
+    }
+    if (!said) return std::nullopt;
+    return CurrentHead{std::move(*said), false, {}};
+}
+
+std::int64_t Publisher::current_sequence() const {
+    const std::string status = trackers_.ask("status");
+    return read_tracker_json("the tracker",
+                             [&] { return parse_json(status).value("sequence", std::int64_t{0}); });
+}
+
+std::vector<HostStatus> Publisher::hosts() const {
+    return read_hosts(trackers_.ask("hosts"), std::time(nullptr));
+}
+
+bool Publisher::publish(const channel::Publication& publication, bool others) const {
+    std::optional<Error> away;
+    try {
+        trackers_.publish(publication);
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kNoPeer) throw;
+        away = failure;
+    }
+    const bool daemon = tell_others({publication.head, publication.release});
+    if (!away) return true;
+    if (!daemon && !others) throw Error(*away);
+    warn_(
+        fmt::format("{}: followers get it from the DHT and from peers; publish it again when a "
+                    "tracker is back",
+                    away->what()));
+    return false;
+}
+
+void Publisher::point(const channel::SignedHead& head, bool urgent) const {
+    try {
+        trackers_.point(head);
+    } catch (const Error& failure) {
+        if (urgent && failure.code() == ExitCode::kNoPeer) tell_others({head, std::nullopt});
+        throw;
+    }
+    tell_others({head, std::nullopt});
+}
+
+std::vector<std::string> Publisher::items_of(const SaidHead& said) const {
+    std::vector<std::string> items{channel::write_head(said.head)};
+    if (!said.release) return items;
+    if (auto release = channel::write_release_item(*said.release, &*head_key_))
+        items.push_back(std::move(*release));
+    return items;
+}
+
+bool Publisher::tell_others(const SaidHead& said) const {
+    try {
+        write_file_atomically(said_path(), write_said(said), Overwrite::kYes);
+    } catch (const Error& failure) {
+        warn_(fmt::format("{}: this host cannot publish while the trackers are down", failure.what()));
+    }
+    auto daemon = local_daemon();
+    return daemon && daemon->say(root().name, items_of(said));
+}
+
+channel::SignedRelease Publisher::sign(const channel::Release& release) const {
+    return channel::sign_release(release, *release_key_);
+}
+
+channel::SignedHead Publisher::sign(std::int64_t sequence, const channel::ReleaseName& release,
+                                    std::optional<channel::Wave> wave,
+                                    const std::optional<channel::InfoHash>& torrent) const {
+    channel::Head head;
+    head.channel = root().name;
+    head.sequence = sequence;
+    head.release = release.number;
+    head.digest = release.digest;
+    head.expires = std::time(nullptr) + root().lifetime;
+    head.wave = std::move(wave);
+    head.info_hash = torrent;
+    return channel::sign_head(head, *head_key_);
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,116 @@
+#include "client/channels/publish/rollback.hpp"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+#include "client/content/existing_content.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/base64.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// What everybody had before the current release; none: nothing. Where a new root has taken the current one
+/// away it is the newest one that is left.
+std::optional<channel::Sha256> digest_before(const std::optional<CurrentHead>& current,
+                                             const ChannelTrackers::History& history) {
+    if (!current) return history.last ? std::optional(history.last->digest) : std::nullopt;
+    if (const auto& wave = current->said.head.head.wave)
+        return wave->others ? std::optional(wave->others->digest) : std::nullopt;
+    return current->said.release ? current->said.release->release.previous : std::nullopt;
+}
+
+/// The one with this number; without a number the one before.
+channel::ReleaseName choose(std::optional<std::int64_t> number, const std::optional<CurrentHead>& current,
+                            const ChannelTrackers::History& history) {
+    const auto digest = digest_before(current, history);
+    const std::string newest = current ? std::to_string(current->said.head.head.release) : "the current one";
+    if (!number && !digest)
+        throw Error(ExitCode::kUsage, "release " + newest, "is the first release",
+                    "name another one with --release");
+    std::string there;
+    for (const channel::ReleaseName& kept : history.releases) {
+        if (number ? kept.number == *number : kept.digest == digest) return kept;
+        there += fmt::format("{}{}", there.empty() ? "" : ", ", kept.number);
+    }
+    throw Error(ExitCode::kUsage,
+                number ? fmt::format("release {}", *number) : "the release before " + newest,
+                there.empty() ? "the trackers keep none" : "the trackers keep only " + there,
+                "name one of them with --release, or publish its content again");
+}
+
+/// What was begun on this machine, in NAME.channel.back until its end is told. Whoever was cut off calls
+/// again: that must not lead back one release more.
+struct Begun {
+    std::string head;                   ///< channel::write_head()
+    std::optional<std::int64_t> after;  ///< the release that was the current one
+};
+
+void note_begun(const fs::path& path, const Begun& begun, const Warn& warn) {
+    nlohmann::json out{{"head", encode_base64(begun.head)}, {"after", nullptr}};
+    if (begun.after) out["after"] = *begun.after;
+    try {
+        write_file_atomically(path, out.dump(), Overwrite::kYes);
+    } catch (const Error& failure) {
+        warn(fmt::format(
+            "{}: if this rollback is interrupted, check 'shoal channel status' before you repeat it",
+            failure.what()));
+    }
+}
+
+/// Nothing where its head is not the current one: no tracker took it, or others have published since.
+std::optional<Begun> find_begun(const fs::path& path, const std::optional<CurrentHead>& current) {
+    constexpr std::size_t kMostBytes = 4096;
+    if (!current || !is_there(path)) return std::nullopt;
+    const auto in = nlohmann::json::parse(read_file(path, kMostBytes), nullptr, false);
+    if (!in.is_object() || !in.contains("after")) return std::nullopt;
+    Begun begun{decode_base64(in.value("head", std::string())).value_or(std::string()), {}};
+    if (begun.head != channel::write_head(current->said.head)) return std::nullopt;
+    if (in["after"].is_number_integer()) begun.after = in["after"];
+    return begun;
+}
+
+}  // namespace
+
+void roll_back(const Publisher& publisher, std::optional<std::int64_t> release,
+               const std::function<void(const RolledBack&)>& done, const Warn& warn) {
+    const std::string& name = publisher.root().name;
+    const auto current = publisher.current();
+    const fs::path note = publisher.beside(".back");
+    std::error_code ignored;
+    if (const auto begun = find_begun(note, current)) {
+        const channel::SignedHead& head = current->said.head;
+        if (release.value_or(head.head.release) == head.head.release) {
+            publisher.point(head);  // some may not have heard of it yet
+            done({head.head, begun->after, true});
+            fs::remove(note, ignored);
+            return;
+        }
+    }
+    const ChannelTrackers::History history = publisher.history();
+    if (!current && history.releases.empty())
+        throw Error(ExitCode::kUsage, name, "has no release yet", "publish one with 'shoal publish'");
+    const channel::ReleaseName back = choose(release, current, history);
+    const std::int64_t sequence = 1 + (current ? current->said.head.head.sequence : history.sequence);
+    const channel::Release chosen = publisher.trackers().package(back).release.release;
+    const channel::SignedHead head = publisher.sign(sequence, back, std::nullopt, chosen.info_hash_v1);
+    Begun begun{channel::write_head(head), {}};
+    if (current) begun.after = current->said.head.head.release;
+    note_begun(note, begun, warn);
+    publisher.point(head);
+    done({head.head, begun.after, false});
+    fs::remove(note, ignored);
+    // No refusal: a tracker that has just lost its swarms knows no seed either.
+    if (publisher.trackers().has_no_seed(chosen))
+        warn(
+            fmt::format("release {}: the trackers know no host that has it, and hosts without it keep their "
+                        "current release: publish its content again, or name another one with --release",
+                        back.number));
+}
+
+}  // namespace shoal::client

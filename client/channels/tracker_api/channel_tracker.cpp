@@ -1,0 +1,161 @@
+#include "client/channels/tracker_api/channel_tracker.hpp"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/base/error.hpp"
+#include "common/fetch/http_request.hpp"
+#include "common/net/url.hpp"
+#include "common/text/printable.hpp"
+
+namespace shoal::client {
+namespace {
+
+constexpr std::size_t kMostBytes = kMaxManifestOfRelease + (std::size_t{64} << 10);
+
+/// The tracker's own words: {"error": "..."}
+std::optional<std::string> words_of(const std::string& body) {
+    const auto answer = nlohmann::json::parse(body, nullptr, false);
+    constexpr std::size_t kShown = 300;
+    if (answer.is_object() && answer.contains("error") && answer["error"].is_string())
+        return printable(answer["error"].get<std::string>(), kShown);
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::string channels_url(std::string_view announce_url) {
+    if (!fetch::is_http(announce_url))
+        throw Error(ExitCode::kUsage, announce_url, "not an http:// or https:// URL",
+                    "use the tracker's announce URL");
+    return std::string(split_url(announce_url).value().server) + "/api/v1/channels";
+}
+
+fetch::HttpRequest tracker_request(std::string url) {
+    fetch::HttpRequest request;
+    request.url = std::move(url);
+    request.redirects = false;
+    request.route = fetch::Route::kTrackerApi;
+    return request;
+}
+
+ChannelTracker::ChannelTracker(std::string_view announce_url, FleetAccess fleet,
+                               std::optional<std::string> token)
+    : url_(channels_url(announce_url)), fleet_(std::move(fleet)), token_(std::move(token)) {}
+
+ChannelTracker::Answer ChannelTracker::call(const std::string& method, const std::string& path,
+                                            std::string_view body, std::chrono::milliseconds timeout) const {
+    fetch::HttpRequest request = tracker_request(url_ + path);
+    request.method = method;
+    request.body = body;
+    request.timeout = timeout;
+    request.headers = {"Content-Type: application/octet-stream"};
+    if (token_ && !token_->empty()) request.headers.push_back("Authorization: Bearer " + *token_);
+    fleet_.authorize(request);
+    request.advice = "is shoal-tracker running there? The channel's file names the address";
+    fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
+    // The tracker explains its errors, so this one is the proxy's: it must not count as a refused signature.
+    constexpr long kFirstError = 400;
+    if (answer.head.status >= kFirstError && !words_of(answer.body) &&
+        !fetch::proxy_in_use(request.route, request.url).empty())
+        throw Error(ExitCode::kNoPeer, url_, "the answer is " + answer.head.reason,
+                    "correct SHOAL_PROXY, or add the tracker's host to no_proxy");
+    return answer;
+}
+
+void ChannelTracker::refuse(const Answer& answer) const {
+    const std::string words =
+        words_of(answer.body).value_or(fmt::format("HTTP status {}", answer.head.status));
+    switch (answer.head.status) {
+        case 401:
+            throw Error(ExitCode::kUsage, url_, words,
+                        token_
+                            ? "pass a token with the necessary role in --token-file (or --admin-token-file)"
+                            : "copy the current fleet file to this host and to the tracker");
+        case 403:
+            if (words.find("token") != std::string::npos)
+                throw Error(ExitCode::kRefused, url_, words, "check the tracker's tokens and their roles");
+            [[fallthrough]];
+        case 409:
+            throw Error(ExitCode::kRefused, url_, words, "'shoal channel latest' shows the current release");
+        case 404:
+            throw Error(ExitCode::kFailed, url_, words, "register it with 'shoal channel register FILE'");
+        default:
+            throw Error(ExitCode::kFailed, url_, words, "check the tracker's log");
+    }
+}
+
+std::string ChannelTracker::publication(const std::string& name) const {
+    Answer answer = call("GET", "/" + name, {});
+    if (answer.head.status == 200) return std::move(answer.body);
+    // Without a release it is a 404 as well; only a channel that is there has a root.
+    if (answer.head.status == 404 && call("GET", "/" + name + "?part=root", {}).head.status == 200) return {};
+    refuse(answer);
+}
+
+std::string ChannelTracker::ask(const std::string& name, const std::string& what) const {
+    Answer answer = call("GET", "/" + name + "?" + what, {});
+    if (answer.head.status != 200) refuse(answer);
+    return std::move(answer.body);
+}
+
+std::string ChannelTracker::package(const std::string& name, const std::string& digest) const {
+    return ask(name, "release=" + digest);
+}
+
+std::string ChannelTracker::root(const std::string& name, std::optional<std::int64_t> version) const {
+    const std::string which = version ? fmt::format("&version={}", *version) : std::string();
+    Answer answer = call("GET", fmt::format("/{}?part=root{}", name, which), {});
+    if (answer.head.status == 404) return {};
+    if (answer.head.status != 200) refuse(answer);
+    return std::move(answer.body);
+}
+
+std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) const {
+    const std::string api = url_.substr(0, url_.rfind('/'));
+    fetch::HttpRequest request = tracker_request(api + "/torrents/" + info_hash + "?limit=1");
+    fleet_.authorize(request);
+    const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
+    const auto swarm = nlohmann::json::parse(answer.body, nullptr, false);
+    if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())
+        return std::nullopt;
+    return swarm["seeds"].get<std::int64_t>();
+}
+
+std::optional<std::string> ChannelTracker::forget(const std::string& name, const std::string& host) const {
+    Answer answer = call("POST", "/" + name + "?forget", host);
+    if (answer.head.status == 404) return std::nullopt;
+    if (answer.head.status == 405)
+        throw Error(ExitCode::kFailed, url_, "this tracker cannot remove hosts", "upgrade shoal-tracker");
+    if (answer.head.status == 409)
+        throw Error(ExitCode::kUsage, name, words_of(answer.body).value_or("the name is ambiguous"),
+                    "pass the id that 'shoal channel hosts' shows");
+    if (answer.head.status != 200) refuse(answer);
+    return std::move(answer.body);
+}
+
+std::string ChannelTracker::list() const {
+    Answer answer = call("GET", "", {});
+    if (answer.head.status != 200) refuse(answer);
+    return std::move(answer.body);
+}
+
+bool ChannelTracker::remove(const std::string& name) const {
+    const Answer answer = call("DELETE", "/" + name, {});
+    if (answer.head.status != 200 && answer.head.status != 404) refuse(answer);
+    return answer.head.status == 200;
+}
+
+void ChannelTracker::send_heartbeat(const std::string& name, std::string_view json) const {
+    const Answer answer = call("POST", "/" + name + "?watcher", json, std::chrono::seconds(2));
+    if (answer.head.status != 200 && answer.head.status != 405) refuse(answer);
+}
+
+void ChannelTracker::send(const std::string& method, const std::string& path, std::string_view body) const {
+    const Answer answer = call(method, path, body);
+    if (answer.head.status != 200 && answer.head.status != 201) refuse(answer);
+}
+
+}  // namespace shoal::client

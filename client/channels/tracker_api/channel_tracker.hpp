@@ -1,0 +1,84 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "channel/publication.hpp"
+#include "client/fleet/fleet_access.hpp"
+
+namespace shoal::client {
+
+/// "http://10.0.0.1:6969/announce" -> "http://10.0.0.1:6969/api/v1/channels". Throws Error (kUsage).
+std::string channels_url(std::string_view announce_url);
+
+/// A GET of a tracker's API. It follows no redirect and uses only the proxy that may see a token.
+fetch::HttpRequest tracker_request(std::string url);
+
+/// The channels' part of a tracker's API. What it answers is signed, and for the caller to verify.
+class ChannelTracker {
+  public:
+    /// @param announce_url  as a channel's root has it; the API is at the same host
+    /// @param token         a publisher's, or the admin's; empty: none was given; absent: the caller takes
+    /// none
+    ChannelTracker(std::string_view announce_url, FleetAccess fleet, std::optional<std::string> token = {});
+
+    [[nodiscard]] const std::string& url() const { return url_; }
+
+    /// The current publication; empty: nothing was published yet. Like the others it throws Error: kNoPeer
+    /// where the tracker cannot be reached, kRefused where it refuses a signature or a sequence, kUsage for a
+    /// wrong token, kFailed with its words for all else.
+    [[nodiscard]] std::string publication(const std::string& name) const;
+    /// What the tracker tells of the channel, as JSON: see docs/openapi.yaml.
+    /// @param what  "status", "hosts" or "log"
+    [[nodiscard]] std::string ask(const std::string& name, const std::string& what) const;
+    /// The channel::Package of a release that the tracker keeps.
+    /// @param digest  64 hex digits
+    [[nodiscard]] std::string package(const std::string& name, const std::string& digest) const;
+    /// The `.channel` file of that version, or the newest one; empty: the tracker does not have it.
+    [[nodiscard]] std::string root(const std::string& name,
+                                   std::optional<std::int64_t> version = std::nullopt) const;
+    /// How many hosts announce that they have the whole torrent; nothing where the tracker does not say.
+    /// @param info_hash  40 hex digits
+    [[nodiscard]] std::optional<std::int64_t> seeds(const std::string& info_hash) const;
+    /// Removes a host from the channel's list. Returns the host's JSON, or nothing if it is not listed.
+    /// @param host  its name or id
+    [[nodiscard]] std::optional<std::string> forget(const std::string& name, const std::string& host) const;
+    /// Returns the JSON of all channels.
+    [[nodiscard]] std::string list() const;
+    /// Returns false if the tracker does not have the channel.
+    [[nodiscard]] bool remove(const std::string& name) const;
+    /// Waits for two seconds at most. A tracker that is too old for heartbeats is not an error.
+    void send_heartbeat(const std::string& name, std::string_view json) const;
+    void send_root(std::string_view file) const { send("POST", "", file); }
+    void send_publication(const std::string& name, std::string_view bytes) const {
+        send("PUT", "/" + name, bytes);
+    }
+    /// A channel::Package, for a head that comes later.
+    void send_package(const std::string& name, std::string_view bytes) const {
+        send("PUT", "/" + name + "?release", bytes);
+    }
+    /// Of a release that the tracker keeps.
+    void send_head(const std::string& name, std::string_view bytes) const {
+        send("PUT", "/" + name + "?head", bytes);
+    }
+
+  private:
+    using Answer = fetch::HttpAnswer;
+    [[nodiscard]] Answer call(const std::string& method, const std::string& path, std::string_view body,
+                              std::chrono::milliseconds timeout = {}) const;
+    void send(const std::string& method, const std::string& path, std::string_view body) const;
+    [[noreturn]] void refuse(const Answer& answer) const;
+
+    std::string url_;  ///< of /api/v1/channels
+    FleetAccess fleet_;
+    std::optional<std::string> token_;
+};
+
+/// No answer may be larger.
+inline constexpr std::size_t kMaxManifestOfRelease = std::size_t{16} << 20;
+
+}  // namespace shoal::client

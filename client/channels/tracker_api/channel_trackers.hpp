@@ -1,0 +1,89 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "channel/publication.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
+
+namespace shoal::client {
+
+/// The time between two heartbeats of a watcher whose state does not change.
+inline constexpr std::chrono::seconds kWatcherInterval{15};
+
+/// All trackers of one channel, for who publishes. A head is said to each of them. One that cannot be reached
+/// is told of and left out: followers hear of the head from the others, and it takes the next one again.
+/// Throws Error as ChannelTracker, and kNoPeer where none can be reached.
+class ChannelTrackers {
+  public:
+    /// What the trackers know also where a new root has taken the current release away.
+    struct History {
+        std::int64_t sequence = 0;                   ///< the highest that was seen
+        std::optional<channel::ReleaseName> last;    ///< the one that was named last
+        std::vector<channel::ReleaseName> releases;  ///< that they keep, by number
+    };
+
+    /// @param warn  gets a line for people
+    ChannelTrackers(const channel::Root& root, const FleetAccess& fleet, const std::string& token,
+                    std::function<void(const std::string&)> warn);
+
+    /// The same, for who asks again and again.
+    [[nodiscard]] ChannelTrackers without_warnings() const {
+        ChannelTrackers quiet = *this;
+        quiet.warn_ = [](const std::string&) {};
+        return quiet;
+    }
+
+    /// The publication with the highest sequence; none: the channel is empty.
+    [[nodiscard]] std::optional<channel::Publication> current() const;
+    [[nodiscard]] History history() const;
+    /// The `.channel` files before the root that is known, the oldest first, as far back as a tracker has
+    /// them. Nobody has verified them.
+    [[nodiscard]] std::vector<std::string> earlier_roots() const;
+    /// What ChannelTracker::ask() gives, from the first one that answers.
+    [[nodiscard]] std::string ask(const std::string& what) const;
+
+    /// One that they keep. Throws Error where none has it any more (kFailed), or sends another one
+    /// (kRefused).
+    [[nodiscard]] channel::Package package(const channel::ReleaseName& name) const;
+
+    /// Whether every tracker says that no host has all of the release. False where one cannot tell.
+    [[nodiscard]] bool has_no_seed(const channel::Release& release) const;
+
+    /// Removes a host, given by name or id, at all trackers, and returns its JSON. Throws Error (kUsage) if
+    /// none lists it.
+    [[nodiscard]] std::string forget(const std::string& host) const;
+
+    /// Returns the status of every channel of these trackers, by name, each from the first that has it.
+    [[nodiscard]] nlohmann::json all_channels() const;
+    /// Removes the channel and returns the number of trackers that had it. It removes nothing while a tracker
+    /// is unreachable, or knows of a watcher, which would register the channel again.
+    [[nodiscard]] std::size_t remove() const;
+
+    /// Sends a heartbeat of `publish --watch`. It waits two seconds at most for each tracker, and a failure
+    /// is only a warning.
+    /// @param problem  empty: none
+    void report_watcher(std::string_view problem, bool stopped) const;
+
+    void publish(const channel::Publication& publication) const;
+    /// A release that waits for a head.
+    void offer(const channel::SignedRelease& release, std::string_view manifest) const;
+    /// A head of a release that the trackers keep. One that lacks it gets it from another.
+    void point(const channel::SignedHead& head) const;
+
+  private:
+    /// Calls `ask` for each; what only concerns one tracker's being away is a warning.
+    void each(const std::function<void(const ChannelTracker&)>& ask) const;
+
+    const channel::Root& root_;
+    std::vector<ChannelTracker> trackers_;
+    std::function<void(const std::string&)> warn_;
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,131 @@
+#include "client/channels/tracker_api/host_reports.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "channel/ed25519.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
+
+namespace shoal::client {
+namespace {
+
+using std::chrono::seconds;
+
+constexpr seconds kAfterChange{2};
+constexpr seconds kWhileDownloading{5};
+constexpr seconds kUnreachable{5};  // it may be starting again, and a rollout waits for our word
+constexpr std::size_t kMostAnswer = 4096;
+constexpr std::size_t kMaxReason = 100;  // characters
+constexpr long kTaken = 200;
+constexpr long kServerError = 500;
+
+nlohmann::json without_download(const HostReport& report) {
+    constexpr std::size_t kPlaceDigits = 16;
+    return {{"host", report.host},
+            {"name", report.name},
+            {"place", hex(channel::view(channel::sha256(report.directory))).substr(0, kPlaceDigits)},
+            {"labels", report.labels},
+            {"state", report.state},
+            {"why", printable(report.why, kMaxReason)},
+            {"current", report.current},
+            {"newest", report.newest},
+            {"sequence", report.sequence},
+            {"interval", kReportInterval.count()}};
+}
+
+std::string report_text(const nlohmann::json& report) {
+    return report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace
+
+HostReports::HostReports(fetch::HttpRequests& http, const std::vector<std::string>& urls,
+                         std::function<double()> random)
+    : http_(http), random_(std::move(random)) {
+    for (const std::string& url : urls) {
+        trackers_.emplace_back();
+        trackers_.back().url = url + "?host";
+    }
+}
+
+HostReports::~HostReports() {
+    for (const Tracker& tracker : trackers_)
+        if (tracker.request != 0) http_.cancel(tracker.request);
+}
+
+bool HostReports::is_due(Time now) const {
+    return std::any_of(trackers_.begin(), trackers_.end(),
+                       [&](const Tracker& tracker) { return now >= tracker.again_at; });
+}
+
+void HostReports::tell(const HostReport& report, Time now) {
+    nlohmann::json body = without_download(report);
+    const std::string essentials = report_text(body);
+    if (report.download) {
+        body["percent"] = std::floor(1000 * std::clamp(report.download->progress, 0.0, 1.0)) / 10;
+        body["bytes_per_second"] = report.download->rate;
+        if (report.why.empty()) body["why"] = printable(report.download->bottleneck, kMaxReason);
+    }
+    for (Tracker& tracker : trackers_) {
+        const bool changed = tracker.sent != essentials;
+        if (now < tracker.again_at && !(changed && tracker.status == kTaken)) continue;
+        if (tracker.request != 0) http_.cancel(tracker.request);
+        fetch::HttpRequest request = tracker_request(tracker.url);
+        request.method = "PUT";
+        request.body = report_text(body);
+        request.headers = {"Content-Type: application/json"};
+        tracker.request = http_.ask(std::move(request), kMostAnswer);
+        tracker.sent = essentials;
+        tracker.status = 0;
+        tracker.pause =
+            changed ? kAfterChange
+                    : std::min(2 * tracker.pause, report.download ? kWhileDownloading : kReportInterval);
+        tracker.again_at = now + kReportInterval;
+    }
+}
+
+bool HostReports::is_answered(const HostReport& report) const {
+    const std::string essentials = report_text(without_download(report));
+    return std::all_of(trackers_.begin(), trackers_.end(), [&](const Tracker& tracker) {
+        return tracker.sent == essentials && tracker.status != 0 && tracker.status < kServerError;
+    });
+}
+
+bool HostReports::take(const fetch::HttpLoop::News& news, Time now) {
+    const auto found = std::find_if(trackers_.begin(), trackers_.end(),
+                                    [&](const Tracker& one) { return one.request == news.id; });
+    if (found == trackers_.end()) return false;
+    found->request = 0;
+    found->status = news.error ? 0 : news.head.status;
+    const seconds pause = news.error                ? kUnreachable
+                          : found->status == kTaken ? found->pause
+                                                    : kReportInterval;
+    // Random, so that hosts do not report together, and early enough for a caller that asks once a second.
+    found->again_at = now + std::chrono::duration_cast<Time::duration>(pause * (0.7 + 0.2 * random_()));
+    return true;
+}
+
+void Departures::add(const std::string& channel, std::unique_ptr<HostReports> reports, HostReport last,
+                     Time now) {
+    last.state = "left";
+    pending_[channel] = {std::move(reports), std::move(last), now + std::chrono::hours(1)};
+    tick(now);
+}
+
+void Departures::take(const fetch::HttpLoop::News& news, Time now) {
+    for (auto& [name, one] : pending_)
+        if (one.reports->take(news, now)) return tick(now);
+}
+
+void Departures::tick(Time now) {
+    std::erase_if(pending_, [&](const auto& entry) {
+        return now >= entry.second.until || entry.second.reports->is_answered(entry.second.last);
+    });
+    for (auto& [name, one] : pending_) one.reports->tell(one.last, now);
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,188 @@
+#include "client/channels/tracker_api/rollout_waves.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+
+#include "client/channels/tracker_api/tracker_json.hpp"
+#include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
+
+namespace shoal::client {
+namespace {
+
+constexpr std::string_view kLabel = "label=";
+constexpr double kPercent = 100;
+
+/// "2.5%" -> 2.5; "3" is none with a '%'.
+std::optional<double> number_of(std::string_view text) {
+    double value = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (error != std::errc{} || end != text.data() + text.size() || !std::isfinite(value) || value < 0)
+        return std::nullopt;
+    return value;
+}
+
+std::optional<double> percent_of(std::string_view text) {
+    if (!text.ends_with('%')) return std::nullopt;
+    text.remove_suffix(1);
+    const auto value = number_of(text);
+    return value && *value <= kPercent ? value : std::nullopt;
+}
+
+Error no_wave(const std::string& word, std::string_view why) {
+    return {ExitCode::kUsage, "--waves " + word, why, "write it like label=canary,10%,100%"};
+}
+
+void add_label(channel::Wave& wave, const std::string& word) {
+    std::string label = word.substr(kLabel.size());
+    if (const std::string problem = channel::label_problem(label); !problem.empty())
+        throw no_wave(word, problem);
+    wave.labels.push_back(std::move(label));
+    std::sort(wave.labels.begin(), wave.labels.end());
+    wave.labels.erase(std::unique(wave.labels.begin(), wave.labels.end()), wave.labels.end());
+    if (wave.labels.size() > channel::kMostLabels)
+        throw no_wave(word, fmt::format("there are more than {} labels", channel::kMostLabels));
+}
+
+/// Since 1970, within what sums can bear.
+std::int64_t seconds_of(const nlohmann::json& from, const char* name, std::int64_t without) {
+    constexpr std::int64_t kLast = std::int64_t{1} << 40;
+    return std::clamp<std::int64_t>(from.value(name, without), 0, kLast);
+}
+
+/// The release that its state is about, whether it uses that or not.
+bool has_fetched(const HostStatus& host) {
+    return host.state != "waiting" && host.state != "fetching" && host.state != "silent";
+}
+
+}  // namespace
+
+std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) {
+    return read_tracker_json("the tracker", [&] {
+        const auto read = parse_json(answer);
+        const std::int64_t behind = now - seconds_of(read, "now", now);
+        std::vector<HostStatus> hosts;
+        for (const auto& one : read.at("hosts")) {
+            HostStatus host;
+            host.id = one.value("host", "");
+            host.name = one.value("name", "");
+            host.labels = one.value("labels", std::vector<std::string>());
+            host.state = one.value("state", "");
+            host.why = one.value("why", "");
+            host.newest = one.value("newest", std::int64_t{0});
+            host.sequence = one.value("sequence", std::int64_t{0});
+            host.seen_at = seconds_of(one, "seen_at", 0) + behind;
+            host.current = one.value("current", std::int64_t{0});
+            host.interval = one.value("interval", std::int64_t{0});
+            hosts.push_back(std::move(host));
+        }
+        return hosts;
+    });
+}
+
+std::vector<channel::Wave> parse_waves(const std::string& text) {
+    std::vector<channel::Wave> waves;
+    channel::Wave wave;
+    for (std::size_t begin = 0; begin <= text.size();) {
+        const std::size_t end = std::min(text.find(',', begin), text.size());
+        const std::string word = text.substr(begin, end - begin);
+        begin = end + 1;
+        if (word.starts_with(kLabel)) {
+            add_label(wave, word);
+        } else if (const auto percent = percent_of(word)) {
+            const auto share =
+                static_cast<std::int64_t>(std::lround(*percent / kPercent * channel::kBuckets));
+            if (share <= wave.share) throw no_wave(word, "is not more than the wave before it");
+            wave.share = share;
+        } else {
+            throw no_wave(word, "is neither a label nor a share of the hosts");
+        }
+        waves.push_back(wave);
+    }
+    if (waves.back().share != channel::kBuckets) {
+        wave.share = channel::kBuckets;
+        waves.push_back(wave);
+    }
+    return waves;
+}
+
+WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
+                         std::string_view channel, std::int64_t release, std::int64_t sequence,
+                         std::int64_t since) {
+    WaveProgress progress;
+    const bool staged = channel::is_for_nobody(wave);
+    std::set<std::string> unused(wave.labels.begin(), wave.labels.end());
+    for (const HostStatus& host : hosts) {
+        if (!staged && !channel::is_in(wave, channel, host.id, host.labels)) continue;
+        bool labelled = false;
+        for (const std::string& label : host.labels) {
+            labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);
+            unused.erase(label);
+        }
+        if (host.seen_at < since && !labelled && (release == 0 || host.current != release)) continue;
+        ++progress.hosts;
+        const bool of_it = host.sequence >= sequence && host.newest == release;
+        if (of_it && (staged ? has_fetched(host) : host.state == "healthy"))
+            progress.healthy.push_back(host);
+        else if (of_it && host.state == "failed")
+            progress.failed.push_back(host);
+        else
+            progress.missing.push_back(host);
+    }
+    // A wave must not pass because its hosts were removed from the list.
+    for (const std::string& label : unused) {
+        HostStatus& absent = progress.missing.emplace_back();
+        absent.name = "label " + label;
+        absent.state = "silent";
+        absent.why = "no host has it any more";
+        ++progress.hosts;
+    }
+    return progress;
+}
+
+void require_reports_since(WaveProgress& progress, std::int64_t at) {
+    const auto unconfirmed = std::stable_partition(
+        progress.healthy.begin(), progress.healthy.end(),
+        [&](const HostStatus& host) { return host.interval == 0 || host.seen_at >= at; });
+    for (auto host = unconfirmed; host != progress.healthy.end(); ++host) {
+        host->why = "no report since the end of the soak";
+        progress.missing.push_back(std::move(*host));
+    }
+    progress.healthy.erase(unconfirmed, progress.healthy.end());
+}
+
+bool all_have(const std::vector<HostStatus>& hosts, std::int64_t release, std::int64_t sequence,
+              std::int64_t now) {
+    bool any = false;
+    for (const HostStatus& host : hosts) {
+        if (host.state == "silent" || host.seen_at + kSilentHost < now) continue;
+        any = true;
+        if (host.sequence < sequence ||
+            (host.newest == release ? !has_fetched(host) : host.sequence == sequence))
+            return false;
+    }
+    return any;
+}
+
+FailureLimit::FailureLimit(const std::string& text) {
+    const auto percent = percent_of(text);
+    const auto number = percent ? percent : number_of(text);
+    if (!number)
+        throw Error(ExitCode::kUsage, "--stop-at " + text, "is neither a share nor a number of hosts",
+                    "write it like 1% or 3");
+    most_ = *number;
+    share_ = percent.has_value();
+}
+
+bool FailureLimit::exceeded(std::size_t failed, std::size_t hosts) const {
+    const auto count = static_cast<double>(failed);
+    return share_ ? count * kPercent > most_ * static_cast<double>(hosts) : count > most_;
+}
+
+}  // namespace shoal::client

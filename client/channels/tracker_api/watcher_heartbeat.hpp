@@ -1,0 +1,38 @@
+#pragma once
+
+#include <string>
+#include <thread>
+
+#include "client/channels/tracker_api/channel_trackers.hpp"
+#include "common/base/mutex.hpp"
+
+namespace shoal::client {
+
+/// Reports a watcher's state to the trackers. It has its own thread, so that a watcher that hashes for
+/// minutes does not seem dead, and an unreachable tracker does not delay a release.
+class WatcherHeartbeat {
+  public:
+    WatcherHeartbeat(channel::Root root, const FleetAccess& fleet, const std::string& token);
+    WatcherHeartbeat(const WatcherHeartbeat&) = delete;
+    WatcherHeartbeat& operator=(const WatcherHeartbeat&) = delete;
+    /// Without report_stop(), the trackers will show the watcher as silent.
+    ~WatcherHeartbeat() { join(); }
+
+    /// A change is sent at once. @param problem  empty: none
+    void set_problem(const std::string& problem);
+    void report_stop();
+
+  private:
+    void run();
+    void join();
+
+    channel::Root root_;
+    ChannelTrackers trackers_;
+    Mutex mutex_;
+    Condition changed_;
+    std::string problem_ SHOAL_GUARDED_BY(mutex_);
+    bool ending_ SHOAL_GUARDED_BY(mutex_) = false;
+    std::thread thread_;
+};
+
+}  // namespace shoal::client

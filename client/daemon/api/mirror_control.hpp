@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace shoal::daemon {
+
+struct MirrorUpstream {
+    std::string name;
+    std::string url;  ///< without a trailing slash
+};
+
+struct BlobView {
+    std::string digest;
+    std::uint64_t size = 0;
+    std::string source;  ///< UPSTREAM/REPOSITORY[/PATH] of the first request
+    bool complete = false;
+    long readers = 0;
+    std::int64_t last_used = 0;  ///< seconds since 1970
+};
+
+struct MirrorView {
+    std::string address;
+    std::vector<MirrorUpstream> upstreams;
+    std::uint64_t limit = 0;
+    std::uint64_t size = 0;
+    std::vector<BlobView> blobs;
+};
+
+enum class BlobRemoval { kRemoved, kBusy, kUnknown };
+
+/// What the RPC can do with the mirror. It is used on the daemon's main thread.
+class MirrorControl {
+  public:
+    virtual ~MirrorControl() = default;
+    [[nodiscard]] virtual MirrorView view() = 0;
+    virtual BlobRemoval remove(const std::string& digest) = 0;
+};
+
+}  // namespace shoal::daemon

@@ -1,0 +1,48 @@
+#include <nlohmann/json.hpp>
+
+#include "client/daemon/rpc/arguments.hpp"
+#include "client/daemon/rpc/methods.hpp"
+#include "common/base/error.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+using nlohmann::json;
+
+json mirror_get(MirrorControl& mirror, const json&) {
+    const MirrorView view = mirror.view();
+    json result{{"address", view.address},
+                {"limit", view.limit},
+                {"size", view.size},
+                {"upstreams", json::array()},
+                {"blobs", json::array()}};
+    for (const MirrorUpstream& upstream : view.upstreams)
+        result["upstreams"].push_back({{"name", upstream.name}, {"url", upstream.url}});
+    for (const BlobView& blob : view.blobs)
+        result["blobs"].push_back({{"digest", blob.digest},
+                                   {"size", blob.size},
+                                   {"source", blob.source},
+                                   {"complete", blob.complete},
+                                   {"readers", blob.readers},
+                                   {"last_used", blob.last_used}});
+    return result;
+}
+
+json mirror_remove(MirrorControl& mirror, const json& arguments) {
+    const auto digests = texts_argument(arguments, "digests");
+    if (!digests) throw Error(ExitCode::kUsage, "digests", "this argument is required");
+    json result{{"removed", json::array()}, {"busy", json::array()}};
+    for (const std::string& digest : *digests)
+        if (const BlobRemoval removal = mirror.remove(digest); removal != BlobRemoval::kUnknown)
+            result[removal == BlobRemoval::kBusy ? "busy" : "removed"].push_back(digest);
+    return result;
+}
+
+}  // namespace
+
+MirrorMethod find_mirror_method(const std::string& name) {
+    if (name == "mirror-get") return mirror_get;
+    return name == "mirror-remove" ? mirror_remove : nullptr;
+}
+
+}  // namespace shoal::daemon

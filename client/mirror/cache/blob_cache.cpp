@@ -1,0 +1,205 @@
+#include "client/mirror/cache/blob_cache.hpp"
+
+#include <algorithm>
+
+#include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+constexpr std::size_t kMaxBlobs = 20'000;
+constexpr std::size_t kMaxDownloads = 256;  // each has up to two threads
+
+/// The bytes that the file system can give without becoming full for others. The result may be negative.
+std::int64_t spare_space(const std::filesystem::path& directory) {
+    make_directories(directory);
+    const std::filesystem::space_info space = std::filesystem::space(directory);
+    const std::uint64_t reserve = std::min<std::uint64_t>(space.capacity / 10, 1 << 30);
+    return static_cast<std::int64_t>(space.available) - static_cast<std::int64_t>(reserve);
+}
+
+}  // namespace
+
+BlobCache::BlobCache(CacheContext& context) : context_(context) {
+    const std::filesystem::path& directory = context.options.directory;
+    make_directories(directory);
+    lock_ = FileLock(directory / "shoal-mirror.lock", 0600);
+    if (lock_.state() == FileLock::State::kBusy)
+        throw Error(ExitCode::kFileSystem, directory.native(), "another daemon uses this cache",
+                    "give each daemon its own --mirror-dir");
+}
+
+void BlobCache::load() {
+    for (const BlobDirectory& directory : BlobDirectory::load_all(context_.options.directory)) {
+        const std::string& digest = directory.id.digest;
+        if (entries_.contains(digest) || (directory.closed && !context_.options.closed)) {
+            directory.remove();
+            continue;
+        }
+        guarded(digest, [&] {
+            CacheEntry& entry = entries_.try_emplace(digest, context_, directory, 0).first->second;
+            entry.seed();
+            digests_[entry.torrent()] = digest;
+        });
+    }
+    make_room(0);
+}
+
+BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
+    const std::string& digest = remote.id.digest;
+    work(now);
+    erase_if_changed(digest);
+    BlobHandle handle;
+    guarded(digest, [&] {
+        if (!entries_.contains(digest)) {
+            if (active_.size() >= kMaxDownloads || !make_room(remote.id.size))
+                throw Error(ExitCode::kFileSystem, remote.source, "the cache has no room for this blob",
+                            "check --mirror-cache-size and the free space");
+            BlobDirectory directory{{}, remote.id, remote.source, context_.options.closed};
+            directory.create(context_.options.directory);
+            entries_.try_emplace(digest, context_, directory,
+                                 failures_.contains(digest) ? failures_[digest] : 0);
+        }
+        CacheEntry& entry = entries_.at(digest);
+        if (entry.directory().id.size != remote.id.size) return;
+        handle = entry.open(remote, now);
+        digests_[entry.torrent()] = digest;
+        active_.insert(digest);
+    });
+    return handle;
+}
+
+bool BlobCache::make_room(std::uint64_t bytes) {
+    if (bytes > context_.options.limit) return false;
+    const auto wanted = static_cast<std::int64_t>(bytes);
+    auto excess =
+        static_cast<std::int64_t>(std::max(size() + bytes, context_.options.limit) - context_.options.limit);
+    if (bytes > 0)
+        excess = std::max<std::int64_t>(
+            {excess, wanted - spare_space(context_.options.directory), entries_.size() >= kMaxBlobs ? 1 : 0});
+    if (excess <= 0) return true;
+    std::multimap<std::int64_t, const BlobId*> unused;
+    for (const auto& [digest, entry] : entries_)
+        if (entry.is_complete() && entry.readers() == 0)
+            unused.emplace(entry.directory().last_used, &entry.directory().id);
+    std::vector<std::string> evicted;
+    for (auto next = unused.begin(); excess > 0; ++next) {
+        if (next == unused.end()) return false;
+        evicted.push_back(next->second->digest);
+        excess -= static_cast<std::int64_t>(next->second->size);
+    }
+    for (const std::string& digest : evicted) erase(digest);
+    return true;
+}
+
+daemon::BlobRemoval BlobCache::remove(const std::string& digest) {
+    if (!entries_.contains(digest)) return daemon::BlobRemoval::kUnknown;
+    if (entries_.at(digest).readers() > 0) return daemon::BlobRemoval::kBusy;
+    erase(digest);
+    return daemon::BlobRemoval::kRemoved;
+}
+
+void BlobCache::close() {
+    active_.clear();
+    digests_.clear();
+    entries_.clear();
+}
+
+void BlobCache::guarded(const std::string& digest, const std::function<void()>& step) {
+    try {
+        step();
+    } catch (const std::exception& failure) {
+        log::warning("a blob is neither cached nor shared", {{"digest", digest}, {"why", failure.what()}});
+        erase(digest);
+    }
+}
+
+void BlobCache::erase(const std::string& digest) {
+    const auto node = entries_.extract(digest);
+    if (!node) return;
+    active_.erase(digest);
+    digests_.erase(node.mapped().torrent());
+    node.mapped().remove();
+}
+
+void BlobCache::handle(const client::Event& event) {
+    const auto found = digests_.find(client::torrent_of(event));
+    if (found == digests_.end() || found->first == 0) return;
+    const std::string digest = found->second;
+    guarded(digest, [&] { entries_.at(digest).handle(event); });
+}
+
+void BlobCache::work(TimePoint now) {
+    last_work_ = now;
+    context_.wake->take();
+    context_.leases.take_answers();
+    for (const std::string& digest : std::vector(active_.begin(), active_.end()))
+        guarded(digest, [&] { advance(digest, now); });
+    if (now < next_check_) return;
+    next_check_ = now + std::chrono::seconds(1);
+    check_some_files();
+}
+
+void BlobCache::advance(const std::string& digest, TimePoint now) {
+    using State = BlobFile::State;
+    CacheEntry& entry = entries_.at(digest);
+    const client::TorrentId torrent = entry.torrent();
+    const State state = entry.work(now);
+    if (state == State::kHashing) return;
+    active_.erase(digest);
+    if (entry.torrent() != torrent) digests_.erase(torrent);
+    if (state == State::kVerified) {
+        failures_.erase(digest);
+        return;
+    }
+    if (state == State::kMismatch) {
+        log::error("a blob does not match its digest and is discarded",
+                   {{"digest", digest}, {"source", entry.directory().source}});
+        if (!entry.is_complete()) ++failures_[digest];
+    }
+    erase(digest);
+}
+
+void BlobCache::erase_if_changed(const std::string& digest) {
+    if (!entries_.contains(digest) || !entries_.at(digest).has_changed()) return;
+    log::warning("a cached blob was changed or deleted, and is discarded", {{"digest", digest}});
+    erase(digest);
+}
+
+void BlobCache::check_some_files() {
+    constexpr int kFilesPerSecond = 200;
+    for (int count = 0; count < kFilesPerSecond; ++count) {
+        const auto next = entries_.upper_bound(last_checked_);
+        if (next == entries_.end()) return last_checked_.clear();
+        last_checked_ = next->first;
+        erase_if_changed(last_checked_);
+    }
+}
+
+std::vector<int> BlobCache::file_descriptors() const {
+    return {context_.wake->file_descriptor(), context_.leases.file_descriptor()};
+}
+
+std::optional<TimePoint> BlobCache::deadline() const {
+    if (active_.empty()) return std::nullopt;
+    return last_work_ + std::chrono::milliseconds(200);
+}
+
+std::uint64_t BlobCache::size() const {
+    std::uint64_t bytes = 0;
+    for (const auto& [digest, entry] : entries_) bytes += entry.directory().id.size;
+    return bytes;
+}
+
+std::vector<daemon::BlobView> BlobCache::views() const {
+    std::vector<daemon::BlobView> views;
+    for (const auto& [digest, entry] : entries_) {
+        const BlobDirectory& blob = entry.directory();
+        views.push_back({digest, blob.id.size, blob.source, entry.is_complete(), entry.readers(),
+                         blob.last_used / 1'000'000'000});
+    }
+    return views;
+}
+
+}  // namespace shoal::mirror

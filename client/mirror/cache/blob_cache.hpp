@@ -1,0 +1,58 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/mirror/cache/cache_entry.hpp"
+#include "common/posix/file_lock.hpp"
+
+namespace shoal::mirror {
+
+/// The blobs of this host, within a size limit. For the main thread.
+class BlobCache {
+  public:
+    /// Locks the cache directory. Throws Error (kFileSystem).
+    explicit BlobCache(CacheContext& context);
+
+    /// Takes over the complete blobs of earlier runs.
+    void load();
+    /// Returns an empty handle if the blob does not fit or the disk fails.
+    BlobHandle open(const RemoteBlob& remote, TimePoint now);
+    daemon::BlobRemoval remove(const std::string& digest);
+    /// Ends all downloads, and keeps the files.
+    void close();
+
+    void handle(const client::Event& event);
+    /// Call this when a file descriptor is readable, at the deadline, and about once a second.
+    void work(TimePoint now);
+    [[nodiscard]] std::vector<int> file_descriptors() const;
+    [[nodiscard]] std::optional<TimePoint> deadline() const;
+
+    [[nodiscard]] std::uint64_t size() const;
+    [[nodiscard]] std::vector<daemon::BlobView> views() const;
+
+  private:
+    /// Evicts the least recently used blobs, but none if that would not be enough.
+    bool make_room(std::uint64_t bytes);
+    /// Removes the entry if `step` throws.
+    void guarded(const std::string& digest, const std::function<void()>& step);
+    void erase(const std::string& digest);
+    void advance(const std::string& digest, TimePoint now);
+    void erase_if_changed(const std::string& digest);
+    void check_some_files();
+
+    CacheContext& context_;
+    FileLock lock_;
+    std::map<std::string, CacheEntry> entries_;  ///< by digest, like the next two
+    std::set<std::string> active_;
+    std::map<std::string, int> failures_;
+    std::map<client::TorrentId, std::string> digests_;
+    TimePoint last_work_{};
+    TimePoint next_check_{};
+    std::string last_checked_;
+};
+
+}  // namespace shoal::mirror

@@ -1,0 +1,108 @@
+#include "client/mirror/cache/blob_directory.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+
+#include "client/content/resume_record.hpp"
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+#include "common/base/time_of_day.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/text/parse_json.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+constexpr std::string_view kDirectoryPrefix = "shoal-blob-";
+constexpr const char* kRecordName = "record.json";
+constexpr int kRecordFormat = 1;
+
+bool read_record(BlobDirectory& directory) {
+    const std::filesystem::path path = directory.path / kRecordName;
+    const auto file = client::stamp_of(path);
+    if (!file) return false;
+    try {
+        const nlohmann::json record = parse_json(read_file(path, 1 << 20));
+        record.at("digest").get_to(directory.id.digest);
+        record.at("size").get_to(directory.id.size);
+        record.at("source").get_to(directory.source);
+        record.at("closed").get_to(directory.closed);
+        record.at("stamp").get_to(directory.stamp);
+        directory.last_used = file->modified_ns;
+        return record.at("format") == kRecordFormat && is_digest(directory.id.digest) &&
+               directory.stamp == directory.current_stamp();
+    } catch (const std::exception& failure) {
+        log::warning("discarding a cached blob", {{"path", path.string()}, {"why", failure.what()}});
+        return false;
+    }
+}
+
+}  // namespace
+
+std::vector<BlobDirectory> BlobDirectory::load_all(const std::filesystem::path& root) {
+    std::vector<BlobDirectory> all;
+    for (const auto& entry : std::filesystem::directory_iterator(root)) {
+        if (!entry.path().filename().native().starts_with(kDirectoryPrefix)) continue;
+        BlobDirectory directory;
+        directory.path = entry.path();
+        read_record(directory) ? all.push_back(directory) : directory.remove();
+    }
+    return all;
+}
+
+void BlobDirectory::create(const std::filesystem::path& root) {
+    make_directories(root);
+    std::string name = (root / kDirectoryPrefix).string() + "XXXXXX";
+    if (::mkdtemp(name.data()) == nullptr) throw file_error(root.native(), errno);
+    path = name;
+    const std::string content = path / id.file_name();
+    const FileDescriptor file(::open(content.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    if (file.get() >= 0 &&
+        (::fallocate(file.get(), 0, 0, static_cast<off_t>(id.size)) == 0 || errno == EOPNOTSUPP))
+        return;
+    const int reason = errno;
+    remove();
+    throw file_error(root.native(), reason);
+}
+
+FileDescriptor BlobDirectory::open() const {
+    const std::string content = path / id.file_name();
+    FileDescriptor file(::open(content.c_str(), O_RDONLY | O_CLOEXEC));
+    if (file.get() < 0) throw file_error(content, errno);
+    return file;
+}
+
+std::string BlobDirectory::current_stamp() const {
+    const client::FileStamp file = client::stamp_of(path / id.file_name()).value_or(client::FileStamp());
+    return fmt::format("{} {} {} {}", file.size, file.inode, file.modified_ns, file.changed_ns);
+}
+
+void BlobDirectory::commit(int content) const {
+    if (::fsync(content) != 0) throw file_error(path.native(), errno);
+    const nlohmann::json record{{"format", kRecordFormat}, {"digest", id.digest}, {"size", id.size},
+                                {"source", source},        {"closed", closed},    {"stamp", stamp}};
+    write_file_atomically(path / kRecordName,
+                          record.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
+                          Overwrite::kYes);
+}
+
+void BlobDirectory::mark_used() {
+    last_used = std::chrono::nanoseconds(time_of_day().time_since_epoch()).count();
+    ::utimensat(AT_FDCWD, (path / kRecordName).c_str(), nullptr, 0);
+}
+
+void BlobDirectory::remove() const {
+    std::error_code error;
+    std::filesystem::remove(path / id.file_name(),
+                            error);  // first, because another thread may still add the record
+    std::filesystem::remove_all(path, error);
+    if (error)
+        log::warning("cannot delete a cached blob", {{"path", path.string()}, {"why", error.message()}});
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,92 @@
+#include "client/mirror/cache/blob_file.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "common/base/error.hpp"
+#include "common/base/log.hpp"
+
+namespace shoal::mirror {
+
+BlobFile::BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent)
+    : id_(std::move(id)),
+      file_(std::move(file)),
+      verifier_(id_, sent),
+      stored_(id_.pieces(), start != Start::kEmpty),
+      first_missing_(start == Start::kEmpty ? 0 : id_.pieces()) {
+    if (start == Start::kVerified) progress_ = {State::kVerified, id_.size};
+}
+
+void BlobFile::set_stored(std::uint32_t piece) {
+    const Lock lock(mutex_);
+    stored_.at(piece) = true;
+    if (piece == first_missing_) changed_.notify_all();
+    while (first_missing_ < stored_.size() && stored_[first_missing_]) ++first_missing_;
+}
+
+bool BlobFile::is_stored(std::uint32_t piece) const {
+    const Lock lock(mutex_);
+    return stored_.at(piece);
+}
+
+std::uint32_t BlobFile::first_missing() const {
+    const Lock lock(mutex_);
+    return first_missing_;
+}
+
+std::uint64_t BlobFile::await_bytes() {
+    Lock lock(mutex_);
+    progress_.hashed = verifier_.position();
+    changed_.notify_all();
+    while (!abandoned_ && id_.offset_of(first_missing_) == progress_.hashed) changed_.wait(lock);
+    return abandoned_ ? 0 : id_.offset_of(first_missing_) - progress_.hashed;
+}
+
+BlobFile::State BlobFile::hash_all() {
+    std::vector<char> buffer(std::min<std::uint64_t>(id_.size, 1 << 20));
+    while (verifier_.position() < id_.size) {
+        const std::size_t count = std::min<std::uint64_t>(await_bytes(), buffer.size());
+        if (count == 0) return State::kAbandoned;
+        const ssize_t got =
+            ::pread(file_.get(), buffer.data(), count, static_cast<off_t>(verifier_.position()));
+        if (got <= 0) throw file_error(id_.file_name(), got < 0 ? errno : ENODATA);
+        verifier_.update({buffer.data(), static_cast<std::size_t>(got)});
+    }
+    return verifier_.finish() ? State::kVerified : State::kMismatch;
+}
+
+BlobFile::State BlobFile::verify(const std::function<void(State)>& on_end) {
+    State state = State::kAbandoned;
+    try {
+        state = hash_all();
+    } catch (const std::exception& failure) {
+        log::error("cannot read the mirror's cache", {{"why", failure.what()}});
+    }
+    on_end(state);
+    const Lock lock(mutex_);
+    progress_ = {state, verifier_.position()};
+    changed_.notify_all();
+    return state;
+}
+
+void BlobFile::abandon() {
+    const Lock lock(mutex_);
+    abandoned_ = true;
+    changed_.notify_all();
+}
+
+BlobFile::Progress BlobFile::progress() const {
+    const Lock lock(mutex_);
+    return progress_;
+}
+
+BlobFile::Progress BlobFile::wait(std::uint64_t hashed, std::chrono::steady_clock::time_point deadline) {
+    Lock lock(mutex_);
+    while (progress_.state == State::kHashing && progress_.hashed <= hashed)
+        if (!changed_.wait_until(lock, deadline)) break;
+    return progress_;
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <vector>
+
+#include "client/mirror/cache/verifier.hpp"
+#include "common/posix/file_descriptor.hpp"
+
+namespace shoal::mirror {
+
+/// An open file of the cache. The session writes its pieces in any order, one thread hashes them in order,
+/// and responses send what has been hashed. For any thread.
+class BlobFile {
+  public:
+    enum class State { kHashing, kVerified, kMismatch, kAbandoned };
+    struct Progress {
+        State state = State::kHashing;
+        std::uint64_t hashed = 0;  ///< bytes
+    };
+    enum class Start { kEmpty, kComplete, kVerified };
+
+    BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent);
+
+    [[nodiscard]] int descriptor() const { return file_.get(); }
+    void set_stored(std::uint32_t piece);
+    [[nodiscard]] bool is_stored(std::uint32_t piece) const;
+    /// The number of pieces if none is missing.
+    [[nodiscard]] std::uint32_t first_missing() const;
+
+    /// Hashes the pieces as they arrive, and returns the final state.
+    /// @param on_end  gets that state before any response does
+    State verify(const std::function<void(State)>& on_end);
+    /// Ends verify(), because no more pieces will come.
+    void abandon();
+
+    [[nodiscard]] Progress progress() const;
+    /// Waits until more than `hashed` bytes are hashed, the state is final, or the deadline has passed.
+    Progress wait(std::uint64_t hashed, std::chrono::steady_clock::time_point deadline);
+    /// In the state kAbandoned, a copy of this continues with bytes from elsewhere.
+    [[nodiscard]] const Verifier& verifier() const { return verifier_; }
+
+  private:
+    /// Publishes the position, and waits for more stored bytes. Returns their number, or 0 after abandon().
+    std::uint64_t await_bytes();
+    State hash_all();
+
+    const BlobId id_;
+    const FileDescriptor file_;
+    Verifier verifier_;
+
+    mutable Mutex mutex_;
+    Condition changed_;
+    std::vector<bool> stored_ SHOAL_GUARDED_BY(mutex_);
+    std::uint32_t first_missing_ SHOAL_GUARDED_BY(mutex_);
+    Progress progress_ SHOAL_GUARDED_BY(mutex_);
+    bool abandoned_ SHOAL_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace shoal::mirror

@@ -1,0 +1,96 @@
+#include "client/mirror/cache/blob_supply.hpp"
+
+#include <algorithm>
+
+#include "common/base/log.hpp"
+
+namespace shoal::mirror {
+
+BlobSupply::BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
+                       const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now)
+    : context_(context),
+      transfer_(transfer),
+      remote_(std::move(remote)),
+      file_(file),
+      feed_(std::make_shared<PieceFeed>(remote_.id, file, context)),
+      lease_(std::move(lease)),
+      last_progress_(now) {}
+
+client::DraftHooks BlobSupply::hooks() const {
+    client::DraftHooks hooks;
+    hooks.hashes = std::make_shared<client::LateHashes>();  // never resolved: the digest verifies the pieces
+    hooks.on_stored = [weak = std::weak_ptr(feed_)](std::uint32_t piece) {
+        if (const auto feed = weak.lock()) feed->on_stored(piece);
+    };
+    return hooks;
+}
+
+void BlobSupply::handle(const client::Event& event) {
+    if (std::holds_alternative<client::ContentChecked>(event)) checked_ = true;
+    if (std::holds_alternative<client::TrackerAnswered>(event)) announced_ = true;
+    // One failed tracker says nothing about the peers that another will list.
+    if (std::holds_alternative<client::TrackerFailed>(event) && context_.options.trackers.size() == 1)
+        announced_ = true;
+    next_decision_ = {};
+}
+
+void BlobSupply::work(TimePoint now) {
+    if (!checked_ || file_->first_missing() == remote_.id.pieces()) return;
+    for (PieceFeed::Piece& piece : feed_->take())
+        context_.swarm.add_piece(transfer_.id(), piece.index, std::move(piece.bytes));
+    if (lease_.empty()) return set_fetching(true);
+    prefer_next_pieces();
+    if (now < next_decision_ && context_.leases.answer(lease_) == facts_.lease) return;
+    next_decision_ = now + std::chrono::milliseconds(400);
+    update_facts(now);
+    const FetchRule::Decision decision = rule_.decide(facts_);
+    set_fetching(decision.fetch);
+    if (decision.ask_for_lease) context_.leases.ask(lease_, now);
+    if (!decision.fetch && facts_.lease == LeaseAnswer::kGranted) context_.leases.release(lease_);
+    // The holder may have announced after this host, or to another tracker.
+    if (!decision.fetch) transfer_.ask_for_peers(facts_.idle, true);
+}
+
+void BlobSupply::prefer_next_pieces() {
+    // A strict order would leave hosts nothing to exchange. The window starts small for an early first byte.
+    constexpr std::uint32_t kWindow = 32;
+    // A new blob arrives in order anyway, and its holder would have to reject requests for the same pieces.
+    if (preferred_ > 0 && facts_.lease != LeaseAnswer::kNone) return;
+    const std::uint32_t next = file_->first_missing();
+    const std::uint32_t end = std::min(remote_.id.pieces(), next + std::min(kWindow, 2 + 2 * next));
+    context_.swarm.prefer_pieces(transfer_.id(), std::max(next, std::exchange(preferred_, end)), end);
+}
+
+void BlobSupply::update_facts(TimePoint now) {
+    const client::TorrentStatus status = context_.swarm.status(transfer_.id());
+    const std::uint64_t received = status.downloaded + feed_->received();
+    if (std::exchange(received_, received) != received || (announced_ && !facts_.announced))
+        last_progress_ = now;
+    facts_.idle = std::chrono::duration_cast<std::chrono::milliseconds>(now - last_progress_);
+    facts_.announced = announced_;
+    facts_.listed_seed = status.tracker_seeds.value_or(0) > 0;
+    facts_.has_peers = status.peers > 0;
+    facts_.has_seed = status.seeds > 0;
+    const std::vector<int> holders = context_.swarm.availability(transfer_.id());
+    const std::uint32_t next = file_->first_missing();
+    facts_.peer_has_next = next < holders.size() && holders[next] > 0;
+    const LeaseAnswer before = std::exchange(facts_.lease, context_.leases.answer(lease_));
+    if (facts_.lease == LeaseAnswer::kGranted && before != facts_.lease) last_progress_ = now;
+}
+
+void BlobSupply::set_fetching(bool fetch) {
+    if (fetch == fetching_.stop_possible()) return;
+    fetching_.request_stop();
+    fetching_ = fetch ? std::stop_source() : std::stop_source(std::nostopstate);
+    if (!fetch) return;
+    log::info("downloading a blob from the upstream",
+              {{"source", remote_.source},
+               {"digest", remote_.id.digest},
+               {"offset", std::to_string(remote_.id.offset_of(file_->first_missing()))},
+               {"lease", facts_.lease == LeaseAnswer::kGranted ? "yes" : "no"}});
+    context_.threads.start("mirror fetch", [feed = feed_, remote = remote_, token = fetching_.get_token()] {
+        feed->fetch(remote, [&token] { return token.stop_requested(); });
+    });
+}
+
+}  // namespace shoal::mirror

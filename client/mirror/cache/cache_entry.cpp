@@ -1,0 +1,113 @@
+#include "client/mirror/cache/cache_entry.hpp"
+
+#include <cerrno>
+
+#include "common/base/log.hpp"
+#include "hashing/hex_digest.hpp"
+
+namespace shoal::mirror {
+
+// A peer with a damaged copy stays in the first swarm, so the hosts that it has misled meet in a second one.
+// After another failure, each downloads alone.
+CacheEntry::CacheEntry(CacheContext& context, BlobDirectory directory, int failures)
+    : context_(context),
+      directory_(std::move(directory)),
+      shared_(!context.options.trackers.empty() && failures < 2),
+      swarm_name_(shared_ ? std::to_string(failures) : random_name()),
+      lease_(shared_
+                 ? hashing::hex_digest(hashing::Algorithm::kSha1, directory_.id.digest + ' ' + swarm_name_)
+                 : "") {
+    record_.folder = directory_.path;
+    record_.name = directory_.id.file_name();
+}
+
+CacheEntry::~CacheEntry() {
+    if (file_) file_->abandon();
+}
+
+void CacheEntry::join(client::TorrentSpec spec) {
+    spec.label = directory_.id.digest;
+    spec.read_manifest =
+        std::bind_front(&BlobId::manifest, directory_.id,
+                        shared_ ? context_.options.trackers : std::vector<std::string>(), swarm_name_);
+    spec.manifest = spec.read_manifest();
+    transfer_.join(context_.swarm, std::move(spec));
+}
+
+void CacheEntry::seed() {
+    if (!shared_) return;
+    client::TorrentSpec spec;
+    spec.have.assign(directory_.id.pieces(), true);
+    spec.read_only = spec.dormant = true;
+    join(std::move(spec));
+}
+
+BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
+    // The stamp shows writes, but not what a disk damages.
+    constexpr std::chrono::minutes kVerifiedFor{10};
+    directory_.mark_used();
+    if (supply_) supply_->set_remote(remote);
+    if (file_) return {file_, pin_, is_complete()};
+    if (verified_at_ && now - *verified_at_ < kVerifiedFor && context_.sent.of(directory_.id).empty())
+        return {std::make_shared<BlobFile>(directory_.id, directory_.open(), BlobFile::Start::kVerified,
+                                           context_.sent),
+                pin_, true};
+    start_verifying(is_complete() ? BlobFile::Start::kComplete : BlobFile::Start::kEmpty);
+    if (!is_complete()) {
+        supply_ = std::make_unique<BlobSupply>(context_, transfer_, remote, file_, lease_, now);
+        client::TorrentSpec spec;
+        spec.draft = supply_->hooks();
+        join(std::move(spec));
+    }
+    return {file_, pin_, is_complete()};
+}
+
+void CacheEntry::start_verifying(BlobFile::Start start) {
+    using State = BlobFile::State;
+    file_ = std::make_shared<BlobFile>(directory_.id, directory_.open(), start, context_.sent);
+    context_.threads.start("mirror verify", [&context = context_, file = file_, directory = directory_,
+                                             stamp = verified_stamp_]() mutable {
+        const bool is_new = directory.stamp.empty();
+        const State state = file->verify([&](State result) {
+            if (is_new) directory.stamp = directory.current_stamp();
+            *stamp = directory.stamp;
+            if (result == State::kMismatch) ++context.counters->digest_failures;
+        });
+        context.wake->signal();
+        try {
+            if (is_new && state == State::kVerified) directory.commit(file->descriptor());
+        } catch (const Error& failure) {
+            if (failure.error_number() == ENOENT) return;  // it has been evicted already
+            directory.remove();
+            throw;
+        }
+    });
+}
+
+void CacheEntry::handle(const client::Event& event) {
+    if (const auto* const failure = std::get_if<client::TorrentFailed>(&event))
+        throw Error(ExitCode::kFileSystem, directory_.path.native(), failure->why);
+    if (supply_) supply_->handle(event);
+}
+
+BlobFile::State CacheEntry::work(TimePoint now) {
+    using State = BlobFile::State;
+    if (!file_) return State::kVerified;
+    const State state = file_->progress().state;
+    if (state == State::kHashing && supply_) supply_->work(now);
+    if (state != State::kVerified) return state;
+    directory_.stamp = *verified_stamp_;
+    verified_at_ = now;
+    file_.reset();
+    supply_.reset();  // the lease expires by itself, which gives the other hosts time to find this one
+    if (!shared_) transfer_.leave();
+    return state;
+}
+
+void CacheEntry::remove() {
+    context_.leases.release(lease_);
+    directory_.remove();
+    transfer_.leave(!is_complete());
+}
+
+}  // namespace shoal::mirror

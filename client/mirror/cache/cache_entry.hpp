@@ -1,0 +1,66 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "client/mirror/cache/blob_directory.hpp"
+#include "client/mirror/cache/blob_supply.hpp"
+
+namespace shoal::mirror {
+
+/// One response's access to a blob in the cache.
+struct BlobHandle {
+    std::shared_ptr<BlobFile> file;  ///< null if the blob is not cached
+    std::shared_ptr<void> pin;       ///< prevents the eviction of the blob
+    bool hit = false;                ///< the blob was complete before the request
+};
+
+/// One blob in the cache and in the session. For the main thread; the functions throw Error.
+class CacheEntry {
+  public:
+    /// @param failures  how many earlier copies had a wrong digest
+    CacheEntry(CacheContext& context, BlobDirectory directory, int failures);
+    CacheEntry(const CacheEntry&) = delete;
+    CacheEntry& operator=(const CacheEntry&) = delete;
+    ~CacheEntry();
+
+    /// Offers a blob of an earlier run to peers.
+    void seed();
+    /// Starts the download of a new blob, or the verification of one that has not been verified lately.
+    BlobHandle open(const RemoteBlob& remote, TimePoint now);
+    void handle(const client::Event& event);
+    /// Returns the state of the verification. After a failure, the entry must be removed.
+    BlobFile::State work(TimePoint now);
+    /// Leaves the swarm and deletes the files. Responses continue from the upstream.
+    void remove();
+
+    [[nodiscard]] const BlobDirectory& directory() const { return directory_; }
+    [[nodiscard]] client::TorrentId torrent() const { return transfer_.id(); }
+    [[nodiscard]] bool is_complete() const { return !directory_.stamp.empty(); }
+    [[nodiscard]] bool has_changed() const {
+        return is_complete() && directory_.stamp != directory_.current_stamp();
+    }
+    [[nodiscard]] long readers() const { return pin_.use_count() - 1; }
+
+  private:
+    void join(client::TorrentSpec spec);
+    void start_verifying(BlobFile::Start start);
+
+    CacheContext& context_;
+    BlobDirectory directory_;
+    const bool shared_;
+    const std::string swarm_name_;
+    const std::string lease_;
+    client::DestinationRecord record_;
+    client::Destination destination_{record_};
+    client::Transfer transfer_{destination_};
+    std::shared_ptr<BlobFile> file_;  ///< while it is being verified
+    std::unique_ptr<BlobSupply> supply_;
+    std::optional<TimePoint> verified_at_;
+    const std::shared_ptr<void> pin_ = std::make_shared<char>();
+    /// The verifying thread writes this before it publishes its result.
+    const std::shared_ptr<std::string> verified_stamp_ = std::make_shared<std::string>();
+};
+
+}  // namespace shoal::mirror

@@ -1,0 +1,32 @@
+#include "client/mirror/cache/fetch_rule.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// How long peers have to send something before the host asks for the lease.
+std::chrono::seconds time_for_peers(const FetchFacts& facts) {
+    if (!facts.announced) return 3s;
+    if (facts.listed_seed) return 5s;
+    return facts.lease == LeaseAnswer::kNone ? 0s : 1s;
+}
+
+/// How long the host waits before it fetches without the lease.
+std::chrono::seconds time_for_holder(const FetchFacts& facts) {
+    if (facts.has_seed || facts.peer_has_next) return 30s;
+    if (facts.lease == LeaseAnswer::kUnreachable) return facts.has_peers ? 5s : 0s;
+    // A holder renews only while it receives data, and a slow upstream must not attract all other hosts.
+    return facts.has_peers ? 120s : 15s;
+}
+
+}  // namespace
+
+FetchRule::Decision FetchRule::decide(const FetchFacts& facts) {
+    const bool holds = facts.lease == LeaseAnswer::kGranted && !facts.has_seed;
+    if (!holds && facts.idle >= time_for_holder(facts)) independent_ = true;
+    if (holds || independent_) return {true, facts.idle < 10s};
+    return {false, !facts.has_seed && !facts.peer_has_next && facts.idle >= time_for_peers(facts)};
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <chrono>
+
+namespace shoal::mirror {
+
+enum class LeaseAnswer { kNone, kGranted, kDenied, kUnreachable };
+
+/// What a host knows about a blob that it lacks.
+struct FetchFacts {
+    /// Since the last byte from any source, or since the first answer of a tracker.
+    std::chrono::milliseconds idle{0};
+    bool announced = false;    ///< a tracker has answered, or the only one has failed
+    bool listed_seed = false;  ///< by a tracker
+    bool has_peers = false;
+    bool has_seed = false;                   ///< among the connected peers
+    bool peer_has_next = false;              ///< the first missing piece
+    LeaseAnswer lease = LeaseAnswer::kNone;  ///< the latest one
+};
+
+/// Decides whether this host downloads a blob from the upstream. Normally only the holder of the lease does.
+class FetchRule {
+  public:
+    struct Decision {
+        bool fetch = false;
+        bool ask_for_lease = false;  ///< which also renews it
+    };
+
+    Decision decide(const FetchFacts& facts);
+
+  private:
+    bool independent_ = false;  ///< the swarm has failed this host, which now fetches without a lease
+};
+
+}  // namespace shoal::mirror

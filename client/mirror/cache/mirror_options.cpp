@@ -1,0 +1,63 @@
+#include "client/mirror/cache/mirror_options.hpp"
+
+#include "common/net/url.hpp"
+#include "common/text/text.hpp"
+#include "common/text/url_secrets.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+Upstream parse_upstream(const std::string& value) {
+    const auto refusal = [&](std::string_view why, std::string_view advice) {
+        return Error(ExitCode::kUsage, "--mirror-upstream " + without_url_secrets(value), why, advice);
+    };
+    std::string_view text = value;
+    const bool named = !fetch::is_http(text);
+    Upstream upstream;
+    if (named) upstream.name = take_until(text, '=');
+    while (text.ends_with('/')) text.remove_suffix(1);
+    if (text.ends_with("/v2")) text.remove_suffix(3);
+    const auto url = parse_url(text);
+    if (!url || !fetch::is_http(text) || text.find_first_of("?#") != std::string_view::npos)
+        throw refusal("this is not the URL of a server", "use the form https://HOST or NAME=https://HOST");
+    if (url->has_credentials)
+        throw refusal("the URL contains credentials",
+                      "remove them; the mirror passes on those of each client");
+    // Docker Hub's images are named after another host than the one that serves them.
+    upstream.url = url->host == "docker.io" ? "https://registry-1.docker.io" : text;
+    if (!named) upstream.name = url->host == "registry-1.docker.io" ? "docker.io" : url->host;
+    if (upstream.name.empty() || upstream.name == "v2" ||
+        upstream.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:") != std::string::npos)
+        throw refusal("this name cannot be used", "use lower-case letters, digits, dots and hyphens");
+    return upstream;
+}
+
+}  // namespace
+
+std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values) {
+    std::vector<Upstream> upstreams;
+    for (const std::string& value : values) {
+        Upstream upstream = parse_upstream(value);
+        if (find_upstream(upstreams, upstream.name) != nullptr)
+            throw Error(ExitCode::kUsage, "--mirror-upstream", "two upstreams are called " + upstream.name,
+                        "name them with NAME=URL");
+        upstreams.push_back(std::move(upstream));
+    }
+    return upstreams;
+}
+
+const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name) {
+    for (const Upstream& upstream : upstreams)
+        if (upstream.name == name || split_url(upstream.url).value().authority == name) return &upstream;
+    return nullptr;
+}
+
+const Upstream* take_upstream(const std::vector<Upstream>& upstreams, std::string_view& path) {
+    std::string_view rest = path;
+    const Upstream* const named = find_upstream(upstreams, take_until(rest, '/'));
+    if (named == nullptr) return upstreams.size() == 1 ? &upstreams.front() : nullptr;
+    path = rest;
+    return named;
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "client/daemon/api/mirror_control.hpp"
+#include "common/fetch/http_request.hpp"
+#include "common/net/ip_address.hpp"
+
+namespace shoal::mirror {
+
+using Upstream = daemon::MirrorUpstream;
+
+struct MirrorOptions {
+    std::vector<Upstream> upstreams;  ///< empty: the daemon has no mirror
+    std::vector<Endpoint> listen{*Endpoint::parse("127.0.0.1:9180")};
+    std::filesystem::path directory;
+    std::filesystem::path prefix_directory;  ///< of SentPrefixes, which must outlive a deleted cache
+    std::uint64_t limit = 0;                 ///< bytes
+    std::vector<std::string> trackers;       ///< empty: nothing is shared
+    bool closed = false;                     ///< only the members of a fleet can be peers
+    fetch::Authorize authorize;              ///< for requests to the trackers
+};
+
+/// Parses values of the form [NAME=]URL. Throws Error (kUsage).
+std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values);
+/// Finds an upstream by its name or by the HOST[:PORT] of its URL. Returns null if there is none.
+const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name);
+/// Removes a leading "NAME/" from `path` and returns that upstream. A single upstream needs no name. Returns
+/// null if `path` selects none.
+const Upstream* take_upstream(const std::vector<Upstream>& upstreams, std::string_view& path);
+
+}  // namespace shoal::mirror

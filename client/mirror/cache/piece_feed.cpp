@@ -1,0 +1,70 @@
+#include "client/mirror/cache/piece_feed.hpp"
+
+#include "common/base/log.hpp"
+
+namespace shoal::mirror {
+
+PieceFeed::PieceFeed(BlobId id, std::shared_ptr<BlobFile> file, const CacheContext& context)
+    : id_(std::move(id)), file_(std::move(file)), counters_(context.counters), wake_(context.wake) {}
+
+bool PieceFeed::is_missing(std::uint32_t piece) {
+    const Lock lock(mutex_);
+    return piece < id_.pieces() && !unwritten_.contains(piece) && !file_->is_stored(piece);
+}
+
+void PieceFeed::fetch(const RemoteBlob& remote, const sources::Stopped& stopped) {
+    try {
+        for (std::uint32_t first = 0, end = 0; first < id_.pieces() && !stopped(); first = ++end) {
+            while (is_missing(end)) ++end;
+            fetch_range(remote, first, end, stopped);
+        }
+    } catch (const std::exception& failure) {
+        if (stopped()) return;
+        log::warning("cannot download a blob from the upstream",
+                     {{"digest", id_.digest}, {"why", failure.what()}});
+        file_->abandon();
+    }
+}
+
+void PieceFeed::fetch_range(const RemoteBlob& remote, std::uint32_t first, std::uint32_t end,
+                            const sources::Stopped& stopped) {
+    Piece piece{first};
+    const auto collect = [&](std::string_view bytes) {
+        received_ += bytes.size();
+        while (!bytes.empty()) {
+            const std::size_t size = id_.offset_of(piece.index + 1) - id_.offset_of(piece.index);
+            const std::string_view part = bytes.substr(0, size - piece.bytes.size());
+            piece.bytes.reserve(size);
+            piece.bytes.insert(piece.bytes.end(), part.begin(), part.end());
+            bytes.remove_prefix(part.size());
+            if (piece.bytes.size() == size) push(std::exchange(piece, Piece{piece.index + 1}), stopped);
+        }
+    };
+    remote.download(id_.offset_of(first), id_.offset_of(end), *counters_, collect, stopped);
+}
+
+void PieceFeed::push(Piece piece, const sources::Stopped& stopped) {
+    constexpr std::uint64_t kMaxUnwrittenBytes = 12 << 20;
+    Lock lock(mutex_);
+    if (file_->is_stored(piece.index) || !unwritten_.insert(piece.index).second) return;
+    ready_.push_back(std::move(piece));
+    wake_->signal();
+    while (unwritten_.size() * id_.piece_size() >= kMaxUnwrittenBytes && !stopped())
+        stored_.wait_for(lock, std::chrono::milliseconds(100));
+}
+
+std::vector<PieceFeed::Piece> PieceFeed::take() {
+    const Lock lock(mutex_);
+    return std::exchange(ready_, {});
+}
+
+void PieceFeed::on_stored(std::uint32_t piece) {
+    const Lock lock(mutex_);
+    if (unwritten_.erase(piece) == 0 && !file_->is_stored(piece))
+        counters_->peer_bytes += id_.offset_of(piece + 1) - id_.offset_of(piece);
+    file_->set_stored(piece);
+    stored_.notify_all();
+    wake_->signal();
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "client/mirror/cache/blob_file.hpp"
+#include "client/mirror/cache/cache_context.hpp"
+
+namespace shoal::mirror {
+
+/// Carries the missing pieces of a blob from the upstream to the session, and pauses the download while the
+/// disk is behind. For any thread.
+class PieceFeed {
+  public:
+    struct Piece {
+        std::uint32_t index = 0;
+        std::vector<char> bytes{};
+    };
+
+    PieceFeed(BlobId id, std::shared_ptr<BlobFile> file, const CacheContext& context);
+
+    /// Downloads until no piece is missing or `stopped` returns true. A failure abandons the file.
+    void fetch(const RemoteBlob& remote, const sources::Stopped& stopped);
+    /// Returns the pieces that have been downloaded since the last call.
+    std::vector<Piece> take();
+    /// The session has written a piece, from this feed or from a peer.
+    void on_stored(std::uint32_t piece);
+    [[nodiscard]] std::uint64_t received() const { return received_; }
+
+  private:
+    [[nodiscard]] bool is_missing(std::uint32_t piece);
+    void fetch_range(const RemoteBlob& remote, std::uint32_t first, std::uint32_t end,
+                     const sources::Stopped& stopped);
+    void push(Piece piece, const sources::Stopped& stopped);
+
+    const BlobId id_;
+    const std::shared_ptr<BlobFile> file_;
+    const std::shared_ptr<Counters> counters_;
+    const std::shared_ptr<WakeEvent> wake_;
+    std::atomic<std::uint64_t> received_ = 0;
+
+    Mutex mutex_;
+    Condition stored_;
+    std::vector<Piece> ready_ SHOAL_GUARDED_BY(mutex_);
+    std::set<std::uint32_t> unwritten_ SHOAL_GUARDED_BY(mutex_);
+};
+
+}  // namespace shoal::mirror

@@ -1,0 +1,30 @@
+#include "client/mirror/cache/remote_blob.hpp"
+
+#include <algorithm>
+
+#include "sources/remote_file.hpp"
+
+namespace shoal::mirror {
+
+void RemoteBlob::download(std::uint64_t begin, std::uint64_t end, Counters& counters,
+                          const hashing::ByteSink& sink, const sources::Stopped& stopped) const {
+    constexpr std::uint64_t kMaxRange = std::uint64_t{16}
+                                        << 30;  // the hub serves its largest files only in ranges
+    sources::RemoteFile file{source, url};
+    file.listed = true;
+    if (!authorization.empty())
+        file.authorize = [this](fetch::HttpRequest& request) {
+            request.headers.push_back("Authorization: " + authorization);
+        };
+    const auto counted = [&](std::string_view bytes) {
+        counters.upstream_bytes += bytes.size();
+        if (bytes.size() > end - begin)
+            throw Error(ExitCode::kMismatch, source, "the upstream sent more bytes than it announced");
+        begin += bytes.size();
+        sink(bytes);
+    };
+    while (begin < end)
+        sources::download(file, {id.size, {}, {}}, begin, std::min(end, begin + kMaxRange), counted, stopped);
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <atomic>
+#include <string>
+
+#include "client/mirror/cache/blob_id.hpp"
+#include "sources/content_source.hpp"
+
+namespace shoal::mirror {
+
+struct Counters {
+    std::atomic<std::uint64_t> upstream_bytes = 0;
+    std::atomic<std::uint64_t> peer_bytes = 0;
+    std::atomic<std::uint64_t> cache_bytes = 0;
+    std::atomic<std::uint64_t> digest_failures = 0;
+};
+
+/// A blob that the upstream has allowed one client to read.
+struct RemoteBlob {
+    BlobId id;
+    std::string source;  ///< UPSTREAM/REPOSITORY[/PATH], for people
+    std::string url;
+    std::string authorization;  ///< the client's header; may be empty
+
+    /// Passes the bytes from `begin` up to `end` to `sink`. Retries and throws as sources::download().
+    void download(std::uint64_t begin, std::uint64_t end, Counters& counters, const hashing::ByteSink& sink,
+                  const sources::Stopped& stopped) const;
+};
+
+}  // namespace shoal::mirror

@@ -1,0 +1,120 @@
+#include "client/mirror/mirror.hpp"
+
+#include "client/mirror/web/routes.hpp"
+#include "common/base/log.hpp"
+#include "common/metrics/page.hpp"
+#include "common/text/url_secrets.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+http::ServerOptions server_options(const MirrorOptions& options) {
+    http::ServerOptions server;
+    server.listen = options.listen;
+    server.max_connections = 1024;
+    return server;
+}
+
+}  // namespace
+
+Mirror::Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits)
+    : context_{options, swarm},
+      on_main_thread_(std::move(on_main_thread)),
+      admits_(std::move(admits)),
+      server_(server_options(options), std::bind_front(&Mirror::accept, this)) {}
+
+void Mirror::start() {
+    cache_.load();
+    server_.start();
+    for (const Endpoint& address : server_.addresses())
+        log::info("mirror port", {{"address", address.to_string()}});
+    if (context_.options.trackers.empty())
+        log::warning("the mirror shares nothing, because there is no fleet file and no --mirror-tracker");
+}
+
+void Mirror::stop() {
+    stopping_ = true;
+    server_.stop();
+    cache_.close();
+    requests_.join();
+    context_.threads.join();
+}
+
+void Mirror::accept(const http::Request& request, http::Response& response) {
+    constexpr std::size_t kMaxRequests = 512;
+    if (!admits_(request)) {
+        response.status = 403;
+        response.body =
+            "403: the mirror refuses web pages and unknown host names; use its IP address, or allow the name "
+            "with --rpc-host-name\n";
+    } else if (requests_.running() >= kMaxRequests) {
+        response.status = 503;
+        response.headers.emplace_back("Retry-After", "1");
+        response.body = "503: the mirror has too many requests\n";
+    } else {
+        response.take_over =
+            [this, client = std::make_shared<Exchange>(request, stopping_)](FileDescriptor socket) {
+                client->attach(std::move(socket));
+                try {
+                    requests_.start("mirror request", [this, client] { serve(*client); });
+                } catch (const std::system_error& failure) {
+                    log::error("the mirror cannot start a thread", {{"why", failure.what()}});
+                }
+            };
+    }
+}
+
+void Mirror::serve(Exchange& client) {
+    try {
+        answer(client);
+    } catch (const std::exception& failure) {
+        if (client.is_disconnected()) return;
+        const std::string why = without_url_secrets(failure.what());
+        const auto* const refusal = dynamic_cast<const HttpError*>(&failure);
+        const long status = refusal != nullptr ? refusal->status : 502;
+        // Clients try routes and registries that they can do without.
+        log::write(status == 404 ? log::Level::kInfo : log::Level::kWarning, "mirror request failed",
+                   {{"path", client.path}, {"why", why}});
+        // Otherwise the connection closes before the stated length, which every client notices.
+        if (!client.has_begun()) client.refuse(status, why);
+    }
+}
+
+void Mirror::answer(Exchange& client) {
+    const std::optional<BlobRequest> request = route(client, context_.options, http_);
+    if (!request) return;
+    const RemoteBlob& remote = request->remote;
+    BlobResponse response(client, *request, context_);
+    BlobHandle handle;
+    if (!request->may_share)
+        log::warning("a private blob is cached and shared only in a closed fleet",
+                     {{"source", remote.source}});
+    else if (remote.id.size > 0 &&
+             !on_main_thread_([&] { handle = cache_.open(remote, std::chrono::steady_clock::now()); }))
+        throw HttpError(503, "the daemon is stopping");
+    response.send(std::move(handle));
+}
+
+std::string Mirror::metrics() const {
+    const Counters& counters = *context_.counters;
+    metrics::Page page;
+    page.metric("shoal_mirror_bytes_total", "counter",
+                "Bytes of blobs that came from an upstream, came from peers, or were served as cache hits.");
+    page.sample({{"source", "upstream"}}, counters.upstream_bytes);
+    page.sample({{"source", "peer"}}, counters.peer_bytes);
+    page.sample({{"source", "cache"}}, counters.cache_bytes);
+    page.counter("shoal_mirror_digest_failures_total", "Copies of blobs that did not match their digest.",
+                 counters.digest_failures);
+    page.gauge("shoal_mirror_cache_bytes", "Size of the cached and arriving blobs.", cache_.size());
+    page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", context_.options.limit);
+    return page.take();
+}
+
+daemon::MirrorView Mirror::view() {
+    cache_.work(
+        std::chrono::steady_clock::now());  // a blob that a client has just received counts as complete
+    return {server_.addresses().front().to_string(), context_.options.upstreams, context_.options.limit,
+            cache_.size(), cache_.views()};
+}
+
+}  // namespace shoal::mirror

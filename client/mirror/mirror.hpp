@@ -1,0 +1,51 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <string>
+
+#include "client/mirror/cache/blob_cache.hpp"
+#include "client/mirror/web/upstream_client.hpp"
+#include "common/http/server.hpp"
+
+namespace shoal::mirror {
+
+/// A pull-through mirror of container registries and model hubs (docs/mirror.md). Each request has its own
+/// thread. The public functions are for the daemon's main thread.
+class Mirror final : public daemon::MirrorControl {
+  public:
+    /// Runs a function on the main thread and waits for it. Returns false if the daemon is stopping.
+    using OnMainThread = std::function<bool(const std::function<void()>&)>;
+    using Admits = std::function<bool(const http::Request&)>;
+
+    /// Binds the port. Throws Error.
+    /// @param options  outlive this object, like `swarm`
+    Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits);
+    ~Mirror() override { stop(); }
+
+    void start();
+    /// Ends all responses and downloads. OnMainThread must no longer wait.
+    void stop();
+
+    [[nodiscard]] BlobCache& cache() { return cache_; }
+    /// Samples in the text format of Prometheus.
+    [[nodiscard]] std::string metrics() const;
+    [[nodiscard]] daemon::MirrorView view() override;
+    daemon::BlobRemoval remove(const std::string& digest) override { return cache_.remove(digest); }
+
+  private:
+    void accept(const http::Request& request, http::Response& response);
+    void serve(Exchange& client);
+    void answer(Exchange& client);
+
+    CacheContext context_;
+    BlobCache cache_{context_};
+    const OnMainThread on_main_thread_;
+    const Admits admits_;
+    UpstreamClient http_;
+    std::atomic<bool> stopping_ = false;
+    TaskThreads requests_;
+    http::Server server_;
+};
+
+}  // namespace shoal::mirror

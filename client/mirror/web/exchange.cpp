@@ -1,0 +1,98 @@
+#include "client/mirror/web/exchange.hpp"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/sendfile.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <nlohmann/json.hpp>
+
+#include "common/base/error.hpp"
+#include "common/base/time_of_day.hpp"
+#include "common/http/response_head.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::mirror {
+
+Exchange::Exchange(const http::Request& request, const std::atomic<bool>& stopping)
+    : method(request.method),
+      path(request.path),
+      query(request.query),
+      body(request.body),
+      stopping_(stopping) {
+    for (const http::Header& line : request.headers) {
+        std::string& value = headers_[lower_case(line.name)];
+        value.append(value.empty() ? "" : ", ").append(line.value);
+    }
+}
+
+std::string Exchange::header(const std::string& name) const {
+    const auto found = headers_.find(name);
+    return found == headers_.end() ? "" : found->second;
+}
+
+std::string Exchange::parameter(std::string_view name) const {
+    for (std::string_view pair : split_at(query, '&'))
+        if (take_until(pair, '=') == name) return percent_decoded(pair).value_or("");
+    return {};
+}
+
+bool Exchange::is_disconnected() const {
+    pollfd state{socket_.get(), POLLRDHUP, 0};
+    return stopping_ || ::poll(&state, 1, 0) > 0;
+}
+
+std::size_t Exchange::written(ssize_t result) const {
+    if (result > 0 && !stopping_) return static_cast<std::size_t>(result);
+    if (result == 0 || (result < 0 && errno == EIO)) throw file_error("the mirror's cache", EIO);
+    if (errno != EAGAIN && errno != EINTR) throw Disconnected();
+    // podman reads a layer only as fast as it stores it, so a pause may be long.
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(10);
+    for (pollfd state{socket_.get(), POLLOUT, 0}; !stopping_ && std::chrono::steady_clock::now() < deadline;)
+        if (::poll(&state, 1, 200) > 0) return 0;
+    throw Disconnected();
+}
+
+void Exchange::send(std::string_view bytes) {
+    while (!bytes.empty())
+        bytes.remove_prefix(written(::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL)));
+}
+
+void Exchange::send_file(int file, std::uint64_t begin, std::uint64_t end) {
+    while (begin < end) {
+        auto offset = static_cast<off_t>(begin);
+        begin += written(::sendfile(socket_.get(), file, &offset, end - begin));
+    }
+}
+
+void Exchange::send_head(long status, std::optional<std::uint64_t> length) {
+    http::Response response;
+    response.status = static_cast<int>(status);
+    response.content_type.clear();
+    for (const auto& [name, value] : response_headers) response.headers.emplace_back(name, printable(value));
+    std::string head;
+    http::write_response_head(response, length, 11, false, http::http_date(time_of_day()), head);
+    begun_ = true;
+    send(head);
+}
+
+void Exchange::respond(long status, std::string_view content) {
+    send_head(status, content.size());
+    if (method != "HEAD") send(content);
+}
+
+void Exchange::refuse(long status, const std::string& message) {
+    using nlohmann::json;
+    const std::string text = "shoal mirror: " + message;
+    response_headers["content-type"] = "application/json";
+    response_headers["x-error-message"] = text;
+    const json error{{"code", status == 401 ? "UNAUTHORIZED" : "UNKNOWN"}, {"message", text}};
+    respond(
+        status,
+        json{{"errors", json::array({error})}}.dump(-1, ' ', false, json::error_handler_t::replace) + '\n');
+}
+
+}  // namespace shoal::mirror

@@ -1,0 +1,138 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "client/mirror/web/routes.hpp"
+#include "common/net/url.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::mirror {
+namespace {
+
+using Components = std::span<const std::string_view>;
+
+bool is_commit(std::string_view revision) {
+    return sources::is_lower_hex(revision, 40);
+}
+
+/// Returns the position of `action` after a repository that begins at `first`, or 0. Old repositories have no
+/// organisation. A revision follows the action.
+std::size_t find_action(Components path, std::size_t first, std::string_view action) {
+    for (const std::size_t index : {first + 2, first + 1})
+        if (index + 1 < path.size() && path[index] == action) return index;
+    return 0;
+}
+
+/// A client that sees a Xet hash downloads from the hub's own storage.
+void remove_xet_hashes(std::string& body) {
+    using nlohmann::json;
+    if (body.find("\"xetHash\"") == std::string::npos || measure_json(body).depth > kMaxJsonDepth) return;
+    body = json::parse(body, [](int, json::parse_event_t event, const json& value) {
+               return event != json::parse_event_t::key || value != "xetHash";
+           }).dump();
+}
+
+void relay_api(Exchange& client, const Upstream& upstream, Components path, UpstreamClient& http) {
+    const std::string url = fmt::format("{}/{}{}{}", upstream.url, fmt::join(path, "/"),
+                                        client.query.empty() ? "" : "?", client.query);
+    const std::size_t action = std::max(find_action(path, 2, "revision"), find_action(path, 2, "tree"));
+    fetch::HttpAnswer answer = http.ask(client, {client.method, url, client.header("authorization"),
+                                                 action != 0 && is_commit(path[action + 1])});
+    remove_xet_hashes(answer.body);
+    relay(client, answer);
+}
+
+/// Follows only the redirects within the hub, because the one to its storage has the file's digest and size.
+fetch::HttpAnswer describe_file(const Exchange& client, UpstreamRequest request, UpstreamClient& http) {
+    const std::string server(split_url(request.url).value().server);
+    request.redirects = false;
+    std::string commit;
+    for (long count = 0; count <= fetch::kMaxRedirects; ++count) {
+        fetch::HttpAnswer answer = http.ask(client, request);
+        commit = answer.head.fields.emplace("x-repo-commit", commit).first->second;
+        const std::string location = answer.head.field("location");
+        request.url = location.starts_with('/') ? server + location : location;
+        if (answer.head.status / 100 != 3 || answer.head.fields.contains("x-linked-size") ||
+            !request.url.starts_with(server + '/'))
+            return answer;
+    }
+    throw HttpError(502, "the hub redirects too often");
+}
+
+/// The ETag is the SHA-256 of a large file, and otherwise git's object name.
+std::optional<BlobId> blob_of(const fetch::HttpHead& head) {
+    const std::string linked = head.field("x-linked-etag");
+    std::string_view etag = linked.empty() ? head.etag : linked;
+    if (etag.ends_with('"')) take_until(etag, '"');
+    etag = take_until(etag, '"');
+    const std::string digest = std::string(etag.size() == 40 ? "git-sha1:" : "sha256:").append(etag);
+    const auto size = head.status == 200 && head.length
+                          ? head.length
+                          : parse_number<std::uint64_t>(head.field("x-linked-size"));
+    if (head.status >= 400 || !size || !is_digest(digest)) return std::nullopt;
+    return BlobId{digest, *size};
+}
+
+/// @param action  the position of "resolve" in `path`
+std::optional<BlobRequest> resolve_file(Exchange& client, const Upstream& upstream, Components path,
+                                        std::size_t action, bool closed, UpstreamClient& http) {
+    const std::string repository = fmt::format("{}", fmt::join(path.first(action), "/"));
+    const std::string file = fmt::format("{}", fmt::join(path.subspan(action + 2), "/"));
+    const auto url_at = [&](std::string_view revision) {
+        return fmt::format("{}/{}/resolve/{}/{}", upstream.url, repository, revision, file);
+    };
+    const std::string authorization = client.header("authorization");
+    const std::string_view revision = path[action + 1];
+    const fetch::HttpAnswer answer =
+        describe_file(client, {"HEAD", url_at(revision), authorization, is_commit(revision)}, http);
+    if (answer.head.status >= 400) {
+        relay(client, answer);
+        return std::nullopt;
+    }
+    const std::optional<BlobId> blob = blob_of(answer.head);
+    const std::string commit = answer.head.field("x-repo-commit");
+    if (!blob || !is_commit(commit))
+        throw HttpError(502, upstream.name + " does not report the digest, size and commit of this file");
+    describe_blob(client, blob->digest.substr(blob->digest.find(':') + 1));
+    client.response_headers["x-repo-commit"] = commit;
+    if (client.method == "HEAD") {
+        constexpr std::uint64_t kMaxWithoutXet =
+            50'000'000'000;  // huggingface_hub refuses a larger stated size
+        client.send_head(200, blob->size > kMaxWithoutXet ? std::nullopt : std::optional(blob->size));
+        return std::nullopt;
+    }
+    const std::string source =
+        percent_decoded(fmt::format("{}/{}/{}", upstream.name, repository, file)).value_or("");
+    return BlobRequest{{*blob, source, url_at(commit), authorization},
+                       closed || authorization.empty() ||
+                           blob_of(describe_file(client, {"HEAD", url_at(commit)}, http).head).has_value(),
+                       false};
+}
+
+}  // namespace
+
+std::optional<BlobRequest> route_hub(Exchange& client, const MirrorOptions& options, UpstreamClient& http) {
+    std::string_view rest = std::string_view(client.path).substr(1);
+    const Upstream& upstream = require_upstream(take_upstream(options.upstreams, rest), options);
+    const std::vector<std::string_view> path = split_at(rest, '/');
+    const bool api =
+        path.size() > 1 && path[0] == "api" &&
+        (path[1] == "models" || path[1] == "datasets" || path[1] == "spaces" || path[1] == "whoami-v2");
+    const bool lists_paths = api && path.size() == 6 && path[4] == "paths-info";
+    if (client.method == "POST" && !lists_paths) throw HttpError(405, "the mirror is read-only");
+    if (api) {
+        relay_api(client, upstream, path, http);
+        return std::nullopt;
+    }
+    const std::size_t action =
+        find_action(path, path[0] == "datasets" || path[0] == "spaces" ? 1 : 0, "resolve");
+    if (action == 0)
+        throw HttpError(404, "the mirror serves only /v2/, and a hub's repository API and files");
+    return resolve_file(client, upstream, path, action, options.closed, http);
+}
+
+}  // namespace shoal::mirror

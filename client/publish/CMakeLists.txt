@@ -1,5 +1,0 @@
-add_library(shoal_publish STATIC
-  channel_file.cpp channel_root.cpp current_release.cpp fleet_channels.cpp follow_request.cpp key_files.cpp local_daemon.cpp publish.cpp publisher.cpp
-  release_content.cpp release_seeder.cpp rollback.cpp rollout.cpp settled_files.cpp source_record.cpp watch_directory.cpp)
-target_link_libraries(shoal_publish PUBLIC shoal_client_channels shoal_seeding PRIVATE shoal_client_fleet shoal_swarm_engine shoal_warnings)
-target_compile_options(shoal_publish PRIVATE ${SHOAL_FRONT_END})

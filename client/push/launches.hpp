@@ -1,0 +1,52 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+
+#include "client/push/host_status.hpp"
+#include "client/push/launch_queue.hpp"
+#include "client/push/push_options.hpp"
+#include "client/push/shared_steps.hpp"
+
+namespace shoal::client::push {
+
+/// Starts the launchers of a push, and starts them again where that may help.
+class Launches {
+  public:
+    using OnFailure = std::function<void(std::size_t host, Failed)>;
+
+    /// It fills `connections`, and moves the hosts between kQueued and kConnecting. The references outlive
+    /// this object.
+    Launches(const PushOptions& options, std::vector<HostStatus>& hosts, HostConnections& connections,
+             Poller& poller, SharedSteps& steps, OnFailure fail);
+
+    /// Throws Error if the first launcher cannot be started.
+    void launch_more();
+    /// Takes the connections that the nodes of shared steps have made.
+    void accept_nodes();
+    /// The launcher has exited before the host's result. Fails the host, or queues another launch.
+    void handle_exit(std::size_t host, int code, const std::string& errors);
+    void relaunch(std::size_t host, Clock::time_point now);
+    /// For a host without shoal in its PATH: its failure, unless an earlier push has installed a copy.
+    [[nodiscard]] std::optional<Failed> missing_program(std::size_t host) const;
+
+  private:
+    [[nodiscard]] bool shares_steps() const;
+    [[nodiscard]] bool uses_script(std::size_t host) const;
+    void launch(const SharedSteps::Nodes& group);
+    void relaunch_alone(std::size_t host, Clock::time_point now);
+
+    const PushOptions& options_;
+    std::vector<HostStatus>& hosts_;
+    HostConnections& connections_;
+    Poller& poller_;
+    SharedSteps& steps_;
+    OnFailure fail_;
+    LaunchQueue queue_;
+    std::set<std::size_t> alone_;  ///< nodes for which a shared step has not worked
+    std::map<std::size_t, Failed> lacking_;
+    bool launched_any_ = false;
+};
+
+}  // namespace shoal::client::push

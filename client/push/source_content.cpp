@@ -1,0 +1,153 @@
+#include "client/push/source_content.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "client/push/source_tree.hpp"
+#include "client/receive/replacement/attributes.hpp"
+#include "client/receive/replacement/directories.hpp"
+#include "sources/local_source.hpp"
+
+namespace shoal::client::push {
+namespace {
+
+/// A fan-out approaches the time of one copy only with many pieces. Small ones cost more messages, which pays
+/// only if a piece needs many hops.
+std::uint64_t piece_size_for(std::size_t hosts, std::uint64_t bytes) {
+    constexpr std::uint64_t kPieces = 512;
+    constexpr std::size_t kManyHosts = 64;
+    return std::clamp<std::uint64_t>(std::bit_floor(bytes / kPieces),
+                                     hosts < kManyHosts ? 128u << 10 : 64u << 10, 5u << 20);
+}
+
+/// A download fills the queue in front of the origin and so delays the hosts' requests. The few pieces that
+/// the origin offers at a time must last for that longer round trip.
+std::uint64_t piece_size_for_download(std::size_t hosts, std::uint64_t bytes) {
+    constexpr std::uint64_t kEnough = 1U << 20;
+    return std::max(piece_size_for(hosts, bytes), std::min(piece_size_for(hosts, 8 * bytes), kEnough));
+}
+
+}  // namespace
+
+SourceContent::SourceContent(const PushOptions& options, ContentFacts& facts, const WakeEvent& wake)
+    : options_(options), facts_(facts), wake_(wake) {}
+
+void SourceContent::start() {
+    hashing_.start([this] { return hash_source(); }, wake_);
+}
+
+Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings) {
+    sources::LocalSource source(options_.create.content);
+    PrepareOptions prepare;
+    prepare.create = options_.create;
+    prepare.create.chunk_index = with_index;
+    // Hosts are most likely to lack what has changed since the last push.
+    prepare.create.partial_index = has_changes_;
+    prepare.create.lint = false;
+    prepare.create.empty = manifest::EmptyContent::kAccept;
+    prepare.single_walk = true;
+    prepare.copy = options_.copy;
+    prepare.dry_run = options_.dry_run;
+    prepare.warn = [&](const std::string& warning) { warnings.push_back(warning); };
+    prepare.record = &cache_->record();
+    prepare.progress = [this](const manifest::CreateProgress& progress) {
+        bytes_hashed_ = progress.bytes_done;
+        bytes_ = progress.bytes_total;
+        return !cancelled_;
+    };
+    if (!options_.create.piece_size)
+        prepare.piece_size =
+            std::bind_front(options_.copy ? piece_size_for_download : piece_size_for, options_.hosts.size());
+    if (!with_index && !options_.dry_run)
+        prepare.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
+            drafted_ = true;
+            Hashed draft = describe(std::move(seed), std::move(parsed), walk);
+            const Lock lock(draft_mutex_);
+            draft_ = std::move(draft);
+            wake_.signal();
+        };
+    Prepared prepared = prepare_content(source, prepare);
+    if (!options_.dry_run) cache_->save();
+    return prepared;
+}
+
+SourceContent::Hashed SourceContent::hash_source() {
+    cache_.emplace(options_.create.content);
+    if (options_.checksum) cache_->record().hashes() = {};
+    std::vector<std::string> warnings;
+    Prepared prepared = hash(false, warnings);
+    walk_ = std::move(prepared.walk);
+    if (drafted_) {
+        const Hashes hashes{std::string(manifest::v1_hashes_of(prepared.seed.manifest))};
+        return {std::move(prepared.seed), shared_bytes(encode_request(hashes)), std::move(warnings)};
+    }
+    Hashed hashed = describe(std::move(prepared.seed), std::move(prepared.manifest), walk_);
+    hashed.warnings = std::move(warnings);
+    return hashed;
+}
+
+SourceContent::Hashed SourceContent::describe(Seed seed, manifest::Manifest parsed,
+                                              const manifest::Walk& walk) {
+    has_changes_ =
+        std::ranges::any_of(walk.files, [](const auto& file) { return file.size > 0 && !file.cached; }) ||
+        std::ranges::any_of(cache_->record().hashes().groups,
+                            [](const auto& group) { return group.second.changed; });
+    TreeListing listing = read_attributes(options_, std::exchange(parsed, {}), walk);
+    if (const auto path = first_path_exposed_by(ACCESSPERMS, listing))
+        private_path_ = path_below(options_.create.name, *path);
+    std::string attributes = encode_attributes(std::exchange(listing, {}));
+    auto message =
+        shared_bytes(encode_request(Content{seed.manifest, std::move(attributes), seed.reader != nullptr}));
+    return {std::move(seed), std::move(message), {}};
+}
+
+SharedBytes SourceContent::index_source() {
+    std::vector<std::string> reported_before;
+    Seed indexed = hash(true, reported_before).seed;
+    if (indexed.facts.info_hash != facts_.info_hash) {
+        try {
+            manifest::check_unchanged(options_.create, walk_);
+        } catch (const Error& named) {
+            throw Error(ExitCode::kMismatch, named.what(), {});
+        }
+        throw source_changed("its content differs");
+    }
+    return shared_bytes(encode_request(Content{std::move(indexed.manifest)}));
+}
+
+Error SourceContent::source_changed(const std::string& how) const {
+    return {is_hashed() ? ExitCode::kMismatch : ExitCode::kFileSystem, options_.create.content.string(),
+            "changed during the push: " + how,
+            "push again when nothing writes to it, or leave the file out with --exclude"};
+}
+
+const SharedBytes& SourceContent::indexed_message() {
+    if (is_hashed()) indexing_.start([this] { return index_source(); }, wake_);
+    return indexed_message_;
+}
+
+void SourceContent::finish_hashing() const {
+    if (reader_) reader_->finish_hashing();
+}
+
+SourceContent::Results SourceContent::take_results() {
+    Results results;
+    if (auto indexed = indexing_.take()) indexed_message_ = std::move(*indexed);
+    std::optional<Hashed> hashed = hashing_.take();  // first, so that it cannot overtake its draft
+    const Lock lock(draft_mutex_);
+    if (std::optional<Hashed> draft = std::exchange(draft_, {})) {
+        facts_ = draft->seed.facts;
+        message_ = draft->message;
+        reader_ = draft->seed.reader;
+        results.draft = std::move(draft->seed);
+    }
+    if (!hashed) return results;
+    facts_ = hashed->seed.facts;
+    (has_draft() ? hashes_ : message_) = hashed->message;
+    results.seed = std::move(hashed->seed);
+    results.warnings = std::move(hashed->warnings);
+    return results;
+}
+
+}  // namespace shoal::client::push

@@ -1,0 +1,96 @@
+#pragma once
+
+#include <atomic>
+#include <optional>
+
+#include "client/push/background_task.hpp"
+#include "client/push/host_connection.hpp"
+#include "client/push/push_options.hpp"
+#include "client/send/prepare.hpp"
+#include "client/send/user_cache.hpp"
+
+namespace shoal::client::push {
+
+/// Hashes the source of a push in the background, and holds the messages that describe it. Each message is
+/// null until it is ready.
+class SourceContent {
+  public:
+    /// The arguments outlive this object.
+    /// @param facts  are filled in by take_results()
+    /// @param wake   is signalled when there are results
+    SourceContent(const PushOptions& options, ContentFacts& facts, const WakeEvent& wake);
+    SourceContent(const SourceContent&) = delete;
+    SourceContent& operator=(const SourceContent&) = delete;
+    ~SourceContent() { cancel(); }
+
+    struct Results {
+        std::optional<Seed> draft;
+        std::optional<Seed> seed;
+        std::vector<std::string> warnings;
+    };
+    void start();
+    /// Returns each result once. Throws Error if the source cannot be read or has changed.
+    Results take_results();
+    /// Hashing no longer waits for the transfer of a draft.
+    void finish_hashing() const;
+    void cancel() { cancelled_ = true; }
+
+    /// Content, which may have a draft.
+    [[nodiscard]] const SharedBytes& message() const { return message_; }
+    /// The Hashes that follow a draft.
+    [[nodiscard]] const SharedBytes& hashes() const { return hashes_; }
+    /// Content with a chunk index, and without the attributes. Cutting chunks is much slower than hashing
+    /// pieces, so only the first call starts it.
+    const SharedBytes& indexed_message();
+
+    [[nodiscard]] bool has_draft() const { return reader_ != nullptr; }
+    [[nodiscard]] bool is_hashed() const { return (has_draft() ? hashes_ : message_) != nullptr; }
+    /// Whether hosts that download a draft may be waiting for the source.
+    [[nodiscard]] bool is_reading() const {
+        return has_draft() && !is_hashed() && !reader_->waits_for_peers();
+    }
+    [[nodiscard]] double fraction_hashed() const {
+        return static_cast<double>(bytes_hashed_) / static_cast<double>(std::max<std::uint64_t>(bytes_, 1));
+    }
+    [[nodiscard]] Error source_changed(const std::string& how) const;
+
+    // Call these two only once there is a message().
+    /// A path that not everyone may read on the hosts.
+    [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
+    /// Since the source was cached.
+    [[nodiscard]] bool has_changes() const { return has_changes_; }
+
+  private:
+    struct Hashed {
+        Seed seed;
+        SharedBytes message;
+        std::vector<std::string> warnings;
+    };
+    Prepared hash(bool with_index, std::vector<std::string>& warnings);
+    Hashed describe(Seed seed, manifest::Manifest parsed, const manifest::Walk& walk);
+    Hashed hash_source();
+    SharedBytes index_source();
+
+    const PushOptions& options_;
+    ContentFacts& facts_;
+    const WakeEvent& wake_;
+    // hash_source() writes these five on its thread, and others read them only after taking its result.
+    std::optional<UserCache> cache_;
+    manifest::Walk walk_;
+    std::optional<std::string> private_path_;
+    bool has_changes_ = false;
+    bool drafted_ = false;
+    Mutex draft_mutex_;
+    std::optional<Hashed> draft_ SHOAL_GUARDED_BY(draft_mutex_);
+    std::shared_ptr<ReadAhead> reader_;  ///< null without a draft
+    SharedBytes message_;
+    SharedBytes hashes_;
+    SharedBytes indexed_message_;
+    std::atomic<bool> cancelled_ = false;
+    std::atomic<std::uint64_t> bytes_hashed_ = 0;
+    std::atomic<std::uint64_t> bytes_ = 0;
+    BackgroundTask<Hashed> hashing_;
+    BackgroundTask<SharedBytes> indexing_;
+};
+
+}  // namespace shoal::client::push

@@ -1,0 +1,154 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/receive/destination_record.hpp"
+#include "client/receive/reuse/reuse.hpp"
+#include "client/receive/staging/staging_folder.hpp"
+#include "manifest/tree.hpp"
+
+namespace shoal::client {
+
+class Replacement;
+
+/// The files of one torrent on this host. It inspects what is at the final path, stages a download beside it,
+/// starts that from an older version, delivers it, and recovers after a crash. Nothing is ever downloaded to
+/// the final path. The manifest is a parameter because a daemon does not keep thousands of them in memory.
+/// The functions throw Error, and are called from one thread.
+class Destination {
+  public:
+    using Manifest = manifest::Manifest;
+
+    /// Both arguments outlive this object.
+    /// @param replacement  the rules of a push; null: old content is replaced as a whole
+    explicit Destination(DestinationRecord& record, Replacement* replacement = nullptr)
+        : record_(record), replacement_(replacement) {}
+
+    [[nodiscard]] const DestinationRecord& record() const { return record_; }
+    [[nodiscard]] std::filesystem::path path() const;
+    /// The staged content while there is any, and otherwise path().
+    [[nodiscard]] std::filesystem::path content_path() const;
+    /// Returns the manifest with only the wanted files. A push wants those that it stages.
+    [[nodiscard]] Manifest wanted(const Manifest& manifest) const;
+
+    /// The session reads the unchanged files of a push at the final path, and the others at staged_paths().
+    [[nodiscard]] bool reads_in_place() const;
+
+    // Changes of state, which touch no file.
+
+    /// Stages new content. Existing or `read_only` content is checked at the final path.
+    void choose(bool read_only);
+    /// The same after the content was lost or the record's folder has changed.
+    void start_over(bool read_only);
+    /// Stages a new version. If it may replace existing content, it also reuses that.
+    void stage();
+    void allow_replacing() { record_.may_replace_ = true; }
+    /// Forbids writes until the content has been checked.
+    void distrust();
+    /// Ends that. If the content is `complete`, nothing remains to be replaced or reused.
+    void accept(bool complete);
+    void displace() { record_.state_ = State::kDisplaced; }
+    /// Stages the files that are missing at the final path or are not `whole`. Returns whether there are any
+    /// new ones.
+    bool stage_missing_files(const Manifest& manifest, const std::vector<bool>& whole);
+
+    // Inspection.
+
+    /// Hashes the wanted files at the final path, and accepts them if all are right. If only some files of
+    /// the torrent are wanted, those that exist and are right are no longer wanted.
+    /// @param trust_note  skips content that has not changed since a delivery verified it
+    /// @return how the existing files differ, or an empty string
+    std::string verify(const std::string& manifest_bytes, const Manifest& manifest, bool trust_note,
+                       const manifest::CreateProgressFunction& progress);
+    /// Describes a difference that pieces do not show, such as a size or a mode, or returns an empty string.
+    [[nodiscard]] std::string compare_tree(const Manifest& manifest, manifest::Match match) const;
+    /// The same for the sizes of the files that were selected after a delivery.
+    [[nodiscard]] std::string compare_awaited(const Manifest& manifest) const;
+    /// Finds a symbolic link through which a file of the torrent would be written.
+    [[nodiscard]] std::optional<std::filesystem::path> find_link(const Manifest& manifest) const;
+    /// Finds an existing path that the delivery needs and may not replace.
+    [[nodiscard]] std::optional<std::filesystem::path> find_obstacle(const Manifest& manifest) const;
+    /// Throws if a mount point prevents the delivery, or the replacement of `everything` at the final path.
+    void require_replaceable(bool everything) const;
+
+    // Staging.
+
+    /// A new object for the staging directory, which holds no lock.
+    [[nodiscard]] StagingFolder staging_layout() const { return {record_.folder, record_.hash}; }
+    /// The object that holds the lock. It is created on first use.
+    StagingFolder& staging();
+    [[nodiscard]] bool has_staging() const { return staging_ != nullptr; }
+    std::unique_ptr<StagingFolder> exchange_staging(std::unique_ptr<StagingFolder> other = nullptr) {
+        return std::exchange(staging_, std::move(other));
+    }
+    /// Opens the staging directory, and checks that its file system can hold this content.
+    void prepare(const Manifest& manifest);
+    /// The bytes that the wanted files will still take on their file system.
+    [[nodiscard]] std::uint64_t missing_space(const Manifest& manifest) const;
+    /// TorrentSpec::paths for the staged files, if the others are at the final path.
+    [[nodiscard]] std::map<std::uint32_t, std::string> staged_paths(const Manifest& manifest) const;
+
+    // Reuse.
+
+    /// Returns a job for any thread that runs reuse_older_version() with the record's older version.
+    [[nodiscard]] ReuseJob reuse_job(std::string manifest_bytes, const Manifest& manifest,
+                                     OlderVersion older = {}) const;
+    /// Takes the job's result. The delivery checks that these hard links have not changed.
+    void set_linked(std::vector<StampedFile> linked) { linked_ = std::move(linked); }
+    [[nodiscard]] bool has_linked() const { return !linked_.empty(); }
+
+    // Delivery.
+
+    struct DeliveryOptions {
+        bool keep_old = false;  ///< whatever the record says
+        bool sync = false;      ///< the content is on stable storage before it is renamed
+        Durable durable = Durable::kNow;
+        std::function<void()> before_rename{};
+    };
+    /// Completes the staged tree and renames it, or its incoming files, to the final path. A push calls
+    /// Replacement::deliver() instead.
+    void deliver(const Manifest& manifest, const DeliveryOptions& options);
+    /// Completes a deliver() that failed or was not committed. Returns false if there is none.
+    bool resume_delivery(const Manifest& manifest);
+    /// Records the delivery. The session reaches the files through the staging directory until that is
+    /// removed.
+    void commit();
+
+    // Recovery of a stored record.
+
+    /// Completes a delivery that a crash interrupted, and stages content that has disappeared.
+    /// @param save  stores the record, before the evidence for its change is deleted
+    /// @return whether the stored list of pieces is no longer valid
+    bool recover(const Manifest& manifest, const std::function<void()>& save);
+    /// Compares the files at the final path with the stored pieces, and distrusts what those do not explain.
+    /// @param have       is cleared if it is older than the last delivery
+    /// @param was_done   the wanted files have been complete before
+    /// @param is_shared  returns whether another torrent owns the path too
+    /// @return whether all wanted files are at the final path and need no check
+    bool reconcile(const Manifest& manifest, manifest::Match match, std::vector<bool>& have, bool was_done,
+                   const std::function<bool()>& is_shared);
+
+  private:
+    using State = DestinationRecord::State;
+
+    /// Returns the manifest with the files that the next delivery moves.
+    [[nodiscard]] Manifest incoming(const Manifest& manifest) const;
+    /// @param files  that a delivery moved one by one
+    void note_delivered(const Manifest& manifest, const std::vector<std::string>& files);
+    void set_placed(std::vector<bool> placed);
+
+    DestinationRecord& record_;
+    Replacement* replacement_;
+    std::unique_ptr<StagingFolder> staging_;
+    std::vector<StampedFile> linked_;
+    std::vector<bool> delivered_;  ///< the placed files after commit(); empty: all
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,86 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "client/content/file_selection.hpp"
+
+namespace shoal::client {
+
+/// Where a torrent's content belongs and how far it has come. The daemon stores this value. Only a
+/// Destination changes its state.
+class DestinationRecord {
+  public:
+    std::string folder;  ///< absolute
+    std::string name;
+    std::string hash;                       ///< the info-hash in hex, which names the staging directory
+    std::string reuse;                      ///< an older version that is still to be reused; empty: none
+    bool keep_old = false;                  ///< replaced content becomes NAME.old
+    std::vector<std::int8_t> file_choices;  ///< see Swarm::choose_files; empty: all files
+
+    /// The state as the daemon's stored format spells it.
+    struct Stored {
+        bool staged = false;
+        bool replaces = false;
+        bool foreign = false;
+        bool displaced = false;
+        std::vector<bool> placed{};
+    };
+    [[nodiscard]] Stored stored() const {
+        return {is_staged(), may_replace_, is_unverified(), is_displaced(), placed_};
+    }
+    void restore(const Stored& stored) {
+        state_ = stored.foreign ? State::kUnverified : State::kOwned;
+        if (stored.staged) state_ = stored.foreign ? State::kStagedUnverified : State::kStaged;
+        if (stored.displaced) state_ = State::kDisplaced;
+        may_replace_ = stored.replaces;
+        placed_ = stored.placed;
+    }
+
+    [[nodiscard]] bool is_staged() const {
+        return state_ == State::kStaged || state_ == State::kStagedUnverified;
+    }
+    [[nodiscard]] bool is_unverified() const {
+        return state_ == State::kUnverified || state_ == State::kStagedUnverified;
+    }
+    [[nodiscard]] bool is_owned() const { return state_ == State::kOwned; }
+    [[nodiscard]] bool is_displaced() const { return state_ == State::kDisplaced; }
+    /// The user has permitted the next delivery to replace other content.
+    [[nodiscard]] bool may_replace() const { return may_replace_; }
+
+    // Files are numbered without padding.
+    [[nodiscard]] bool wants(std::size_t file) const {
+        return file >= file_choices.size() || file_choices[file] != kUnwanted;
+    }
+    [[nodiscard]] bool wants_all() const { return std::ranges::count(file_choices, kUnwanted) == 0; }
+    /// Only some files were delivered. The others are downloaded to the staging directory if they are wanted.
+    [[nodiscard]] bool is_partial() const { return !placed_.empty(); }
+    [[nodiscard]] bool is_placed(std::size_t file) const {
+        return !is_staged() && (placed_.empty() || (file < placed_.size() && placed_[file]));
+    }
+    [[nodiscard]] bool awaits_files() const {
+        for (std::size_t file = 0; !is_staged() && file < placed_.size(); ++file)
+            if (wants(file) && !placed_[file]) return true;
+        return false;
+    }
+    [[nodiscard]] bool needs_delivery() const { return is_staged() || awaits_files(); }
+
+  private:
+    friend class Destination;
+
+    enum class State : std::uint8_t {
+        kStaged,            ///< the content is being downloaded to the staging directory
+        kStagedUnverified,  ///< the same, but nothing is written until it has been checked
+        kOwned,             ///< the final path has this torrent's content
+        kUnverified,        ///< the final path has content that must not be changed, and may be the user's
+        kDisplaced,         ///< another torrent has replaced the content
+    };
+
+    State state_ = State::kOwned;
+    bool may_replace_ = false;
+    std::vector<bool> placed_;  ///< the files at the final path; empty: all
+};
+
+}  // namespace shoal::client

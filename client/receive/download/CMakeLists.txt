@@ -1,0 +1,13 @@
+add_library(shoal_download STATIC
+  download.cpp
+  download_health.cpp
+  get_queue.cpp
+  linger_rule.cpp
+  lingering.cpp
+  progress_marker.cpp
+  progress_sum.cpp
+  saved_download.cpp
+  tracker_health.cpp)
+target_link_libraries(shoal_download
+  PUBLIC shoal_content shoal_receive shoal_session shoal_webseed shoal_metainfo shoal_manifest shoal_common
+  PRIVATE shoal_hooks shoal_warnings)

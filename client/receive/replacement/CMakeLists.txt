@@ -1,0 +1,15 @@
+add_library(shoal_replacement STATIC
+  abandoned_staging.cpp
+  attributes.cpp
+  destination_checks.cpp
+  directories.cpp
+  exchange_plan.cpp
+  existing_version.cpp
+  file_set.cpp
+  replacement.cpp
+  tree_exchange.cpp
+  tree_listing.cpp
+  tree_scan.cpp
+  tree_survey.cpp
+  work_directory.cpp)
+target_link_libraries(shoal_replacement PUBLIC shoal_staging PRIVATE shoal_hashing shoal_warnings)

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+
+#include "common/posix/file_io.hpp"
+
+namespace shoal::client {
+
+/// The part of a `struct stat` that is kept for every entry of a tree, in a third of the memory.
+struct EntryStatus {
+    EntryStatus() = default;
+    EntryStatus(const struct stat& status)
+        : inode(status.st_ino),
+          size(status.st_size),
+          modified(status.st_mtim),
+          changed_ns(nanoseconds_of(status.st_ctim)),
+          owner(status.st_uid),
+          mode(static_cast<std::uint16_t>(status.st_mode)),
+          has_one_name(status.st_nlink == 1) {}
+
+    ino_t inode = 0;
+    off_t size = 0;
+    timespec modified{};
+    std::int64_t changed_ns = 0;
+    uid_t owner = 0;
+    std::uint16_t mode = 0;  ///< with the type
+    bool has_one_name = false;
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,195 @@
+#include "client/receive/replacement/existing_version.hpp"
+
+#include <algorithm>
+#include <array>
+#include <system_error>
+#include <utility>
+
+#include "client/content/verified_note.hpp"
+#include "client/receive/replacement/directories.hpp"
+#include "common/posix/file_io.hpp"
+#include "hashing/hex_digest.hpp"
+#include "manifest/path_rules.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool have_equal_bytes(const fs::path& one, const fs::path& other, std::uint64_t size) {
+    try {
+        return read_file(one, size) == read_file(other, size);
+    } catch (const Error&) {
+        return false;  // an unreadable file is replaced
+    }
+}
+
+void set_pieces(std::vector<bool>& pieces, const PieceGroup& group, bool value) {
+    for (std::size_t piece = group.first_piece; piece < group.end_piece; ++piece) pieces[piece] = value;
+}
+
+}  // namespace
+
+bool is_same_version(const EntryStatus& before, const EntryStatus& now) {
+    return before.inode == now.inode && before.size == now.size &&
+           nanoseconds_of(before.modified) == nanoseconds_of(now.modified);
+}
+
+bool is_untouched(const EntryStatus& before, const EntryStatus& now) {
+    return is_same_version(before, now) && before.changed_ns == now.changed_ns;
+}
+
+ExistingVersion::ExistingVersion(fs::path root, const manifest::Manifest& manifest,
+                                 const TreeListing& listing)
+    : root_(std::move(root)),
+      manifest_(manifest),
+      listing_(listing),
+      boot_(boot_of_machine()),
+      right_(listing.size()),
+      in_place_(listing.size()),
+      missing_bytes_(manifest.total_size) {
+    ListingCursor cursor(listing);
+    for (const manifest::FileEntry& file : manifest.files)
+        entries_.push_back(file.pad ? nullptr
+                                    : cursor.find(manifest.single_file ? std::string_view() : file.path));
+    for (const PieceGroup& range : piece_groups(manifest)) {
+        Group& group = groups_.emplace_back(Group{range, {}});
+        for (std::size_t i = range.first_file; i < range.end_file; ++i)
+            if (entries_[i] != nullptr && manifest.files[i].size > 0)
+                group.files.push_back({manifest.files[i], *entries_[i]});
+    }
+}
+
+void ExistingVersion::compare_shapes(const PresentEntries& present) {
+    for (std::size_t number = 0; number < present.size(); ++number)
+        right_[number] = present[number].has_value();
+    const auto compare_link = [&](const std::string& path, const ListedEntry& entry,
+                                  const std::string& text) {
+        std::error_code gone;
+        set_right(entry, present[entry.number] && fs::read_symlink(root_ / path, gone).native() == text);
+    };
+    const bool has_modes = manifest::stores_modes(root_);
+    for (std::size_t i = 0; i < entries_.size(); ++i) {
+        const manifest::FileEntry& file = manifest_.files[i];
+        if (file.pad || !is_right(*entries_[i])) continue;
+        const EntryStatus& status = *present[entries_[i]->number];
+        if (file.symlink.empty())
+            set_right(*entries_[i], static_cast<std::uint64_t>(status.size) == file.size &&
+                                        (!has_modes || ((status.mode & S_IXUSR) != 0) == file.executable));
+        else
+            compare_link(file.path, *entries_[i], manifest::link_text(file.path, file.symlink));
+    }
+    for (const manifest::TreeEntry& exact : manifest_.tree_entries)
+        if (!exact.link.empty()) compare_link(exact.path, listing_.at(exact.path), exact.link);
+}
+
+bool ExistingVersion::all_right(const Group& group) const {
+    return std::ranges::all_of(group.files, [this](const File& one) { return is_right(one.entry); });
+}
+
+std::string ExistingVersion::digest_of(const Group& group, std::string_view hashes,
+                                       const PresentEntries& present) const {
+    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
+    std::string facts = boot_;
+    facts += hashes.substr(group.range.first_piece * kHash,
+                           (group.range.end_piece - group.range.first_piece) * kHash);
+    for (const File& one : group.files) {
+        const EntryStatus& status = *present[one.entry.number];
+        const std::array<std::int64_t, 4> stamp{static_cast<std::int64_t>(status.inode), status.size,
+                                                nanoseconds_of(status.modified), status.changed_ns};
+        facts.append(reinterpret_cast<const char*>(stamp.data()), sizeof stamp);
+    }
+    return hashing::hex_digest(hashing::Algorithm::kSha256, facts);
+}
+
+void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEntries& present,
+                              const std::function<bool(const std::string&)>& trusted,
+                              const manifest::CreateProgressFunction& progress) {
+    compare_shapes(present);
+    const std::string_view hashes = manifest::v1_hashes_of(manifest_bytes);
+    std::vector<bool> good(manifest_.piece_count, true);
+    std::vector<const Group*> incomplete;
+    std::vector<const Group*> unknown;
+    for (const Group& group : groups_) {
+        if (std::ranges::any_of(group.files, [&](const File& one) { return !present[one.entry.number]; })) {
+            incomplete.push_back(&group);
+        } else if (const std::string digest = digest_of(group, hashes, present);
+                   !hashed_.contains_digest(digest) && (boot_.empty() || !trusted(digest))) {
+            set_pieces(good, group.range, false);
+            unknown.push_back(&group);
+        }
+    }
+    if (!unknown.empty()) good = good_pieces(manifest_bytes, manifest_, root_, progress, good);
+    for (const Group* group : incomplete) set_pieces(good, group->range, false);
+    missing_bytes_ = 0;
+    for (const Group& group : groups_) {
+        std::uint64_t missing = 0;
+        for (std::size_t piece = group.range.first_piece; piece < group.range.end_piece; ++piece)
+            if (!good[piece]) missing += manifest_.piece_size;
+        if (missing == 0) continue;
+        std::uint64_t bytes = 0;
+        for (const File& one : group.files) {
+            set_right(one.entry, false);
+            bytes += one.file.size;
+        }
+        missing_bytes_ += std::min(missing, bytes);
+    }
+    for (const Group* group : unknown)
+        if (all_right(*group)) hashed_.add_digest(digest_of(*group, hashes, present));
+}
+
+void ExistingVersion::leave_in_place(const Predicate& usable) {
+    pieces_in_place_.clear();
+    for (const Group& group : groups_) {
+        const bool stays = all_right(group) && std::ranges::all_of(group.files, [&](const File& one) {
+                               return usable(one.entry);
+                           });
+        for (const File& one : group.files) in_place_[one.entry.number] = stays;
+        if (!stays) continue;
+        pieces_in_place_.resize(manifest_.piece_count);
+        set_pieces(pieces_in_place_, group.range, true);
+    }
+}
+
+bool ExistingVersion::compare_with_staged(const fs::path& staged, const PresentEntries& before,
+                                          const PresentEntries& present, const Predicate& likely_right) {
+    compare_shapes(present);
+    for (const Group& group : groups_) {
+        for (const auto& [file, entry] : group.files) {
+            if (is_in_place(entry)) {
+                if (!is_right(entry) || !is_untouched(*before[entry.number], *present[entry.number]))
+                    return false;
+            } else if (is_right(entry)) {
+                set_right(entry, group.files.size() > 1 && file.size < manifest::kDefaultPieceSize &&
+                                     likely_right(entry) &&
+                                     have_equal_bytes(root_ / file.path, staged / file.path, file.size));
+            }
+        }
+    }
+    return true;
+}
+
+void ExistingVersion::add_digests(std::string_view manifest_bytes, const PresentEntries& present,
+                                  FileSet& record) const {
+    const std::string_view hashes = manifest::v1_hashes_of(manifest_bytes);
+    for (const Group& group : groups_)
+        if (all_right(group)) record.add_digest(digest_of(group, hashes, present));
+}
+
+manifest::Manifest ExistingVersion::part(
+    const std::function<bool(const manifest::FileEntry&, const ListedEntry&)>& chosen) const {
+    manifest::Manifest part;
+    part.piece_size = manifest_.piece_size;
+    part.name = manifest_.name;
+    part.single_file = manifest_.single_file;
+    part.files.reserve(entries_.size());
+    for (std::size_t i = 0; i < entries_.size(); ++i) {
+        const manifest::FileEntry& file = manifest_.files[i];
+        if (file.pad || !chosen(file, *entries_[i])) continue;
+        part.files.push_back(file);
+        part.total_size += file.size;
+    }
+    return part;
+}
+
+}  // namespace shoal::client

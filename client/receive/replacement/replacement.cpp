@@ -1,0 +1,419 @@
+#include "client/receive/replacement/replacement.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "client/content/existing_content.hpp"
+#include "client/content/file_copy.hpp"
+#include "client/content/verified_note.hpp"
+#include "client/receive/replacement/abandoned_staging.hpp"
+#include "client/receive/replacement/attributes.hpp"
+#include "client/receive/replacement/destination_checks.hpp"
+#include "client/receive/replacement/directories.hpp"
+#include "client/receive/staging/finish_tree.hpp"
+#include "client/receive/staging/mount_points.hpp"
+#include "client/receive/staging/private_directory.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/for_each_index.hpp"
+#include "common/posix/lost_writes.hpp"
+#include "common/text/units.hpp"
+
+namespace shoal::client {
+
+namespace fs = std::filesystem;
+
+Replacement::Replacement(Place place, manifest::Manifest manifest, std::string_view attributes,
+                         ReplacementRules rules, bool keep_old, Listener listener)
+    : place_(std::move(place)),
+      destination_(place_.root()),
+      manifest_(std::move(manifest)),
+      listing_(list_tree(manifest_)),
+      existing_(destination_, manifest_, listing_),
+      has_attributes_(!attributes.empty()),
+      rules_(std::move(rules)),
+      keep_old_(keep_old),
+      stages_everything_(keep_old),
+      listener_(std::move(listener)) {
+    refuse_likely_mistake(destination_, listing_, rules_);
+    if (!has_attributes_) return;
+    decode_attributes(attributes, listing_);
+    // The host has to read the content to serve it and to update it.
+    for (auto& [path, entry] : listing_) entry.mode |= entry.type == S_IFDIR ? S_IRUSR | S_IXUSR : S_IRUSR;
+    ListingCursor cursor(listing_);
+    for (manifest::FileEntry& file : manifest_.files)
+        if (!file.pad)
+            file.executable =
+                (cursor.find(manifest_.single_file ? std::string_view() : file.path)->mode & S_IXUSR) != 0;
+}
+
+void Replacement::clean_up(std::string_view manifest_bytes) {
+    if (WorkDirectory work(place_); work.exists() && work.try_lock()) finish_earlier_deliveries(work);
+    manifest::Manifest staged;
+    staged.name = manifest_.name;
+    staged.total_size = manifest_.total_size;
+    staged.info_hash_v1 = staging_hash_;
+    remove_abandoned_staging(place_.directory, staged, manifest_bytes);
+}
+
+void Replacement::finish_earlier_deliveries(const WorkDirectory& work) const {
+    for (const WorkDirectory::Moved& moved : work.finish_deliveries(listener_.step))
+        listener_.warn(fmt::format("moved {} from an interrupted update to {}",
+                                   count_of(moved.entries, "path"), moved.to.string()));
+}
+
+void Replacement::survey(ScannedEntry scan) {
+    const fs::path record = push_record_of(place_);
+    record_ = is_untrusted(record) ? FileSet() : FileSet::load(record);
+    survey_ = {};
+    survey_ = survey_tree(place_, std::move(scan), listing_, rules_, record_, listener_.step);
+}
+
+void Replacement::inspect(const std::string& manifest_bytes, const manifest::CreateProgressFunction& progress,
+                          std::optional<ScannedEntry> scan) {
+    survey(scan ? std::move(*scan) : ScannedEntry(destination_));
+    // A single file has no record beside it.
+    const auto trusted = [this](const std::string& digest) {
+        return !rules_.checksum && (manifest_.single_file ? is_noted_verified(manifest_, destination_)
+                                                          : record_.contains_digest(digest));
+    };
+    existing_.compare(manifest_bytes, survey_.present, trusted, progress);
+    existing_.leave_in_place([this](const ListedEntry& entry) { return may_stay(entry); });
+}
+
+bool Replacement::is_up_to_date() const {
+    return survey_.moved.empty() && survey_.deleted.empty() &&
+           std::ranges::all_of(listing_, [this](const auto& one) { return existing_.is_right(one.second); });
+}
+
+std::string Replacement::describe_difference() const {
+    std::string differs = tree_difference(manifest_, destination_, manifest::Match::kListed);
+    const auto wrong =
+        existing_.part([this](const auto&, const auto& entry) { return !existing_.is_right(entry); }).files;
+    if (differs.empty() && wrong.size() == 1) differs = wrong.front().path + " has different content";
+    if (differs.empty() && !wrong.empty())
+        differs = fmt::format("some of {} files have different content, at or after {}", wrong.size(),
+                              wrong.front().path);
+    const auto describe = [&](const std::vector<std::string>& paths, std::string_view action) {
+        if (paths.empty()) return;
+        differs += fmt::format("{}{} would be {}, first {}", differs.empty() ? "" : "; ",
+                               count_of(paths.size(), "extra path"),
+                               keep_old_ ? "kept with the old version" : action,
+                               paths.front().empty() ? destination_.filename().string() : paths.front());
+    };
+    describe(survey_.deleted, "deleted");
+    describe(survey_.moved, "moved aside");
+    return differs;
+}
+
+void Replacement::require_replaceable() const {
+    require_no_mount(destination_, true, [this](std::string_view path) {
+        return path.empty() ? place_.fill : is_at_or_below(path, survey_.kept);
+    });
+    if (!manifest_.single_file && ::access((destination_ / ".").c_str(), W_OK) == 0 &&
+        ::access(place_.directory.c_str(), W_OK) != 0) {
+        const std::string reason = std::generic_category().message(errno);
+        throw Error(ExitCode::kFileSystem, place_.directory.string(), reason,
+                    fmt::format("to write only inside {0}, use --fill --to {0}", destination_.string()));
+    }
+}
+
+manifest::Manifest Replacement::staged_files() const {
+    return existing_.part([this](const auto& file, const auto& entry) {
+        return file.size > 0 && !existing_.is_in_place(entry);
+    });
+}
+
+Replacement::Reusable Replacement::reusable() const {
+    Reusable found{survey_.reusable, survey_.reusable_bytes};
+    for (const auto& [path, entry] : listing_) {
+        const auto& status = survey_.present[entry.number];
+        if (entry.type != S_IFREG || !status || existing_.is_in_place(entry)) continue;
+        found.files.push_back(path);
+        found.bytes += static_cast<std::uint64_t>(status->size);
+    }
+    return found;
+}
+
+std::uint64_t Replacement::missing_space(const fs::path& staged) const {
+    const std::uint64_t copies = client::missing_space(staged_files(), staged);
+    return existing_.missing_bytes() < copies && supports_reflinks(place_.directory)
+               ? existing_.missing_bytes()
+               : copies;
+}
+
+void Replacement::limit_modes_of_merged_directories() {
+    if (!has_attributes_ || rules_.chosen_modes) return;
+    bool warned = false;
+    for (const std::string& path : survey_.merged) {
+        const auto entry = listing_.find(path);
+        const auto status = link_status(path_below(destination_, path));
+        if (entry == listing_.end() || !status || !needs_attributes(*status, entry->second)) continue;
+        const mode_t limited =
+            (entry->second.mode & (status->st_mode | S_IRWXU | S_ISVTX)) | (status->st_mode & S_ISVTX);
+        if (limited != entry->second.mode && !std::exchange(warned, true))
+            listener_.warn(fmt::format(
+                "{} holds files of the host, so its mode is {:o} instead of {:o}: use --chmod to change it",
+                path_below(destination_, path).string(), limited, entry->second.mode));
+        entry->second.mode = limited;
+    }
+}
+
+bool Replacement::needs_attributes(const EntryStatus& status, const ListedEntry& wanted) const {
+    return has_attributes_ && !(place_.fill && wanted.number == 0) && !has_attributes(status, wanted);
+}
+
+bool Replacement::may_stay(const ListedEntry& entry) const {
+    if (stages_everything_ || !existing_.is_right(entry)) return false;
+    const EntryStatus& status = *survey_.present[entry.number];
+    if (!needs_attributes(status, entry)) return true;
+    if (entry.type == S_IFDIR) return (status.mode & kSentModeBits) == entry.mode;
+    // Another name of the file, such as one in a backup, must keep its attributes.
+    return status.has_one_name && status.owner == ::geteuid();
+}
+
+bool Replacement::apply(const std::string& path, const struct stat& status, const ListedEntry& wanted) {
+    if (!needs_attributes(status, wanted)) return true;
+    const int reason = set_attributes(path, status, wanted);
+    if (reason != 0 && !warned_about_attributes_.exchange(true))
+        listener_.warn(fmt::format("cannot set all permissions and times of {}: {}", destination_.string(),
+                                   std::generic_category().message(reason)));
+    return reason == 0;
+}
+
+bool Replacement::apply_in_place(const std::string& path, const ListedEntry& wanted) {
+    std::optional<EntryStatus>& known = survey_.present[wanted.number];
+    if (!known || !needs_attributes(*known, wanted)) return false;
+    listener_.step();
+    const fs::path on_disk = path_below(destination_, path);
+    const auto before = link_status(on_disk);
+    if (!before || (before->st_mode & S_IFMT) != wanted.type) return false;
+    // The new times would hide a write since the file was compared.
+    if (wanted.type == S_IFREG && !is_untouched(*known, *before)) existing_.set_right(wanted, false);
+    const bool applied = apply(on_disk, *before, wanted);
+    known = link_status(on_disk).value_or(*before);
+    return applied;
+}
+
+void Replacement::restrict_access(const Chooser& chosen) {
+    for (const auto& [path, entry] : listing_) {
+        const auto& status = survey_.present[entry.number];
+        if (!status || (status->mode & ~entry.mode & (S_IRWXG | S_IRWXO)) == 0 || !chosen(path, entry))
+            continue;
+        apply_in_place(path, {entry.type, (entry.mode | S_IRWXU | S_ISVTX) & status->mode,
+                              nanoseconds_of(status->modified), entry.number});
+    }
+}
+
+void Replacement::refresh(const std::string& path, const ListedEntry& entry) {
+    listener_.step();
+    std::optional<EntryStatus>& known = survey_.present[entry.number];
+    const auto now = link_status(path_below(destination_, path));
+    const bool same =
+        now && known && (entry.type == S_IFDIR ? S_ISDIR(now->st_mode) : is_same_version(*known, *now));
+    existing_.set_right(entry, same && (entry.type == S_IFDIR || existing_.is_right(entry)));
+    known = same ? now : std::nullopt;
+}
+
+TreeChanges Replacement::predict() {
+    limit_modes_of_merged_directories();
+    TreeChanges changes;
+    if (!keep_old_) changes = {survey_.moved.size(), {}, survey_.deleted.size(), 0};
+    if (is_up_to_date())
+        for (const auto& [path, entry] : listing_)
+            if (needs_attributes(*survey_.present[entry.number], entry)) ++changes.attributes;
+    return changes;
+}
+
+void Replacement::accept_existing(std::string_view manifest_bytes) {
+    changes_.attributes = predict().attributes;
+    if (changes_.attributes > 0) {
+        // A file must be private before the directory that protected it is opened.
+        restrict_access([](const auto&, const auto&) { return true; });
+        for (const auto& [path, entry] : listing_)
+            if (needs_attributes(*survey_.present[entry.number], entry) && !apply_in_place(path, entry) &&
+                changes_.attributes > 0)
+                --changes_.attributes;
+    }
+    WorkDirectory work(place_);
+    update_record(work, manifest_bytes);
+}
+
+void Replacement::update_record(WorkDirectory& work, std::string_view manifest_bytes) const {
+    if (manifest_.single_file) {
+        const auto now = link_status(destination_);
+        if (now && existing_.is_right(listing_.at("")) && is_untouched(*survey_.present.front(), *now) &&
+            !is_noted_verified(manifest_, destination_))
+            note_verified(manifest_, destination_);
+        return;
+    }
+    FileSet record;
+    if (!survey_.kept.empty())
+        record.add_if(record_, [this](std::string_view path) {
+            return is_at_or_below(path, survey_.kept) ||
+                   (survey_.merged.contains(path) && !listing_.contains(path));
+        });
+    for (const auto& [path, entry] : listing_)
+        if (existing_.is_right(entry)) record.add(path, *survey_.present[entry.number]);
+    existing_.add_digests(manifest_bytes, survey_.present, record);
+    try {
+        if (record != record_ && work.try_lock()) work.save_record(record);
+    } catch (const Error& error) {
+        listener_.warn(std::string("cannot record which files were pushed: ") + error.what());
+    }
+}
+
+void Replacement::prepare(const StagingFolder& staging) const {
+    const auto directory = has_attributes_ ? link_status(staging.folder()) : std::nullopt;
+    if (const auto exposed = directory ? first_path_exposed_by(directory->st_mode, listing_) : std::nullopt)
+        throw Error(ExitCode::kFileSystem, path_below(destination_, *exposed).string(),
+                    "is private, but this file system does not store permissions",
+                    "choose another --to, or let everyone read it with --chmod a+rX");
+    // A run that ended during its delivery has set the final modes, and linked files of the destination.
+    const fs::path staged = staging.content(manifest_.name);
+    if (!is_there(staged)) return;
+    for (const auto& [path, entry] : listing_) {
+        listener_.step();
+        const fs::path file = path_below(staged, path);
+        const auto status = entry.type == S_IFREG ? link_status(file) : std::nullopt;
+        if (!status || !S_ISREG(status->st_mode)) continue;
+        if (status->st_nlink > 1)
+            delete_recursively(file);
+        else if ((status->st_mode & S_IWUSR) == 0)
+            change_mode(file, status->st_mode | S_IWUSR);
+    }
+}
+
+bool Replacement::link_into(const fs::path& staged, const std::string& path, const ListedEntry& entry) const {
+    const std::string from = child_of(destination_, path);
+    const std::string to = child_of(staged, path);
+    const EntryStatus& verified = *survey_.present[entry.number];
+    const bool linked = ::link(from.c_str(), to.c_str()) == 0;
+    if (!linked)
+        copy_file_start(from, to, static_cast<std::uint64_t>(verified.size), [this](const auto&) {
+            listener_.step();
+            return true;
+        });
+    if (struct stat now{}; ::lstat(from.c_str(), &now) != 0 || !is_same_version(verified, now))
+        throw Error(ExitCode::kMismatch, from, "changed while the new version was put in place",
+                    "push again");
+    return linked;
+}
+
+PresentEntries Replacement::complete_staged(const fs::path& staged, const ExchangePlan& plan) {
+    // A download of all files can resume from a failed delivery, whose plan may have been another.
+    const bool whole = existing_.pieces_in_place().empty();
+    const auto is_needed = [&](const std::string& path) { return whole || plan.replaces(path); };
+    manifest::Manifest part = existing_.part([&](const auto& file, const auto& entry) {
+        return !existing_.is_in_place(entry) && (file.size > 0 || is_needed(file.path));
+    });
+    for (const manifest::TreeEntry& entry : manifest_.tree_entries)
+        if (!entry.link.empty() && is_needed(entry.path)) part.tree_entries.push_back(entry);
+    for (const auto& [path, entry] : listing_)
+        if (entry.type == S_IFDIR && !path.empty() && is_needed(path))
+            part.tree_entries.push_back({path, ""});
+    if (!manifest_.single_file) make_directories(staged);
+    finish_tree(part, staged, manifest::Match::kExact);
+    part = {};
+
+    PresentEntries incoming(listing_.size());
+    const auto complete = [&](const std::string& path, ListedEntry entry) {
+        const bool linked = existing_.is_in_place(entry) && link_into(staged, path, entry);
+        const std::string on_disk = path.empty() ? staged.native() : child_of(staged.native(), path);
+        const auto status = link_status(on_disk);
+        incoming[entry.number] = status;
+        if (entry.type == S_IFDIR) entry.mode |= S_IRWXU;  // so that abandoned staging can be deleted
+        if (linked || !status || !plan.replaces(path)) return;
+        apply(on_disk, *status, entry);
+        incoming[entry.number] = link_status(on_disk);
+    };
+    std::vector<const TreeListing::value_type*> downloaded;
+    // A directory gets its time after its entries are there.
+    for (auto one = listing_.rbegin(); one != listing_.rend(); ++one) {
+        const bool in_place = existing_.is_in_place(one->second);
+        if (!in_place && one->second.type == S_IFREG) {
+            downloaded.push_back(&*one);
+        } else if (!in_place || plan.replaces(one->first)) {
+            listener_.step();
+            complete(one->first, one->second);
+        }
+    }
+    for_each_index(
+        downloaded.size(), [&](std::size_t at) { complete(downloaded[at]->first, downloaded[at]->second); },
+        listener_.step);
+    return incoming;
+}
+
+void Replacement::exchange(const WorkDirectory& work, const fs::path& staged, const ExchangePlan& plan,
+                           const PresentEntries& incoming) {
+    FileSet record = record_;
+    FileSet disposable = keep_old_ ? FileSet() : survey_.disposable;
+    for (const auto& [path, entry] : listing_) {
+        if (!incoming[entry.number]) continue;
+        disposable.add(path, *incoming[entry.number]);
+        if (!plan.replaces(path)) continue;
+        record.add(path, *incoming[entry.number]);
+        if (const auto& old = survey_.present[entry.number]; old && !keep_old_) disposable.add(path, *old);
+    }
+    // The record has both versions, so it is true whether or not the exchange happens.
+    if (!manifest_.single_file) work.save_record(std::exchange(record, {}));
+    exchange_trees(staged, destination_, work.begin_delivery(disposable, keep_old_), plan);
+    for (const auto& [path, entry] : listing_) {
+        if (!incoming[entry.number] || !plan.replaces(path)) continue;
+        survey_.present[entry.number] = incoming[entry.number];
+        if (!existing_.is_in_place(entry)) existing_.set_right(entry, true);
+    }
+}
+
+bool Replacement::deliver(const StagingFolder& staging, std::string_view manifest_bytes, bool sync) {
+    const fs::path staged = staging.content(manifest_.name);
+    WorkDirectory work(place_);
+    while (!work.try_lock()) listener_.wait();
+    finish_earlier_deliveries(work);
+    PresentEntries inspected = std::move(survey_.present);
+    survey(ScannedEntry(destination_));
+    const auto likely_right = [this](const ListedEntry& entry) {
+        listener_.step();
+        return !stages_everything_ && !needs_attributes(*survey_.present[entry.number], entry);
+    };
+    if (!existing_.compare_with_staged(staged, std::exchange(inspected, {}), survey_.present, likely_right))
+        return false;
+    require_replaceable();
+    changes_.deleted = predict().deleted;
+    const ExchangePlan plan =
+        plan_exchange(listing_, survey_, [this](const ListedEntry& entry) { return may_stay(entry); });
+    // What stays must be private before files arrive in it, or the directory above it is opened.
+    restrict_access([&](const auto& path, const auto& entry) {
+        return existing_.is_in_place(entry) || !plan.replaces(path);
+    });
+    const PresentEntries incoming = complete_staged(staged, plan);
+    if (sync) staging.sync();
+    exchange(work, staged, plan, incoming);
+    if (const int reason = staging.serve_from(manifest_.name, place_.fill ? "." : place_.name))
+        listener_.warn("cannot serve the content to other hosts: " + std::generic_category().message(reason));
+    for (const auto& [path, entry] : listing_) {
+        if (entry.type == S_IFDIR || plan.incoming.contains(path)) refresh(path, entry);
+        if (entry.type == S_IFDIR) apply_in_place(path, entry);
+    }
+    for (const std::string& path : plan.merged) require_stored_renames(path_below(destination_, path));
+    require_stored_renames(place_.directory);
+
+    for (const WorkDirectory::Moved& moved : work.finish_deliveries(listener_.step)) {
+        if (keep_old_) continue;
+        changes_.moved += moved.entries;
+        changes_.moved_to = moved.to;
+    }
+    // With a new time, the old name of a linked file would not have been disposable.
+    for (const auto& [path, entry] : listing_) {
+        if (existing_.is_in_place(entry) && incoming[entry.number]) refresh(path, entry);
+        if (entry.type != S_IFDIR) apply_in_place(path, entry);
+    }
+    update_record(work, manifest_bytes);
+    return true;
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,144 @@
+#include "client/receive/replacement/tree_survey.hpp"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <utility>
+
+#include "client/receive/replacement/directories.hpp"
+#include "common/base/error.hpp"
+#include "manifest/path_rules.hpp"
+#include "manifest/tree.hpp"
+
+namespace shoal::client {
+namespace {
+
+class Surveyor {
+  public:
+    Surveyor(const Place& place, const TreeListing& listing, const ReplacementRules& rules,
+             const FileSet& record, const std::function<void()>& step)
+        : place_(place),
+          root_(place.root()),
+          listing_(listing),
+          rules_(rules),
+          record_(record),
+          step_(step),
+          only_(rules.selection.only.begin(), rules.selection.only.end()) {
+        survey_.present.resize(listing.size());
+    }
+
+    TreeSurvey run(ScannedEntry& root) {
+        visit("", root, false);
+        if (place_.fill) survey_.merged.insert("");
+        return std::move(survey_);
+    }
+
+  private:
+    enum class Result { kOutgoing, kMerged, kKept };
+
+    /// Mirrors manifest::walk_content(). The directories above `path` are selected.
+    [[nodiscard]] bool is_selected(const std::string& path, mode_t type) const {
+        const Selection& selection = rules_.selection;
+        if (!only_.empty() && !is_at_or_below(path, only_)) return false;
+        if (type == S_IFDIR) return selection.filter.enters_folder(path);
+        return selection.filter.takes_file(path) &&
+               (type == S_IFREG || (type == S_IFLNK ? selection.links : selection.whole_tree));
+    }
+
+    [[nodiscard]] bool is_selected_if_empty(const std::string& directory) const {
+        return rules_.selection.whole_tree && rules_.selection.filter.takes_directory(directory);
+    }
+
+    /// A directory that is filled also holds what is otherwise beside the content.
+    [[nodiscard]] bool is_reserved(const std::string& path) const {
+        if (!place_.fill || !parent_of(path).empty()) return false;
+        const auto is_saved = [&](const char* suffix) {
+            return (path + ".").starts_with(place_.name + suffix);
+        };
+        return manifest::is_working_directory(path) || path == "lost+found" || is_saved(".extra.") ||
+               is_saved(".old.");
+    }
+
+    Result keep(const std::string& path) {
+        survey_.kept.insert(path);
+        return Result::kKept;
+    }
+
+    /// @param in_conflict  the new version has a file or link where a directory above `path` is
+    Result visit(const std::string& path, ScannedEntry& scanned, bool in_conflict) {
+        const EntryStatus& status = scanned.status();
+        const mode_t type = status.mode & S_IFMT;
+        if (type == 0) return Result::kOutgoing;
+        const ListedEntry* const entry = listing_.find(path);
+        const bool listed = entry != nullptr;
+        const bool replaced = listed && entry->type == type;
+        if (replaced) survey_.present[entry->number] = status;
+        if (replaced && type != S_IFDIR) return Result::kOutgoing;
+        const std::filesystem::path on_disk = path_below(root_, path);
+        const bool can_stay = !listed && !in_conflict;
+        if (!listed && !is_selected(path, type)) {
+            if (can_stay) return keep(path);
+            throw Error(ExitCode::kFileSystem, on_disk.string(),
+                        "is excluded, but a file of the source would replace its directory",
+                        "move it away, or exclude that file too");
+        }
+        if (can_stay && (rules_.extra == ExtraFiles::kKeep || is_reserved(path))) return keep(path);
+
+        if (type == S_IFREG) {
+            survey_.reusable.push_back(path);
+            survey_.reusable_bytes += static_cast<std::uint64_t>(status.size);
+        }
+        if (type == S_IFDIR) {
+            const bool may_hold_kept = !rules_.selection.is_everything() || rules_.extra == ExtraFiles::kKeep;
+            if (may_hold_kept && ::access(on_disk.c_str(), R_OK | X_OK) != 0 && errno != ENOENT) {
+                if (can_stay) return keep(path);
+                throw file_error(on_disk.string(), errno);
+            }
+            if (auto entries = std::move(scanned.entries(on_disk, step_)); !entries.empty()) {
+                survey_.disposable.add(path, status);
+                return visit_entries(path, entries, can_stay, in_conflict || (listed && !replaced));
+            }
+            if (can_stay && !is_selected_if_empty(path)) return keep(path);
+        }
+        // An empty directory that was made for the content is not worth keeping.
+        const bool disposable = replaced || record_.contains(path, status) ||
+                                rules_.extra == ExtraFiles::kDelete || (path.empty() && type == S_IFDIR);
+        if (disposable) survey_.disposable.add(path, status);
+        if (!replaced) (disposable ? survey_.deleted : survey_.moved).push_back(path);
+        return Result::kOutgoing;
+    }
+
+    Result visit_entries(const std::string& directory, std::vector<ScannedEntry>& entries, bool can_stay,
+                         bool in_conflict) {
+        bool all_outgoing = true;
+        bool all_kept = true;
+        for (ScannedEntry& entry : entries) {
+            const Result result = visit(child_of(directory, entry.name()), entry, in_conflict);
+            all_outgoing = all_outgoing && result == Result::kOutgoing;
+            all_kept = all_kept && result == Result::kKept;
+        }
+        if (all_outgoing) return Result::kOutgoing;
+        if (all_kept && can_stay) return keep(directory);
+        survey_.merged.insert(directory);
+        return Result::kMerged;
+    }
+
+    const Place& place_;
+    const std::filesystem::path root_;
+    ListingCursor listing_;
+    const ReplacementRules& rules_;
+    const FileSet& record_;
+    const std::function<void()>& step_;
+    const manifest::PathSet only_;
+    TreeSurvey survey_;
+};
+
+}  // namespace
+
+TreeSurvey survey_tree(const Place& place, ScannedEntry root, const TreeListing& listing,
+                       const ReplacementRules& rules, const FileSet& record,
+                       const std::function<void()>& step) {
+    return Surveyor(place, listing, rules, record, step).run(root);
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/receive/reuse/chunk_reuse.hpp"
+#include "client/receive/reuse/shared_files.hpp"
+
+namespace shoal::client {
+
+/// In a channel's directory: the content of a download that a newer release has superseded.
+inline constexpr std::string_view kPartialRelease = ".partial";
+
+/// The data on this host that a download can start from. Every member may be empty.
+struct OlderVersion {
+    std::filesystem::path path;                     ///< older content, which is only read
+    std::optional<std::vector<std::string>> files;  ///< its files, if the directory also holds other data
+    EarlierRelease release;                         ///< takes the place of a missing `path`
+    std::filesystem::path partial;                  ///< an abandoned download, which is consumed
+    std::vector<bool> pieces{};  ///< that the session reads from the older content; no wanted file has any
+};
+
+struct ReusedContent {
+    HeldContent held;
+    std::vector<StampedFile> linked;  ///< hard links to files of the earlier release
+};
+
+/// Fills the staged content `to` with what this host already has, in this order: what an interrupted run
+/// left, the unchanged files of a verified release, older files of the same path, and chunks from anywhere in
+/// the older content. It can be repeated after any interruption. Throws Error: kFileSystem, kInterrupted.
+/// @param wanted  may have fewer files than `manifest_bytes`, unless there is a verified release
+ReusedContent reuse_older_version(const std::string& manifest_bytes, const manifest::Manifest& wanted,
+                                  const OlderVersion& older, const std::filesystem::path& to,
+                                  const manifest::CreateProgressFunction& progress);
+
+using ReuseJob = std::function<ReusedContent(const manifest::CreateProgressFunction&)>;
+
+}  // namespace shoal::client

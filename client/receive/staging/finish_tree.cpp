@@ -1,0 +1,121 @@
+#include "client/receive/staging/finish_tree.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <string>
+#include <system_error>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "client/content/existing_content.hpp"
+#include "client/receive/staging/link_check.hpp"
+#include "common/base/error.hpp"
+#include "common/posix/empty_folders.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
+#include "manifest/path_rules.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Creates entries below one root, and checks each directory on the way to them once.
+class TreeBuilder {
+  public:
+    explicit TreeBuilder(fs::path root) : root_(std::move(root)) {}
+
+    void directory(const fs::path& path) {
+        if (!checked_.insert(path.string()).second) return;
+        if (!path.empty()) directory(path.parent_path());
+        const fs::path full = path.empty() ? root_ : root_ / path;
+        std::error_code ignored;
+        if (!make_real_directory(full) && fs::is_symlink(full, ignored)) throw link_error(full);
+    }
+
+    /// Replaces a link with another text, but nothing else.
+    void link(const fs::path& path, const std::string& text) {
+        directory(path.parent_path());
+        const fs::path full = root_ / path;
+        std::error_code no_link;
+        if (fs::read_symlink(full, no_link).string() == text) return;
+        if ((!no_link && ::unlink(full.c_str()) != 0) || ::symlink(text.c_str(), full.c_str()) != 0)
+            throw file_error(full.string(), errno);
+    }
+
+    void empty_file(const fs::path& path) {
+        directory(path.parent_path());
+        const fs::path full = root_ / path;
+        FileDescriptor file(::open(full.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
+        if (file.get() < 0 && errno != EEXIST) throw file_error(full.string(), errno);
+        close_written(file, full);
+    }
+
+  private:
+    fs::path root_;
+    std::unordered_set<std::string> checked_;
+};
+
+/// An executable file may be run by everyone who may read it. The comparison that follows reports a failure.
+void set_executable(const fs::path& path, bool executable) {
+    struct stat status {};
+    if (::lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return;
+    if (((status.st_mode & S_IXUSR) != 0) == executable) return;
+    const mode_t readable = status.st_mode & 0444;
+    ::chmod(path.c_str(), (status.st_mode & 0666) | (executable ? readable >> 2 : 0));
+}
+
+}  // namespace
+
+void finish_tree(const manifest::Manifest& manifest, const fs::path& root, manifest::Match match) {
+    TreeBuilder builder(manifest.single_file ? root.parent_path() : root);
+    for (const manifest::FileEntry& file : manifest.files) {
+        if (file.pad) continue;
+        if (!file.symlink.empty()) {
+            builder.link(file.path, manifest::link_text(file.path, file.symlink));
+            continue;
+        }
+        if (file.size == 0) builder.empty_file(file.path);
+        if (file.executable) set_executable(file_path(manifest, file, root), true);
+    }
+    create_tree_entries(manifest, root);
+    // A file is rarely executable by mistake, and an exact comparison shows that.
+    if (match == manifest::Match::kExact && tree_difference(manifest, root, match).empty()) return;
+    for (const manifest::FileEntry& file : manifest.files)
+        if (!file.pad && !file.executable) set_executable(file_path(manifest, file, root), false);
+    if (const std::string differs = tree_difference(manifest, root, match); !differs.empty())
+        throw Error(ExitCode::kMismatch, root.string(), "does not match the manifest: " + differs,
+                    "check that no other program changes this directory");
+}
+
+void create_tree_entries(const manifest::Manifest& manifest, const fs::path& root) {
+    TreeBuilder builder(root);
+    for (const manifest::TreeEntry& entry : manifest.tree_entries)
+        entry.link.empty() ? builder.directory(entry.path) : builder.link(entry.path, entry.link);
+}
+
+void remove_tree_entries(const manifest::Manifest& manifest, const fs::path& root) {
+    if (manifest.tree_entries.empty() || link_in_the_way(root.parent_path(), {}, manifest)) return;
+    std::vector<fs::path> removed;
+    for (const manifest::TreeEntry& entry : manifest.tree_entries) {
+        const fs::path path = root / entry.path;
+        std::error_code no_link;
+        if (entry.link.empty())
+            ::rmdir(path.c_str());
+        else if (fs::read_symlink(path, no_link).string() == entry.link)
+            ::unlink(path.c_str());
+        removed.push_back(root.filename() / entry.path);
+    }
+    remove_empty_folders(removed, root.parent_path());
+}
+
+void move_tree_entries(const manifest::Manifest& manifest, const fs::path& from, const fs::path& to) {
+    create_tree_entries(manifest, to);
+    remove_tree_entries(manifest, from);
+}
+
+}  // namespace shoal::client

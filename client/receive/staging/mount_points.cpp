@@ -1,0 +1,42 @@
+#include "client/receive/staging/mount_points.hpp"
+
+#include <mntent.h>
+
+#include <climits>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "common/base/error.hpp"
+
+namespace shoal::client {
+
+void require_no_mount(const std::filesystem::path& path, bool below,
+                      const std::function<bool(std::string_view)>& stays) {
+    std::error_code error;
+    const std::string real =
+        (std::filesystem::canonical(path.parent_path(), error) / path.filename()).string();
+    const auto close = [](FILE* file) { ::endmntent(file); };
+    const std::unique_ptr<FILE, decltype(close)> mounts(::setmntent("/proc/self/mounts", "re"), close);
+    if (error || !mounts) return;
+    std::vector<char> buffer(std::size_t{4} * PATH_MAX);
+    mntent mount{};
+    while (::getmntent_r(mounts.get(), &mount, buffer.data(), static_cast<int>(buffer.size())) != nullptr) {
+        const std::string directory = mount.mnt_dir;
+        if (directory == real && !(stays && stays("")))
+            throw Error(
+                ExitCode::kFileSystem, path.string(), "is a mount point, which cannot be replaced",
+                stays ? "to put files into it, run 'shoal push SOURCE --fill --to " + path.string() + "'"
+                      : "use it as the download directory, or mount its parent directory instead");
+        if (below && directory.starts_with(real + "/") &&
+            !(stays && stays(directory.substr(real.size() + 1))))
+            throw Error(
+                ExitCode::kFileSystem, path.string(),
+                "cannot be replaced, because it contains the mount point " + directory,
+                stays ? "unmount or exclude that" : "unmount that, or choose another download directory");
+    }
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,159 @@
+#include "client/send/prepare.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <utility>
+
+#include "client/send/range_fetcher.hpp"
+#include "client/send/source_check.hpp"
+
+namespace shoal::client {
+namespace {
+
+/// Lists the files of a snapshot, with the versions of their originals.
+manifest::Walk list_snapshot(const manifest::CreateOptions& snapshot, const manifest::Walk& source) {
+    std::map<std::string_view, std::string_view> versions;
+    for (const manifest::WalkedFile& file : source.files) versions[file.path] = file.version;
+    manifest::Walk walk = manifest::walk_content(snapshot.content, manifest::walk_options(snapshot));
+    for (manifest::WalkedFile& file : walk.files) file.version = versions[file.path];
+    return walk;
+}
+
+/// Clears the versions of files that have changed since the walk, and returns whether there were any.
+bool forget_changed(manifest::Walk& walk) {
+    bool any = false;
+    for (manifest::WalkedFile& file : walk.files) {
+        if (file.version.empty() || source_stamp(file.on_disk) == listed_stamp(file)) continue;
+        file.version.clear();
+        any = true;
+    }
+    return any;
+}
+
+std::uint64_t listed_bytes(const manifest::Walk& walk) {
+    std::uint64_t bytes = 0;
+    for (const manifest::WalkedFile& file : walk.files) bytes += file.size;
+    return bytes;
+}
+
+void apply_piece_size(const PrepareOptions& options, const manifest::Walk& walk,
+                      manifest::CreateOptions& create) {
+    if (options.piece_size) create.piece_size = options.piece_size(listed_bytes(walk));
+}
+
+/// Returns false if a draft is not wanted, or would save no time.
+bool wants_draft(const PrepareOptions& options, const manifest::CreateOptions& create,
+                 const manifest::Walk& walk) {
+    constexpr std::uint64_t kMinBytes = 32U << 20;
+    return options.on_draft && listed_bytes(walk) >= kMinBytes &&
+           manifest::choose_piece_size(create) <= ReadAhead::kMaxPieceSize;
+}
+
+/// @param fetcher  is still writing the files; may be null
+manifest::DraftHasher draft_hasher(const PrepareOptions& options, const manifest::CreateOptions& create,
+                                   const manifest::Walk& walk,
+                                   const std::shared_ptr<RangeFetcher>& fetcher = nullptr) {
+    return [&, fetcher](std::string draft, hashing::Content content, const hashing::HashProgress& progress) {
+        manifest::Manifest parsed = manifest::parse_manifest(draft, create.content.string());
+        const manifest::Walk unwatched;
+        Seed seed(std::move(draft), parsed, create.content, fetcher ? &unwatched : &walk);
+        const auto reader = seed.reader =
+            std::make_shared<ReadAhead>(std::move(content), manifest::hash_options(create));
+        if (fetcher) reader->follow(std::bind_front(&RangeFetcher::has, fetcher));
+        options.on_draft(std::move(seed), std::move(parsed), walk);
+        hashing::PieceHashes hashes = reader->hash(progress);
+        // No host delivers without the hashes, so they wait for the server's digests.
+        if (fetcher) fetcher->finish(options.progress);
+        return hashes;
+    };
+}
+
+manifest::DraftHasher unknown_hashes(std::uint32_t piece_size) {
+    return [piece_size](const std::string&, const hashing::Content& content, const hashing::HashProgress&) {
+        hashing::PieceHashes zeros;
+        zeros.sha1.resize((content.size() + piece_size - 1) / piece_size);
+        return zeros;
+    };
+}
+
+/// @param walk  of the copy before its download, which changes only the files' ctimes
+Prepared prepare_copy(manifest::Walk walk, PrepareOptions& options) {
+    manifest::CreateOptions& create = options.create;
+    manifest::HashCache& hashes = options.record->hashes();
+    const LocalCopy& copy = *options.copy;
+    std::map<std::string_view, std::string_view> versions;
+    for (const LocalCopy::File& file : copy.files()) versions[file.on_disk] = file.listed.version;
+    for (manifest::WalkedFile& file : walk.files)
+        file.version = fmt::format("{} {} {}", file.inode, file.modified, versions[file.on_disk]);
+    apply_piece_size(options, walk, create);
+    // A draft cannot use cached hashes, which are worth more if little has changed.
+    const bool mostly_new = hashes.groups.empty() || copy.missing_bytes() > copy.total_bytes() / 2;
+    if (options.dry_run && !copy.is_current()) {
+        hashes = {};
+        hashes.on_miss = unknown_hashes(manifest::choose_piece_size(create));
+    } else if (mostly_new && wants_draft(options, create, walk)) {
+        hashes = {};
+        hashes.on_miss =
+            draft_hasher(options, create, walk,
+                         std::make_shared<RangeFetcher>(options.copy, SourceCheck(options.secrets)));
+    } else {
+        RangeFetcher(options.copy, SourceCheck(options.secrets)).finish(options.progress);
+        manifest::mark_cached(create, walk, hashes);
+    }
+    auto created = manifest::create_manifest(create, walk, options.progress, &hashes);
+    Seed seed(std::move(created.bytes), created.parsed, create.content);
+    options.record->forget_files(seed.facts.bytes);
+    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+}
+
+}  // namespace
+
+Prepared prepare_content(sources::ContentSource& source, PrepareOptions options) {
+    manifest::CreateOptions& create = options.create;
+    const auto stopped = [&] { return !options.progress({}); };
+    manifest::Walk walk = source.list(manifest::walk_options(create), stopped);
+    for (const std::string& warning : std::exchange(walk.warnings, {})) options.warn(warning);
+    if (options.copy) return prepare_copy(std::move(walk), options);
+    if (options.single_walk) {
+        apply_piece_size(options, walk, create);
+        manifest::mark_cached(create, walk, options.record->hashes());
+    }
+    SourceCheck(options.secrets).run(walk, options.warn);
+    return prepare_listed(std::move(walk), options);
+}
+
+Prepared prepare_listed(manifest::Walk walk, const PrepareOptions& options) {
+    SourceRecord* const record = options.record;
+    if (record) record->validate_versions(walk);
+    const auto snapshot = options.snapshot ? options.snapshot(walk) : nullptr;
+    auto create = snapshot ? options_for_snapshot(options.create, *snapshot) : options.create;
+    const manifest::Walk copies = snapshot ? list_snapshot(create, walk) : manifest::Walk();
+    apply_piece_size(options, walk, create);
+    if (record && wants_draft(options, create, walk))
+        record->hashes().on_miss = draft_hasher(options, create, walk);
+    while (true) {
+        auto created = manifest::create_manifest(create, snapshot ? copies : walk, options.progress,
+                                                 record ? &record->hashes() : nullptr);
+        Seed seed(std::move(created.bytes), created.parsed, create.content,
+                  options.single_walk ? &walk : nullptr);
+        // Cached hashes would not show a write between the walk and the start of the seed's watch.
+        if (record && !snapshot && !options.single_walk && forget_changed(walk)) continue;
+        if (options.single_walk)
+            record->forget_files(seed.facts.bytes);
+        else if (record)
+            record->remember(walk, snapshot ? create.content : "");
+        seed.snapshot = snapshot;
+        return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+    }
+}
+
+manifest::CreateOptions options_for_snapshot(manifest::CreateOptions create,
+                                             const ContentSnapshot& snapshot) {
+    create.content = snapshot.content();
+    create.only.reset();  // it has nothing else
+    create.warn_unmatched = false;
+    return create;
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,203 @@
+#include "client/send/seeder.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+
+#include <tuple>
+#include <utility>
+#include "client/content/existing_content.hpp"
+#include "client/metainfo/resolve.hpp"
+
+namespace shoal::client {
+
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+/// Swarm::status() waits for the network thread, so more torrents than this report their activity instead.
+constexpr std::size_t kMaxQueriedTorrents = 16;
+
+void require_listeners(const Event& event, const SessionProfile& profile) {
+    const auto* failed = std::get_if<ListenFailed>(&event);
+    // Without --listen the next port is tried, or this machine has no IPv6.
+    if (failed == nullptr || profile.listen.empty()) return;
+    throw Error(ExitCode::kUsage, "--listen " + failed->address, failed->why,
+                "choose another port, or 0 for any free one");
+}
+
+Swarm& Seeder::swarm() {
+    if (!swarm_) swarm_ = open_swarm(options_.profile);
+    return *swarm_;
+}
+
+TorrentId Seeder::add(Seed seed) {
+    TorrentSpec spec;
+    spec.label = spec.name = seed.content.filename().string();
+    spec.manifest = seed.manifest;
+    spec.folder = seed.content.parent_path();
+    spec.have.assign(seed.facts.pieces, true);
+    spec.read_only = true;
+    if (seed.reader) spec.draft.read = std::bind_front(&ReadAhead::read, seed.reader);
+    spec.peers = resolve_peers(options_.peers);
+    const TorrentId torrent = swarm().add(spec);
+    served_.emplace(torrent, Served{std::move(seed)});
+    if (!items_.empty()) swarm_->tell_peers(items_);
+    return torrent;
+}
+
+void Seeder::resolve_draft(TorrentId torrent, std::string manifest) {
+    Seed& seed = served_.at(torrent).seed;
+    seed.manifest = std::move(manifest);
+    seed.reader.reset();
+}
+
+void Seeder::remove(const std::string& info_hash) {
+    const auto found = std::ranges::find_if(
+        served_, [&](const auto& one) { return one.second.seed.facts.info_hash == info_hash; });
+    if (found != served_.end()) withdraw(found->first);
+}
+
+bool Seeder::has_leechers(const std::string& info_hash) const {
+    return std::ranges::any_of(served_, [&](const auto& one) {
+        return one.second.seed.facts.info_hash == info_hash && swarm_->status(one.first).leechers > 0;
+    });
+}
+
+Seed Seeder::withdraw(TorrentId torrent) {
+    uploaded_ += swarm_->status(torrent).uploaded;
+    swarm_->remove(torrent);
+    return std::move(served_.extract(torrent).mapped().seed);
+}
+
+void Seeder::set_items(const std::string& info_hash, std::vector<std::string> items) {
+    items_ = {{info_hash, std::move(items)}};
+    put_items_at_ = steady_clock::now() + 1s;
+    if (swarm_) swarm_->tell_peers(items_);
+}
+
+void Seeder::run_for(std::chrono::milliseconds time, const StopSignal& stop) {
+    const auto end = steady_clock::now() + time;
+    do {
+        step(std::min(time, 200ms), stop.file_descriptor());
+        time = std::chrono::ceil<std::chrono::milliseconds>(end - steady_clock::now());
+    } while (time > 0ms && !stop.requested());
+}
+
+void Seeder::step(std::chrono::milliseconds timeout, int wake_fd) {
+    if (!swarm_) {
+        pollfd wake{wake_fd, POLLIN, 0};
+        ::poll(&wake, 1, static_cast<int>(timeout.count()));
+        return;
+    }
+    for (const Event& event : swarm_->wait(rechecking() ? std::min(timeout, 5ms) : timeout, wake_fd))
+        handle(event);
+    const auto now = steady_clock::now();
+    if (now >= poll_at_) {
+        poll_at_ = now + 1s;
+        if (size() > kMaxQueriedTorrents) swarm_->request_activity();
+        poll_files();
+    }
+    if (now >= put_items_at_ && !items_.empty()) {
+        put_items_at_ = now + 10s;  // at first the DHT knows few nodes
+        for (const std::string& item : items_.begin()->second) swarm_->put_item(item);
+    }
+    if (rechecking()) continue_recheck();
+}
+
+void Seeder::handle(const Event& event) {
+    listener_.on_event(event);
+    if (const auto* changed = std::get_if<ActivityChanged>(&event)) {
+        for (const TorrentActivity& activity : changed->torrents) {
+            if (!served_.contains(activity.torrent)) continue;
+            TorrentStatus& status = served_.at(activity.torrent).status;
+            status.uploaded = std::max(status.uploaded, activity.uploaded);
+            status.peers = activity.peers;
+            status.seeds = activity.seeds;
+            status.leechers = std::max(0, activity.peers - activity.seeds);
+        }
+    }
+    const auto* failure = std::get_if<TorrentFailed>(&event);
+    if (failure == nullptr || !served_.contains(failure->torrent)) return;
+    Served& served = served_.at(failure->torrent);
+    if (!served.change.empty()) return;
+    ContentWatch& watch = served.seed.watch;
+    const std::string name = failure->path.empty() ? served.seed.facts.name : failure->path;
+    // One change fails many reads, and some of them are reported only after the recheck.
+    if (failure->content_changed) {
+        const std::string change =
+            served.rechecks > 0 ? watch.changed(watch.files(), false) : name + " " + failure->why;
+        return change.empty() ? swarm_->retry(failure->torrent) : suspect(failure->torrent, change);
+    }
+    listener_.on_failed(withdraw(failure->torrent), failure->error_number != 0
+                                                        ? file_error(name, failure->error_number)
+                                                        : Error(ExitCode::kFailed, name, failure->why));
+}
+
+void Seeder::poll_files() {
+    constexpr std::size_t kTorrentsPerPoll = 500;
+    constexpr std::size_t kFilesPerPoll = 1000;
+    for (std::size_t left = std::min(kTorrentsPerPoll, size()); left > 0; --left) {
+        const auto next = served_.upper_bound(last_polled_);
+        auto& [torrent, served] = next == served_.end() ? *served_.begin() : *next;
+        last_polled_ = torrent;
+        if (served.change.empty()) suspect(torrent, served.seed.watch.changed(kFilesPerPoll, false));
+    }
+}
+
+void Seeder::suspect(TorrentId torrent, const std::string& change) {
+    if (change.empty()) return;
+    Served& served = served_.at(torrent);
+    if (served.seed.reader || served.rechecks++ == options_.max_rechecks)
+        return listener_.on_changed(withdraw(torrent), change);
+    served.change = change;
+    swarm_->pause(torrent);
+    rechecks_.push_back(torrent);
+}
+
+void Seeder::continue_recheck() {
+    const TorrentId torrent = rechecks_.front();
+    if (!recheck_.valid() && served_.contains(torrent)) {
+        recheck_ = std::async(std::launch::async, [this, seed = served_.at(torrent).seed] {
+            const auto progress = [this](const manifest::CreateProgress& done) {
+                bytes_rechecked_ = done.bytes_done;
+                return !cancelled_;
+            };
+            const manifest::Manifest parsed = manifest::parse_manifest(seed.manifest, seed.facts.name);
+            const ContentWatch before(parsed, seed.content);
+            return std::pair(
+                before, difference(seed.manifest, parsed, seed.content, manifest::Match::kBytes, progress));
+        });
+    }
+    if (recheck_.valid() && recheck_.wait_for(1ms) != std::future_status::ready) return;
+    auto result = std::exchange(recheck_, {});
+    rechecks_.pop_front();
+    if (!served_.contains(torrent)) return;
+    Served& served = served_.at(torrent);
+    const std::string change = std::exchange(served.change, {});
+    std::string differs;
+    try {
+        std::tie(served.seed.watch, differs) = result.get();
+    } catch (const Error& error) {
+        return listener_.on_failed(withdraw(torrent), error);
+    }
+    if (!differs.empty()) return listener_.on_changed(withdraw(torrent), change + ", " + differs);
+    swarm_->retry(torrent);
+    listener_.on_rechecked(served.seed, change);
+}
+
+TorrentStatus Seeder::status() const {
+    TorrentStatus sum;
+    sum.uploaded = uploaded_;
+    for (const auto& [torrent, served] : served_) {
+        const TorrentStatus one = size() > kMaxQueriedTorrents ? served.status : swarm_->status(torrent);
+        sum.pieces_have = sum.pieces += served.seed.facts.pieces;
+        sum.bytes_have = sum.bytes += served.seed.facts.bytes;
+        sum.uploaded += one.uploaded;
+        sum.peers += one.peers;
+        sum.seeds += one.seeds;
+        sum.leechers += one.leechers;
+    }
+    return sum;
+}
+
+}  // namespace shoal::client

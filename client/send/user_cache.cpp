@@ -1,0 +1,57 @@
+#include "client/send/user_cache.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdlib>
+
+#include "client/receive/staging/private_directory.hpp"
+#include "hashing/hex_digest.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns an empty path if there is no suitable directory.
+fs::path user_cache_file(const fs::path& source) {
+    const fs::path directory = user_cache_directory("hashes");
+    if (directory.empty() || (directory / "").string().starts_with((source / "").string())) return {};
+    return directory / hashing::hex_digest(hashing::Algorithm::kSha256, source.string());
+}
+
+}  // namespace
+
+fs::path user_cache_directory(const char* name) {
+    const char* const cache = std::getenv("XDG_CACHE_HOME");
+    const char* const home = std::getenv("HOME");
+    const fs::path base = cache && *cache == '/' ? cache : fs::path(home ? home : "") / ".cache";
+    std::error_code error;
+    const fs::path directory = fs::weakly_canonical(base / "shoal", error) / name;
+    if (error || base.is_relative()) return {};
+    // Under sudo, HOME may be that of a user who could forge hashes and could not delete the new files.
+    struct stat status {};
+    for (fs::path path = directory; ::stat(path.c_str(), &status) != 0 && path.has_relative_path();)
+        path = path.parent_path();
+    if (status.st_uid != ::geteuid() && status.st_uid != 0) return {};
+    return directory;
+}
+
+UserCache::UserCache(const fs::path& source)
+    : source_(source), file_(user_cache_file(source)), record_(file_) {}
+
+void UserCache::save() const {
+    if (file_.empty() || !record_.worth_saving()) return;
+    try {
+        make_private_directory(file_.parent_path());
+        record_.save(source_);
+        const auto oldest = fs::last_write_time(file_) - std::chrono::days(30);
+        for (const fs::directory_entry& entry : fs::directory_iterator(file_.parent_path()))
+            if (entry.last_write_time() < oldest) fs::remove(entry);
+    } catch (const std::runtime_error&) {
+        // The next run reads the source again.
+    }
+}
+
+}  // namespace shoal::client

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "client/send/source_record.hpp"
+
+namespace shoal::client {
+
+/// Returns ~/.cache/shoal/NAME, which may not exist yet, or an empty path if it would be another user's.
+std::filesystem::path user_cache_directory(const char* name);
+
+/// A source's record in ~/.cache/shoal/hashes, or below XDG_CACHE_HOME. It exists only in memory if that
+/// directory is unusable, belongs to another user, or is inside the source.
+class UserCache {
+  public:
+    /// @param source  a canonical path
+    explicit UserCache(const std::filesystem::path& source);
+
+    SourceRecord& record() { return record_; }
+    /// Also deletes the records that were not used for 30 days.
+    void save() const;
+
+  private:
+    std::filesystem::path source_;
+    std::filesystem::path file_;
+    SourceRecord record_;
+};
+
+}  // namespace shoal::client

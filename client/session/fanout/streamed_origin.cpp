@@ -1,0 +1,115 @@
+#include "client/session/fanout/streamed_origin.hpp"
+
+#include <libtorrent/extensions.hpp>
+#include <libtorrent/peer_connection_handle.hpp>
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_info.hpp>
+#include <set>
+#include <vector>
+
+#include "client/policy/first_copies.hpp"
+#include "client/session/fanout/slot_peer.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/streamed.hpp"
+#include "client/session/wire/wire.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+namespace {
+
+struct StreamedPieces {
+    policy::FirstCopies copies;
+    std::vector<bool> in_swarm;
+
+    void seen(lt::piece_index_t index) {
+        const policy::PieceIndex piece = from_libtorrent(index);
+        if (piece < in_swarm.size()) in_swarm[piece] = true;
+        copies.seen(piece);
+    }
+};
+
+class StreamedPeer final : public lt::peer_plugin {
+  public:
+    StreamedPeer(lt::peer_connection_handle connection, policy::PeerId id,
+                 std::shared_ptr<StreamedPieces> pieces)
+        : connection_(std::move(connection)), id_(id), pieces_(std::move(pieces)) {}
+
+    bool on_extension_handshake(const lt::bdecode_node& handshake) override {
+        dont_have_id_ = message_id(handshake, "lt_donthave");
+        return true;
+    }
+
+    bool on_have(lt::piece_index_t piece) override {
+        pieces_->seen(piece);
+        offer_again();
+        return false;
+    }
+
+    bool on_piece(const lt::peer_request& block, lt::span<const char>) override {
+        pieces_->seen(block.piece);
+        return false;
+    }
+
+    bool on_request(const lt::peer_request& block) override {
+        const policy::PieceIndex piece = from_libtorrent(block.piece);
+        if (dont_have_id_ == 0 || pieces_->copies.request(id_, piece, policy::TimePoint::clock::now()))
+            return false;
+        SlotPeer::become_origin(connection_);
+        if (withdrawn_.insert(piece).second) send(connection_, wire::dont_have(dont_have_id_, piece));
+        send(connection_, wire::reject(piece, static_cast<std::uint32_t>(block.start),
+                                       static_cast<std::uint32_t>(block.length)));
+        return true;
+    }
+
+    void tick() override { offer_again(); }
+
+  private:
+    void offer_again() {
+        std::erase_if(withdrawn_, [this](policy::PieceIndex piece) {
+            if (pieces_->copies.is_reserved(piece, policy::TimePoint::clock::now())) return false;
+            send(connection_, wire::have(piece));
+            return true;
+        });
+    }
+
+    lt::peer_connection_handle connection_;
+    policy::PeerId id_;
+    std::shared_ptr<StreamedPieces> pieces_;
+    std::uint8_t dont_have_id_ = 0;
+    std::set<policy::PieceIndex> withdrawn_;
+};
+
+class StreamedOrigin final : public lt::torrent_plugin {
+  public:
+    explicit StreamedOrigin(int pieces) { pieces_->in_swarm.resize(static_cast<std::size_t>(pieces)); }
+
+    std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
+        return std::make_shared<StreamedPeer>(connection, next_peer_++, pieces_);
+    }
+
+    // The pieces of a cached blob pass before this, and ordinary rationing applies to them.
+    void on_state(lt::torrent_status::state_t state) override {
+        downloads_ = state == lt::torrent_status::downloading;
+    }
+
+    void on_piece_pass(lt::piece_index_t index) override {
+        const policy::PieceIndex piece = from_libtorrent(index);
+        if (downloads_ && !pieces_->in_swarm.at(piece)) pieces_->copies.added(piece);
+    }
+
+  private:
+    std::shared_ptr<StreamedPieces> pieces_ = std::make_shared<StreamedPieces>();
+    policy::PeerId next_peer_ = 0;
+    bool downloads_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<lt::torrent_plugin> streamed_origin(const lt::torrent_handle& torrent) {
+    const auto info = torrent.torrent_file();
+    if (!info || !is_streamed(*info)) return nullptr;
+    return std::make_shared<StreamedOrigin>(info->num_pieces());
+}
+
+}  // namespace shoal::client

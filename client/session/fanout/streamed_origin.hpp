@@ -1,0 +1,13 @@
+#pragma once
+
+#include <libtorrent/fwd.hpp>
+#include <memory>
+
+namespace shoal::client {
+
+/// Returns the plugin that applies policy::FirstCopies to the pieces of Swarm::add_piece, or null unless the
+/// torrent has kStreamedKey. It answers a refused request with `lt_donthave` and REJECT, and later repeats
+/// the HAVE.
+std::shared_ptr<libtorrent::torrent_plugin> streamed_origin(const libtorrent::torrent_handle& torrent);
+
+}  // namespace shoal::client

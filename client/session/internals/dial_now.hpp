@@ -1,0 +1,22 @@
+#pragma once
+
+#include <libtorrent/extensions.hpp>
+#include <libtorrent/torrent_handle.hpp>
+
+namespace shoal::client {
+
+/// Lets a torrent connect to the peers in its list at once. libtorrent otherwise connects once a second, when
+/// a tracker answers, and when a torrent is resumed. So this plugin pauses and resumes the torrent, and
+/// cancels that pause. It must precede other plugins that watch for pauses.
+class DialNow : public libtorrent::torrent_plugin {
+  public:
+    /// For a running torrent that has this plugin, on its network thread.
+    static void dial(const libtorrent::torrent_handle& torrent);
+
+    bool on_pause() override { return dialling_; }
+
+  private:
+    static inline thread_local bool dialling_ = false;
+};
+
+}  // namespace shoal::client

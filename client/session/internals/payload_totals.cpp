@@ -1,0 +1,11 @@
+#include "client/session/internals/payload_totals.hpp"
+
+#include <libtorrent/torrent.hpp>
+
+namespace shoal::client::internals {
+
+void add_payload(const lt::torrent_handle& torrent, std::int64_t downloaded, std::int64_t uploaded) {
+    if (const auto native = torrent.native_handle()) native->m_stat.add_stat(downloaded, uploaded);
+}
+
+}  // namespace shoal::client::internals

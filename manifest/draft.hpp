@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+/// A draft is a v1 manifest with a placeholder for every piece hash. It can be written before the content is
+/// read, so that a transfer starts at once. The functions throw Error (kBadTorrent).
+namespace shoal::manifest {
+
+inline constexpr std::string_view kPlaceholderHash = "shoal: not yet known";
+
+/// Replaces the hashes of a valid v1 manifest by as many others.
+std::string with_piece_hashes(std::string manifest, std::string_view hashes);
+std::string draft_of(std::string manifest);
+
+}  // namespace shoal::manifest

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <cstdlib>
+#include <initializer_list>
+#include <string>
+
+namespace shoal::sources {
+
+/// Returns the first of these environment variables that is not empty.
+inline std::string variable(std::initializer_list<const char*> names) {
+    for (const char* name : names) {
+        const char* value = std::getenv(name);
+        if (value != nullptr && *value != '\0') return value;
+    }
+    return {};
+}
+
+}  // namespace shoal::sources

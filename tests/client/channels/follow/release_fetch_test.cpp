@@ -1,0 +1,121 @@
+#include "client/channels/follow/release_fetch.hpp"
+
+#include <gmock/gmock.h>
+
+#include <cerrno>
+#include <exception>
+#include <utility>
+#include <vector>
+
+#include "client/channels/follow/release_request.hpp"
+#include "common/base/error.hpp"
+#include "tests/client/channels/follow/follower_fixture.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+/// How a release comes, seen from the follower that asks for it.
+class ReleaseFetchTest : public FollowerTest {
+  protected:
+    /// Three releases are here, and the content of the next one is on its way.
+    void fetch_fourth() {
+        start();
+        for (std::int64_t number = 1; number <= 3; ++number) {
+            say(head(number, number));
+            serve();
+        }
+        say(head(4, 4));
+        follower->take_package(channel::write_package(release(4).release, release(4).manifest),
+                               "the tracker");
+    }
+};
+
+TEST_F(ReleaseFetchTest, MakesRoomWhereTheDiskIsFull) {
+    fetch_fourth();
+    TorrentView& torrent = files.table.at(4).view;
+    torrent.trouble = TroubleKind::kLocal;
+    torrent.trouble_reason = TroubleReason::kDiskFull;
+    torrent.trouble_text = "No space left on device";
+    follower->look();
+    EXPECT_EQ(follower->view().why, "No space left on device");
+    EXPECT_THAT(follower->view().kept, ElementsAre(2, 3)) << "the current one and the one before";
+    torrent.trouble = TroubleKind::kNone;
+    wish.reset();
+    serve();
+    EXPECT_EQ(current(), "v4");
+}
+
+TEST_F(ReleaseFetchTest, MakesRoomWhereThereIsNoneForWhatIsFetched) {
+    fetch_fourth();
+    files.complete(fetching());
+    follower->look();
+    ASSERT_TRUE(std::exchange(written, {}));
+    follower->written_out(std::make_exception_ptr(file_error("v4", EDQUOT)));
+    EXPECT_THAT(follower->view().why, HasSubstr("quota")) << "a quota is a disk that is full";
+    EXPECT_THAT(follower->view().kept, ElementsAre(2, 3));
+}
+
+TEST_F(ReleaseFetchTest, CopiesWhatTheDaemonHasElsewhere) {
+    start();
+    AddRequest publishers;
+    publishers.manifest = release(1).manifest;
+    publishers.folder = folder.path().string();
+    files.add(publishers);
+    say(head(1, 1));
+    follower->take_package(channel::write_package(release(1).release, release(1).manifest), "the tracker");
+    EXPECT_THAT(follower->view().why, HasSubstr("is not complete"));
+    files.complete(1);
+    files.clock += 10;
+    follower->tick();
+    serve();
+    EXPECT_EQ(current(), "v1");
+    EXPECT_EQ(files.table.size(), 1u) << "it is served from there";
+}
+
+TEST_F(ReleaseFetchTest, WithoutATrackerTheManifestComesFromPeers) {
+    start();
+    say(head(1, 1));
+    const channel::SignedRelease one = release(1).release;
+    EXPECT_TRUE(follower->asks_for(one.name()));
+    follower->package_failed("it is away");
+    follower->take_release(release(2).release, {});
+    EXPECT_TRUE(files.added.empty()) << "nobody wants that one";
+    follower->take_release(one, {"10.0.0.7:6881"});
+    ASSERT_EQ(files.added.size(), 1u);
+    EXPECT_THAT(files.added.front().magnet,
+                testing::AllOf(HasSubstr("xt=urn:btih:" + hash_of(one.release)), HasSubstr("10.0.0.7")));
+    wish.reset();
+    start();
+    EXPECT_EQ(state(), "fetching") << "a restart goes on with it";
+    serve();
+    EXPECT_EQ(state(), "healthy");
+    EXPECT_EQ(current(), "v1");
+}
+
+TEST_F(ReleaseFetchTest, AsksForAManifestAgainSoonAndThenLessOften) {
+    start();
+    say(head(1, 1));
+    std::vector<std::int64_t> waits;
+    for (const std::int64_t begin = files.clock; files.clock < begin + 40; ++files.clock) {
+        follower->tick();
+        if (!wish) continue;
+        waits.push_back(files.clock - begin);
+        wish.reset();
+        follower->package_failed("it is away");
+    }
+    EXPECT_EQ(waits, (std::vector<std::int64_t>{0, 1, 3, 7, 15, 25, 35}));
+}
+
+TEST_F(ReleaseFetchTest, StartsFromContentThatCameAlong) {
+    start();
+    say(head(1, 1));
+    follower->take_package(channel::write_package(release(1).release, release(1).manifest), "a bundle",
+                           "/media/disk/v1");
+    EXPECT_EQ(files.added.front().reuse, "/media/disk/v1");
+}
+
+}  // namespace
+}  // namespace shoal::daemon

@@ -1,0 +1,161 @@
+#include "client/channels/publish/rollout.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <ctime>
+#include <map>
+
+namespace shoal::client {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+channel::ReleaseName release_name(std::uint8_t number) {
+    return {number, {number}};
+}
+
+/// Release 1 is in use and release 2 is staged. Hosts report on each head at once.
+class RolloutTest : public testing::Test, public ChannelControl {
+  protected:
+    RolloutTest() {
+        root_.name = "cam";
+        head_.release = 2;
+        head_.digest = release_name(2).digest;
+        head_.wave = channel::Wave{0, {}, release_name(1)};
+        options_.release = 2;
+        options_.waves = "label=canary,100%";
+    }
+
+    ExitCode roll() {
+        try {
+            const auto note = [this](const RolloutEvent& event) { events_.push_back(event.name); };
+            roll_out(
+                *this, options_, note, [](const std::string&) {}, stop_);
+            return ExitCode::kDone;
+        } catch (const Error& error) {
+            return error.code();
+        }
+    }
+
+    [[nodiscard]] const channel::Root& root() const override { return root_; }
+    [[nodiscard]] std::optional<CurrentHead> current() const override {
+        return CurrentHead{{{head_}, std::nullopt}};
+    }
+    [[nodiscard]] ChannelTrackers::History history() const override {
+        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}};
+    }
+    [[nodiscard]] std::int64_t current_sequence() const override { return head_.sequence + foreign_heads_; }
+    [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
+        return {};
+    }
+    [[nodiscard]] std::vector<HostStatus> hosts() const override {
+        std::vector<HostStatus> all;
+        for (const std::string name : {"canary", "other"}) {
+            const std::string state =
+                head_.release == 2 && states_.contains(name) ? states_.at(name) : "healthy";
+            all.push_back({name,
+                           name,
+                           {name},
+                           state,
+                           "",
+                           head_.release,
+                           head_.sequence,
+                           std::time(nullptr) - report_age_,
+                           head_.release,
+                           report_interval_});
+        }
+        return all;
+    }
+    void send_head(std::int64_t sequence, const channel::ReleaseName& release,
+                   const std::optional<channel::Wave>& wave, const std::optional<channel::InfoHash>&,
+                   bool urgent) const override {
+        head_ = {"cam", sequence, release.number, release.digest, 0, wave};
+        const char* const hosts = !head_.staged() ? "all" : wave->labels.empty() ? "none" : "canary";
+        sent_.push_back(std::to_string(release.number) + " to " + hosts + (urgent ? ", urgent" : ""));
+    }
+
+    channel::Root root_;
+    mutable channel::Head head_;
+    mutable std::vector<std::string> sent_;
+    std::map<std::string, std::string> states_;  ///< on release 2, of the hosts that are not healthy
+    std::int64_t foreign_heads_ = 0;
+    std::int64_t report_age_ = 0;
+    std::int64_t report_interval_ = 15;
+    RolloutOptions options_;
+    std::vector<std::string> events_;
+    StopSignal stop_;
+};
+
+TEST_F(RolloutTest, SendsOneHeadForEachWave) {
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary", "2 to all"));
+    EXPECT_THAT(events_, ElementsAre("wave", "healthy", "wave", "healthy", "done"));
+}
+
+TEST_F(RolloutTest, GoesBackBeforeTheNextWaveIfAHostFails) {
+    states_["canary"] = "failed";
+    EXPECT_EQ(roll(), kRolloutStopped);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary", "1 to all, urgent"));
+}
+
+TEST_F(RolloutTest, ToleratesAsManyFailuresAsAllowed) {
+    states_["other"] = "failed";
+    options_.stop_at = "1";
+    EXPECT_EQ(roll(), ExitCode::kDone);
+}
+
+TEST_F(RolloutTest, LeavesTheWaveAsItIsAtTheDeadlineOrASignal) {
+    states_["canary"] = "fetching";
+    stop_.request();
+    EXPECT_EQ(roll(), ExitCode::kInterrupted);
+    options_.deadline = {};
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary", "2 to canary"));
+}
+
+TEST_F(RolloutTest, ASoakEndsOnlyWithAReportFromAfterItsEnd) {
+    options_.soak = std::chrono::milliseconds(1);
+    options_.deadline = std::chrono::milliseconds(500);
+    report_age_ = 40;  // dead, but not silent yet
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary"));
+    options_.deadline = std::chrono::hours(1);
+    report_interval_ = 0;
+    EXPECT_EQ(roll(), ExitCode::kDone) << "an older follower reports too rarely to wait for it";
+}
+
+TEST_F(RolloutTest, ContinuesWithTheWaveThatWasReached) {
+    head_.wave->share = channel::kBuckets;
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(sent_, ElementsAre("2 to all"));
+}
+
+TEST_F(RolloutTest, StagingNeverTakesTheReleaseFromAHostThatHasSwitched) {
+    options_.staged = true;
+    head_.wave->labels = {"canary"};
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(sent_, IsEmpty());
+    EXPECT_THAT(events_, ElementsAre("fetched"));
+}
+
+TEST_F(RolloutTest, SendsNothingForAnUnknownLabelOrAWrongRelease) {
+    options_.waves = "label=canray";
+    EXPECT_EQ(roll(), ExitCode::kUsage);
+    options_.waves = "100%";
+    for (const std::int64_t release : {1, 3}) {
+        options_.release = release;
+        EXPECT_EQ(roll(), ExitCode::kUsage) << release;
+    }
+    EXPECT_THAT(sent_, IsEmpty());
+}
+
+TEST_F(RolloutTest, EndsIfAnotherPublisherSendsAHead) {
+    foreign_heads_ = 1;
+    EXPECT_EQ(roll(), ExitCode::kRefused);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary"));
+}
+
+}  // namespace
+}  // namespace shoal::client

@@ -1,0 +1,134 @@
+#include "client/channels/tracker_api/rollout_waves.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/base/error.hpp"
+
+namespace shoal::client {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+std::string refusal(const std::string& waves) {
+    try {
+        parse_waves(waves);
+    } catch (const Error& failure) {
+        EXPECT_EQ(failure.code(), ExitCode::kUsage);
+        return failure.what();
+    }
+    return "it was taken";
+}
+
+TEST(Waves, EachHoldsThoseBeforeItAndTheLastIsEverybody) {
+    const auto waves = parse_waves("label=canary,2.5%,label=lab,10%");
+    ASSERT_EQ(waves.size(), 5u);
+    EXPECT_THAT(waves[0].labels, ElementsAre("canary"));
+    EXPECT_EQ(waves[0].share, 0);
+    EXPECT_EQ(waves[1].share, 250);
+    EXPECT_THAT(waves[2].labels, ElementsAre("canary", "lab"));
+    EXPECT_EQ(waves[3].share, 1000);
+    EXPECT_EQ(waves[4].share, channel::kBuckets);
+    EXPECT_EQ(parse_waves("100%").size(), 1u);
+}
+
+TEST(Waves, RefusesWhatIsNone) {
+    for (const char* const bad : {"", "10", "101%", "-1%", "x%", "10%,", "nan%", "label="}) refusal(bad);
+    EXPECT_THAT(refusal("10%,5%"), HasSubstr("is not more than the wave before it"));
+    EXPECT_THAT(refusal("canary"), HasSubstr("label=canary,10%,100%"));
+}
+
+TEST(Waves, CountsWhatItsHostsSayOfItsRelease) {
+    std::vector<HostStatus> hosts(6);
+    const char* const states[] = {"healthy", "healthy", "failed", "fetching", "healthy", "healthy"};
+    for (std::size_t i = 0; i < hosts.size(); ++i)
+        hosts[i] = {std::to_string(i), "node" + std::to_string(i), {"a"}, states[i], "", 7, 20, 1000};
+    hosts[1].sequence = 19;  // has not heard of this wave
+    hosts[4].seen_at = 10;   // has long been silent, but has the label
+    hosts[4].state = "silent";
+    hosts[5].labels = {"b"};  // is in none of the waves yet
+    const WaveProgress progress = progress_of(hosts, {0, {"a"}, {}}, "c", 7, 20, 100);
+    EXPECT_EQ(progress.hosts, 5u);
+    EXPECT_EQ(progress.healthy.size(), 1u);
+    ASSERT_EQ(progress.failed.size(), 1u);
+    EXPECT_EQ(progress.failed.front().name, "node2");
+    ASSERT_EQ(progress.missing.size(), 3u);
+    EXPECT_EQ(progress.missing.front().name, "node1");
+}
+
+TEST(Waves, AHostThatHasLongBeenSilentCountsOnlyIfItHasTheLabelOrUsesTheRelease) {
+    const channel::Wave all{channel::kBuckets, {"canary"}, {}};
+    const HostStatus alive{"1", "alive", {"canary"}, "healthy", "", 7, 20, 1000};
+    HostStatus dead{"2", "dead", {}, "silent", "", 7, 20, 10, 6};
+    const auto missing = [&] { return progress_of({alive, dead}, all, "c", 7, 20, 100).missing.size(); };
+    EXPECT_EQ(missing(), 0U);
+    dead.current = 7;
+    EXPECT_EQ(missing(), 1U);
+    dead.current = 6;
+    dead.labels = {"canary"};
+    EXPECT_EQ(missing(), 1U);
+}
+
+TEST(Waves, ALabelThatNoHostHasIsMissing) {
+    const WaveProgress progress = progress_of({}, {0, {"canary"}, {}}, "c", 7, 20, 100);
+    ASSERT_EQ(progress.missing.size(), 1U);
+    EXPECT_EQ(progress.missing.front().name, "label canary");
+}
+
+TEST(Waves, BeforeTheFirstOneAllHostsAreToFetch) {
+    std::vector<HostStatus> hosts(4);
+    const char* const states[] = {"fetched", "fetching", "healthy", "fetched"};
+    for (std::size_t i = 0; i < hosts.size(); ++i)
+        hosts[i] = {std::to_string(i), "node" + std::to_string(i), {}, states[i], "", 7, 20, 1000};
+    hosts[3].newest = 6;
+    const WaveProgress progress = progress_of(hosts, {}, "c", 7, 20, 100);
+    EXPECT_EQ(progress.hosts, 4u);
+    EXPECT_EQ(progress.healthy.size(), 2u);
+    EXPECT_EQ(progress.missing.size(), 2u);
+}
+
+TEST(Waves, KnowsWhenAllHaveARelease) {
+    const HostStatus has{"1", "a", {}, "fetched", "", 7, 20, 1000};
+    HostStatus other{"2", "b", {}, "fetching", "", 7, 20, 1000};
+    EXPECT_FALSE(all_have({}, 7, 20, 1000)) << "nobody has it";
+    EXPECT_TRUE(all_have({has}, 7, 20, 1000));
+    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000));
+    other.sequence = 21;
+    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000)) << "a later head names the same release";
+    other.newest = 8;
+    EXPECT_TRUE(all_have({has, other}, 7, 20, 1000)) << "it is after a newer one";
+    other.newest = 7;
+    other.sequence = 19;
+    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000)) << "it has not heard of it";
+    other.seen_at = 1000 - kSilentHost - 1;
+    EXPECT_TRUE(all_have({has, other}, 7, 20, 1000)) << "it is off";
+}
+
+TEST(Waves, ALimitIsAShareOrANumber) {
+    EXPECT_FALSE(FailureLimit("1%").exceeded(1, 100));
+    EXPECT_TRUE(FailureLimit("1%").exceeded(1, 99));
+    EXPECT_TRUE(FailureLimit("0").exceeded(1, 100));
+    EXPECT_FALSE(FailureLimit("3").exceeded(3, 3));
+    EXPECT_THROW(FailureLimit("some"), Error);
+}
+
+TEST(Waves, ReadsTheTrackersHosts) {
+    const auto hosts =
+        read_hosts(R"({"now":105,"hosts":[{"host":"1","name":"n","labels":["a"],"state":"failed","why":"x",)"
+                   R"("current":1,"newest":2,"sequence":3,"since":4,"seen_at":95}]})",
+                   1000);
+    ASSERT_EQ(hosts.size(), 1u);
+    EXPECT_EQ(hosts.front().why, "x");
+    EXPECT_EQ(hosts.front().newest, 2);
+    EXPECT_EQ(hosts.front().seen_at, 990) << "ten seconds ago, whatever the tracker's clock shows";
+}
+
+TEST(Waves, RefusesWhatIsNoListOfHosts) {
+    for (const char* const answer : {"{}", "[]", "<html>", R"({"hosts":["a"]})", R"({"hosts":[{"host":1}]})",
+                                     R"({"now":"today","hosts":[]})", R"({"hosts":[{"labels":{}}]})"})
+        EXPECT_THROW(read_hosts(answer, 1000), Error) << answer;
+}
+
+}  // namespace
+}  // namespace shoal::client

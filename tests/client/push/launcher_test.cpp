@@ -1,0 +1,39 @@
+#include "client/push/launcher.hpp"
+
+#include <gmock/gmock.h>
+
+#include "client/push/launch_queue.hpp"
+
+namespace shoal::client::push {
+namespace {
+
+TEST(Launcher, TakesOnlyAnUnexplainedCloseForADroppedLogin) {
+    const std::string closed = "kex_exchange_identification: Connection closed by remote host";
+    EXPECT_TRUE(Launcher().was_dropped(255, closed));
+    EXPECT_TRUE(Launcher().was_dropped(255, "Connection reset by 10.0.0.1 port 22"));
+    EXPECT_FALSE(Launcher().was_dropped(1, closed));
+    for (const char* reason : {"me@jump: Permission denied (publickey).; ", "stdio forwarding failed; ",
+                               "ssh: connect to host jump port 22: Connection refused; "})
+        EXPECT_FALSE(Launcher().was_dropped(255, reason + closed)) << reason;
+}
+
+TEST(LaunchQueue, RetriesLaterAndNotForever) {
+    LaunchQueue queue(1, 64, 1);
+    Clock::time_point now;
+    for (int retry = 0; retry < LaunchQueue::kMaxRetries; ++retry, now += std::chrono::seconds(5)) {
+        EXPECT_THAT(queue.take(0, now), testing::ElementsAre(0));
+        EXPECT_TRUE(queue.retry(0, now));
+        EXPECT_THAT(queue.take(0, now), testing::IsEmpty());
+    }
+    EXPECT_FALSE(queue.retry(0, now));
+}
+
+TEST(LaunchQueue, LaunchesFewerAtOnceAfterManyDrops) {
+    LaunchQueue queue(200, 64, 1);
+    EXPECT_EQ(queue.take(4, {}).size(), 60U);
+    for (std::size_t host = 0; host < 30; ++host) queue.retry(host, {});
+    EXPECT_EQ(queue.take(0, {}).size(), 8U);
+}
+
+}  // namespace
+}  // namespace shoal::client::push

@@ -1,0 +1,127 @@
+#include "client/receive/destination.hpp"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "common/base/error.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The content is the file a, of two pieces, and the file b, of one.
+class DestinationTest : public testing::Test {
+  protected:
+    DestinationTest() {
+        write(folder / "new/show/a", "12");
+        write(folder / "new/show/b", "3");
+        manifest::CreateOptions options;
+        options.content = folder / "new/show";
+        options.piece_size = kPieceSize;
+        bytes = manifest::create_manifest(options, nullptr).bytes;
+        parsed = manifest::parse_manifest(bytes, "show");
+        record.folder = folder / "to";
+        record.name = "show";
+        record.hash = parsed.info_hash();
+        destination.choose(false);
+        destination.prepare(parsed);
+    }
+
+    /// Writes one piece for each letter.
+    static void write(const fs::path& path, std::string_view letters) {
+        fs::create_directories(path.parent_path());
+        std::ofstream file(path);
+        for (const char letter : letters) file << std::string(kPieceSize, letter);
+    }
+    std::vector<bool> reuse(const fs::path& older) {
+        record.reuse = older;
+        return destination.reuse_job(bytes, parsed)([](const auto&) { return true; }).held.pieces;
+    }
+    [[nodiscard]] fs::path staged(const char* file) const {
+        return destination.staging_layout().content("show") / file;
+    }
+
+    static constexpr std::uint32_t kPieceSize = 16384;
+    test::TemporaryFolder folder;
+    std::string bytes;
+    manifest::Manifest parsed;
+    DestinationRecord record;
+    Destination destination{record};
+};
+
+TEST_F(DestinationTest, ContinuesAnInterruptedCopyAndKeepsDownloadedPieces) {
+    write(folder / "old/a", "x2");
+    write(folder / "old/b", "3");
+    write(staged("a"), "1");
+    write(staged("extra"), "x");
+    EXPECT_THAT(reuse(folder / "old"), testing::ElementsAre(true, true, true));
+    EXPECT_FALSE(fs::exists(staged("extra")));
+}
+
+TEST_F(DestinationTest, NeverWritesThroughALinkInTheStagingDirectory) {
+    write(folder / "mine", "1");
+    write(folder / "other", "");
+    fs::create_directories(staged(""));
+    fs::create_hard_link(folder / "mine", staged("a"));
+    fs::create_symlink(folder / "other", staged("b"));
+    EXPECT_TRUE(all_set(reuse(folder / "new/show")));
+    EXPECT_EQ(fs::file_size(folder / "mine"), kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "other"), 0U);
+}
+
+TEST_F(DestinationTest, KeepsTheCopyOfAPrivateFilePrivate) {
+    write(folder / "old/a", "1x");
+    fs::permissions(folder / "old/a", fs::perms::owner_read);
+    EXPECT_THAT(reuse(folder / "old"), testing::ElementsAre(true, false, false));
+    EXPECT_EQ(fs::status(destination.staging().content("")).permissions(), fs::perms::owner_all);
+}
+
+TEST_F(DestinationTest, ReplacesOtherContentOnlyWithPermission) {
+    reuse(folder / "new/show");
+    write(destination.path() / "mine", "x");
+    EXPECT_EQ(destination.find_obstacle(parsed), destination.path());
+    EXPECT_THROW(destination.deliver(parsed, {}), Error);
+    EXPECT_TRUE(fs::exists(destination.path() / "mine"));
+    destination.allow_replacing();
+    destination.deliver(parsed, {});
+    destination.commit();
+    EXPECT_EQ(destination.compare_tree(parsed, manifest::Match::kExact), "");
+    EXPECT_FALSE(record.may_replace()) << "the permission is for one delivery";
+}
+
+TEST_F(DestinationTest, AwaitsAndDeliversFilesThatAreSelectedLater) {
+    record.file_choices = {0, kUnwanted};
+    reuse(folder / "new/show");
+    EXPECT_FALSE(record.awaits_files());
+    destination.deliver(parsed, {});
+    destination.commit();
+    destination.exchange_staging()->remove();
+    EXPECT_THAT(record.stored().placed, testing::ElementsAre(true, false));
+    EXPECT_FALSE(record.awaits_files());
+
+    record.file_choices = {0, 1};
+    EXPECT_TRUE(record.awaits_files());
+    destination.prepare(parsed);
+    write(staged("b"), "3");
+    destination.deliver(parsed, {});
+    destination.commit();
+    EXPECT_FALSE(record.is_partial());
+    EXPECT_EQ(destination.compare_tree(parsed, manifest::Match::kExact), "");
+}
+
+TEST_F(DestinationTest, SavesARecoveredDeliveryBeforeItDeletesTheStagingDirectory) {
+    reuse(folder / "new/show");
+    destination.deliver(parsed, {});
+    const fs::path staging = destination.exchange_staging()->folder();
+    bool saved_in_time = false;
+    EXPECT_TRUE(Destination(record).recover(
+        parsed, [&] { saved_in_time = record.is_owned() && fs::exists(staging); }));
+    EXPECT_TRUE(saved_in_time);
+    EXPECT_FALSE(fs::exists(staging));
+}
+
+}  // namespace
+}  // namespace shoal::client

@@ -1,0 +1,124 @@
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <thread>
+
+#include "client/content/existing_content.hpp"
+#include "client/send/prepare.hpp"
+#include "client/send/user_cache.hpp"
+#include "sources/local_source.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A source of two files, and a cache directory beside it.
+class Prepare : public testing::Test {
+  protected:
+    static constexpr std::uint64_t kFile = 3u << 20;
+
+    Prepare() {
+        ::setenv("XDG_CACHE_HOME", (folder / "cache").c_str(), 1);
+        create.content = fs::canonical(folder.path()) / "source";
+        create.piece_size = 1u << 20;
+        fs::create_directory(create.content);
+        write("a", kFile, 'a');
+        write("b", kFile, 'b');
+    }
+
+    /// Returns once the file is old enough to be cached.
+    void write(const std::string& name, std::uint64_t size, char byte) const {
+        std::ofstream(create.content / name) << std::string(size, byte);
+        fs::last_write_time(create.content / name, modified);
+        for (bool racy = true; racy; std::this_thread::sleep_for(std::chrono::milliseconds(5))) {
+            manifest::Walk walk = sources::LocalSource(create.content / name).list({}, {});
+            SourceRecord("").validate_versions(walk);
+            racy = walk.files.at(0).version.empty();
+        }
+    }
+
+    /// Prepares the source as a new process would, and checks the result against one without cached hashes.
+    [[nodiscard]] std::uint64_t bytes_hashed(const std::function<void()>& after_listing = [] {}) const {
+        std::uint64_t bytes = 0;
+        sources::LocalSource source(create.content);
+        UserCache cache(create.content);
+        const auto progress = [&](const manifest::CreateProgress& done) {
+            bytes = done.bytes_total;
+            return true;
+        };
+        PrepareOptions options{create, [](const std::string&) {}, progress, {}, &cache.record()};
+        options.snapshot = [&](const manifest::Walk&) {
+            after_listing();
+            return nullptr;
+        };
+        const Prepared prepared = prepare_content(source, options);
+        cache.save();
+        manifest::HashCache empty;
+        EXPECT_TRUE(prepared.seed.manifest ==
+                    manifest::create_manifest(create, prepared.walk, {}, &empty).bytes);
+        EXPECT_EQ(difference(prepared.seed.manifest, prepared.manifest, create.content,
+                             manifest::Match::kBytes, {}),
+                  "");
+        return bytes;
+    }
+
+    test::TemporaryFolder folder;
+    fs::file_time_type modified = fs::file_time_type::clock::now() - std::chrono::hours(1);
+    manifest::CreateOptions create;
+};
+
+TEST_F(Prepare, ReadsOnlyTheFileThatChangedWithTheSameSizeAndTime) {
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    EXPECT_EQ(bytes_hashed(), 0u);
+    write("a", kFile, 'c');
+    EXPECT_EQ(bytes_hashed(), kFile);
+    EXPECT_EQ(bytes_hashed([&] { write("b", kFile, 'd'); }), kFile);
+    EXPECT_EQ(fs::status(folder / "cache/shoal/hashes").permissions(), fs::perms::owner_all);
+}
+
+TEST_F(Prepare, KeepsACachedIndexComplete) {
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    create.chunk_index = true;
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    create.chunk_index = false;
+    write("a", kFile + 1, 'c');
+    EXPECT_EQ(bytes_hashed(), kFile + 1);
+    create.chunk_index = true;
+    EXPECT_EQ(bytes_hashed(), 0u);
+}
+
+TEST_F(Prepare, HashesPaddedPiecesAcrossTheSectionsOfTheIndex) {
+    create.chunk_index = true;
+    write("a", kFile + 1, 'c');
+    fs::resize_file(create.content / "b", 21 * kFile + 5);
+    EXPECT_EQ(bytes_hashed(), 22 * kFile + 6);
+}
+
+TEST_F(Prepare, UsesNoHashesOfAnotherPieceSizeOrOfAnOpenFile) {
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    create.piece_size = 1u << 19;
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    const std::ofstream writer(create.content / "a", std::ios::app);
+    EXPECT_EQ(bytes_hashed(), kFile);
+}
+
+TEST_F(Prepare, CachesNoFileWhoseCtimeHasNotPassed) {
+    manifest::Walk walk = sources::LocalSource(create.content).list({}, {});
+    walk.files.at(0).changed += std::chrono::nanoseconds(std::chrono::hours(1)).count();
+    SourceRecord("").validate_versions(walk);
+    EXPECT_EQ(walk.files.at(0).version, "");
+    EXPECT_NE(walk.files.at(1).version, "");
+}
+
+TEST_F(Prepare, WorksWithoutACacheThatIsUnusableOrInTheSource) {
+    for (const fs::path& cache : {fs::path("/dev/null"), create.content / "cache"}) {
+        ::setenv("XDG_CACHE_HOME", cache.c_str(), 1);
+        for (int run = 0; run < 2; ++run) EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    }
+    EXPECT_FALSE(fs::exists(create.content / "cache"));
+}
+
+}  // namespace
+}  // namespace shoal::client
