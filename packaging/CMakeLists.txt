@@ -9,7 +9,7 @@ string(CONFIGURE [[
   # Several installations from one build may run at once.
   string(RANDOM LENGTH 12 run)
   set(units "@CMAKE_CURRENT_BINARY_DIR@/units-${run}")
-  foreach(unit shoal shoal-tracker)
+  foreach(unit shoal shoal-tracker shoal-watch@)
     file(READ "@CMAKE_CURRENT_SOURCE_DIR@/${unit}.service" text)
     string(REPLACE "=/usr/bin/" "=${CMAKE_INSTALL_PREFIX}/@CMAKE_INSTALL_BINDIR@/" text "${text}")
     string(REPLACE " /etc/" " ${configuration}/" text "${text}")

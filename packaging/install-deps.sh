@@ -2,27 +2,32 @@
 # Installs what shoal needs on Debian 12 or 13, and only what is missing.
 #   packaging/install-deps.sh           what the build needs
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
-#   packaging/install-deps.sh --bench   also what the benches need (more clients to race against, the plot)
+#   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
 #   packaging/install-deps.sh --browser also what tests/browser/run.sh needs
 #   packaging/install-deps.sh --packages also what packaging/build-debs.sh needs, and test-debs.sh
 #   packaging/install-deps.sh --images  also what packaging/image/ needs
 #   packaging/install-deps.sh --roles   also what packaging/ansible/test.sh needs
+#   packaging/install-deps.sh --arm64   also what packaging/cross-arm64.sh needs
 #   packaging/install-deps.sh --ci      also the second compiler and the linters for C++ (Debian 12 only)
 set -euo pipefail
 
 build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
-    libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev)
+    libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev zlib1g-dev libexpat1-dev)
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
     git shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
-    minisign casync rsync bindfs python3-fusepy nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
+    sudo nftables strace xfsprogs btrfs-progs docker-registry skopeo podman
+    ffmpeg minisign casync rsync bindfs python3-fusepy nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
+# Docker's own package containerd.io conflicts with Debian's.
+command -v containerd >/dev/null || tests+=(containerd)
 browser=(chromium)
-bench=(mktorrent udpcast wrk pssh slurmctld slurmd slurm-client munge)
+bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
-ci=(git clang clang-format clang-tidy libclang-rt-14-dev xz-utils)
+arm64=(g++-aarch64-linux-gnu qemu-user)
+ci=(git clang lld clang-format clang-tidy libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
 case "${1:-}" in
@@ -33,8 +38,9 @@ case "${1:-}" in
     --packages) wanted+=("${packages[@]}") ;;
     --images) wanted+=("${packages[@]}" "${images[@]}") ;;
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
+    --arm64) wanted+=("${tests[@]}" "${arm64[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--arm64|--ci]" >&2; exit 2 ;;
 esac
 
 missing=()

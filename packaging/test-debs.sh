@@ -290,6 +290,14 @@ test_booted() {
     check "the operator's configuration is kept" inside grep -q '^download-dir' /etc/shoal/daemon.toml
     run_inside "systemctl reload shoal shoal-tracker && systemctl is-active shoal shoal-tracker"
 
+    step "The preparation of docs/tasks.md, as it is written"
+    run_inside "SHOAL_RPC_AUTH=fleet:pass shoal remove model.bin"
+    run_inside "rm /etc/systemd/system/shoal.service.d/models.conf && sed -i '/^download-dir/d' /etc/shoal/daemon.toml"
+    run_inside "set -e; $("$repo/tests/docs/block.sh" docs/tasks.md "Prepare the hosts")"
+    run_inside "SHOAL_RPC_AUTH=fleet:pass shoal add /root/model.torrent"
+    wait_for "the download is in /srv/shoal" inside cmp /srv/origin/model.bin /srv/shoal/model.bin
+    check "a member of the group reads it" inside setpriv --reuid 1000 --regid 1000 --groups content head -c 1 /srv/shoal/model.bin
+
     step "Remove and purge"
     run_inside "systemctl stop origin; apt remove --yes shoal shoal-tracker" | short
     check "the tracker is stopped" sh -c "! nsenter --target $leader --net curl -fsS http://127.0.0.1:6969/healthz"

@@ -107,7 +107,12 @@ all:
   children:
     trackers: {hosts: {tracker: {ansible_nsenter_pid: $head}}}
     origins: {hosts: {origin: {ansible_nsenter_pid: $head, shoal_publish: [/srv/models/model.bin]}}}
-    followers: {hosts: {follower: {ansible_nsenter_pid: $node}}}
+    followers:
+      hosts: {follower: {ansible_nsenter_pid: $node}}
+      vars:
+        shoal_mirror_upstreams: ["images=http://10.78.0.1:5000"]
+        shoal_mirror_cache_size: 1GiB
+        shoal_daemon_options: {no-dht: true, mirror-tracker: "http://10.78.0.1:6969/f3Kq09xTz2/announce"}
 END
 rm -rf "$work/manifests"
 
@@ -126,6 +131,10 @@ echo "ok: the follower has the content"
 nsenter --target "$node" --mount --pid --net --root env SHOAL_RPC_AUTH=fleet:a-password shoal list
 nsenter --target "$head" --net curl -fsS http://10.78.0.1:6969/api/v1/torrents | grep -q '"registered": *true' || die "the torrent is not registered at the tracker"
 echo "ok: the tracker has it registered"
+mirror_of() { nsenter --target "$1" --net ss -Hltn 'sport = 9180' | awk '{print $4}'; }
+[ "$(mirror_of "$node")" = 127.0.0.1:9180 ] || die "the follower's mirror does not listen on loopback alone"
+[ -z "$(mirror_of "$head")" ] || die "the origin has a mirror"
+echo "ok: only the follower has a mirror"
 step "Second run"
 play
 sed -n '/^PLAY RECAP/,$p' "$work/play.log" | grep -E '^(tracker|origin|follower)' >"$work/recap"

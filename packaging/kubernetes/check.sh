@@ -23,3 +23,6 @@ rm -rf "$work/fleet"
 export SHOAL_FLEET=$work/fleet/fleet.toml
 "$bin/shoal-tracker" --config "$work/shoal-tracker.toml" --check-config
 "$bin/shoal" daemon --config "$work/daemon.toml" --check-config
+sed 's/^# mirror-/mirror-/' "$work/daemon.toml" >"$work/mirror.toml"
+grep -q '^mirror-upstream' "$work/mirror.toml" || die "shoal.yaml has no settings for the mirror"
+"$bin/shoal" daemon --config "$work/mirror.toml" --check-config

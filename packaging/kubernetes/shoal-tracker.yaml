@@ -84,7 +84,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: tracker
-          image: shoal-tracker:0.2.0
+          image: shoal-tracker:0.3.0
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
           ports:

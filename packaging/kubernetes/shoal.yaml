@@ -16,6 +16,10 @@ data:
     watch-dir = "/var/lib/shoal/watch"
     # For probes and Prometheus. The control port stays on the node's loopback.
     metrics-listen = ["0.0.0.0:9190"]
+    # To mirror registries and model hubs (docs/mirror.md), remove the next two comment signs and restart the pods. The mirror listens on the
+    # node's 127.0.0.1:9180, which only the container runtime and pods with hostNetwork reach. Its cache is below the node's /var/lib/shoal.
+    # mirror-upstream = ["https://registry.example"]
+    # mirror-cache-size = "50GiB"
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -62,7 +66,7 @@ spec:
             - {name: state, mountPath: /state}
       containers:
         - name: daemon
-          image: shoal:0.2.0
+          image: shoal:0.3.0
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
           ports:

@@ -446,6 +446,22 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "t", info_hash: "h"}
             exp_annotations: {summary: '2 hosts get nothing of h'}
+  - name: one watcher is silent, and another one was stopped
+    interval: 1m
+    input_series:
+      - series: 'shoal_tracker_channel_watcher{instance="t",channel="cam",state="silent"}'
+        values: '1x20'
+      - series: 'shoal_tracker_channel_watcher{instance="t",channel="old",state="stopped"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ShoalWatcherUnhealthy
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: ShoalWatcherUnhealthy
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "cam"}
+            exp_annotations: {summary: 'The watcher of cam is failing or silent'}
   - name: a host of a channel is silent, and another one downloads
     interval: 1m
     input_series:

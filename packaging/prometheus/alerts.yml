@@ -153,6 +153,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} hosts of {{ $labels.channel }} are in the state {{ $labels.state }}"
+      - alert: ShoalWatcherUnhealthy
+        expr: sum by (instance, channel) (shoal_tracker_channel_watcher{state=~"failing|silent"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The watcher of {{ $labels.channel }} is failing or silent"
       - alert: ShoalPeersLost
         expr: >-
           shoal_tracker_torrent_peers{state="lost"}

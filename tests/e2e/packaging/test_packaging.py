@@ -33,18 +33,18 @@ class Packaging(unittest.TestCase):
         if done.returncode != 0:
             raise AssertionError(done.stderr)
 
-    def units(self):
-        for name in SERVICES:
+    def units(self, *templates):
+        for name in (*SERVICES, *templates):
             yield name, self.prefix / "lib" / "systemd" / "system" / f"{name}.service"
 
     def test_systemd_takes_the_units(self):
-        for name, unit in self.units():
+        for name, unit in self.units("shoal-watch@"):
             with self.subTest(name):
                 checked = run([tool("systemd-analyze"), "verify", "--man=no", unit])
                 self.assertEqual((checked.returncode, checked.stdout + checked.stderr), (0, ""))
 
     def test_the_units_leave_little_open(self):
-        for name, unit in self.units():
+        for name, unit in self.units("shoal-watch@"):
             with self.subTest(name):
                 checked = run([tool("systemd-analyze"), "security", "--offline=true", "--no-pager", unit])
                 exposure = re.search(r"Overall exposure level for \S+: ([\d.]+)", checked.stdout)

@@ -37,6 +37,12 @@ class Portable(unittest.TestCase):
         self.assertEqual((done.returncode, done.stderr), (0, b""))
         return data
 
+    def test_warns_about_licenses_without_dpkg(self):
+        for name in ("tar", "gzip"):
+            (self.folder / name).symlink_to(tool(name))
+        done = self.succeed([program("shoal"), "portable", "-o", self.folder / "shoal.tar.gz"], env={"PATH": str(self.folder)})
+        self.assertIn("lacks the licenses", done.stderr)
+
     def test_transfers_in_an_empty_root_directory(self):
         root = self.folder / "root"
         self.unpack(root / "opt" / "a b:$LIB;'")

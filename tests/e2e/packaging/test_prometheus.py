@@ -135,7 +135,9 @@ class Fleet(unittest.TestCase):
         shoal("key", "new", "root")
         shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", f"{url}/announce")
         report = {"host": "1", "name": "node1", "labels": [], "state": "failed", "why": "", "current": 0, "newest": 1, "sequence": 1}
-        for method, path, body in (("POST", "", (self.folder / "app.channel").read_bytes()), ("PUT", "/app?host", json.dumps(report).encode())):
+        heartbeat = {"name": "node1", "problem": "disk full", "stopped": False, "interval": 15}
+        for method, path, body in (("POST", "", (self.folder / "app.channel").read_bytes()), ("PUT", "/app?host", json.dumps(report).encode()),
+                                   ("POST", "/app?watcher", json.dumps(heartbeat).encode())):
             request = urllib.request.Request(f"{url}/api/v1/channels{path}", body, {"Authorization": f"Bearer {TOKEN}"}, method=method)
             urllib.request.urlopen(request, timeout=PATIENCE).close()
 

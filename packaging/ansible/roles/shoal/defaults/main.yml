@@ -22,6 +22,12 @@ shoal_releases: []
 # Releases are in a directory such as llm-prod in shoal_content_folder.
 shoal_channels: []
 
+# The registries and model hubs that the daemon mirrors on the host's 127.0.0.1:9180, each as URL or NAME=URL. Empty: no mirror.
+# The role does not configure the mirror's clients; see docs/mirror.md.
+shoal_mirror_upstreams: []
+# The limit of the mirror's cache, such as 200GiB. Empty: the daemon's default.
+shoal_mirror_cache_size: ""
+
 # Options of /etc/shoal-tracker/shoal-tracker.toml and of [daemon] in /etc/shoal/daemon.toml, by their names there.
 shoal_tracker_options: {}
 shoal_daemon_options: {}

@@ -1,4 +1,12 @@
 ---
+# Everybody can read daemon.toml, so the role does not put an announce key there by itself.
+- name: The mirror can announce
+  ansible.builtin.assert:
+    that: shoal_fleet_directory | length > 0 or shoal_keys | length == 0 or 'mirror-tracker' in shoal_daemon_options
+    fail_msg: With shoal_keys, the mirror needs shoal_fleet_directory, or mirror-tracker with a key in shoal_daemon_options.
+    quiet: true
+  when: shoal_mirror_upstreams | length > 0
+
 - name: Folder for secrets
   ansible.builtin.file:
     path: /etc/credstore
