@@ -100,10 +100,6 @@ class Server:
     def resident_bytes(self):
         return machine.memory(self.process.pid)["VmRSS"]
 
-    def own_bytes(self):
-        """Resident, without the program's file: how much of that is there depends on what else the machine does."""
-        return machine.memory(self.process.pid)["RssAnon"]
-
 
 def shoal_tracker(folder, *options, port=None, database="swarms.db", prefix=()):
     port = port or free_port()

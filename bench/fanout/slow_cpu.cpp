@@ -5,13 +5,15 @@
 //   LD_PRELOAD="libtime_scale.so libslow_cpu.so" TIME_SCALE=25 SLOW_CPU_START=/tmp/go PROGRAM ...
 //
 // Nothing is slowed until the file SLOW_CPU_START exists, so that an origin verifies its content at full
-// speed. Without that variable the program is slowed from its start.
+// speed. Without that variable the program is slowed from its start. With SLOW_CPU_CORES=N it finds
+// that it may use N cores, and chooses its number of threads accordingly.
 //
 // A thread sleeps before each call that can show its work to another thread or host, and before it ends. Work
 // that is published only through an atomic variable is visible too early, and is paid for at the next call.
 
 #include <dlfcn.h>
 #include <pthread.h>
+#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -149,6 +151,16 @@ extern "C" int pthread_create(pthread_t* thread, const pthread_attr_t* attribute
     const int error = real(thread, attributes, run_thread, start);
     if (error != 0) std::free(start);
     return error;
+}
+
+extern "C" int sched_getaffinity(pid_t pid, std::size_t size, cpu_set_t* set) noexcept {
+    const char* const cores = std::getenv("SLOW_CPU_CORES");
+    if (cores == nullptr)
+        return reinterpret_cast<decltype(&sched_getaffinity)>(dlsym(RTLD_NEXT, "sched_getaffinity"))(
+            pid, size, set);
+    CPU_ZERO_S(size, set);
+    for (std::size_t core = 0; core < std::strtoul(cores, nullptr, 10); ++core) CPU_SET_S(core, size, set);
+    return 0;
 }
 
 // The assembler name lets a wrapper have another type than the declaration in the C library's header.

@@ -4,7 +4,6 @@ command    the frame of a command: exit codes, errors as words, the line of prog
 options    --bin --json --rounds --dir --size, which mean the same everywhere, and parsers of lists and units
 results    the JSON: date, machine, how busy it was before
 table      tables that read on a terminal and in Markdown alike
-plot       pictures by matplotlib, which only `--plot` needs
 machine    what it is, and what it and its programs use
 guard      ends what was started and removes what was made, whatever happens to the bench
 testbed    hosts with links of their own in network namespaces, and programs released together on them

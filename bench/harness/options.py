@@ -8,7 +8,7 @@ import pathlib
 import shlex
 import tempfile
 
-from . import REPOSITORY, plot, units
+from . import REPOSITORY, units
 from .command import Failure, title
 
 
@@ -50,9 +50,9 @@ def names(what, known):
     return checked(parse)
 
 
-def add_shared(parser, rounds=None, size=None, dir=False, picture=None):
-    """--bin and --json, and of the others those that are given: `rounds` and `size` (in bytes) are their defaults, `picture` is what --plot
-    draws, and `dir` may name a folder."""
+def add_shared(parser, rounds=None, size=None, dir=False):
+    """--bin and --json, and of the others those that are given: `rounds` and `size` (in bytes) are their defaults, and
+    `dir` may name a folder."""
     if size is not None:
         parser.add_argument("--size", type=checked(units.size), metavar="SIZE", default=size, help=f"of the content ({units.show_size(size)})")
     if rounds is not None:
@@ -62,8 +62,6 @@ def add_shared(parser, rounds=None, size=None, dir=False, picture=None):
         parser.add_argument("--dir", metavar="DIR", default=place, help=f"where the content and its copies are (a new folder below {place or 'TMPDIR'})")
     parser.add_argument("--bin", metavar="DIR", help="the programs to measure (SHOAL_BIN, or build/release/bin)")
     parser.add_argument("--json", metavar="FILE", help="write every figure")
-    if picture is not None:
-        parser.add_argument("--plot", metavar="STEM", help=f"draw {picture}: STEM.svg and STEM.png")
 
 
 def add_shoal_options(parser: argparse.ArgumentParser) -> None:
@@ -82,18 +80,18 @@ def parser(file, text, **shared):
 def parse(made, arguments):
     """What is asked for. From then on `program` of shoal_testing.tools finds the programs to measure."""
     asked = made.parse_args(arguments)
-    asked.bin = os.environ["SHOAL_BIN"] = _programs(asked.bin)
-    if getattr(asked, "plot", None):
-        plot.need()
+    asked.bin = use_programs(asked.bin)
     return asked
 
 
-def _programs(folder):
+def use_programs(folder):
+    """Sets SHOAL_BIN to `folder` or its default, and returns it."""
     folder = pathlib.Path(folder or os.environ.get("SHOAL_BIN") or REPOSITORY / "build" / "release" / "bin")
     if not folder.is_dir():
         raise Failure(f"{folder} is not there: build first (cmake --preset release && cmake --build --preset release), or name the folder "
                       "of the programs with --bin")
-    return str(folder.resolve())
+    os.environ["SHOAL_BIN"] = str(folder.resolve())
+    return os.environ["SHOAL_BIN"]
 
 
 @contextlib.contextmanager

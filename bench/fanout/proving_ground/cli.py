@@ -2,10 +2,10 @@
 
 import argparse
 
-from harness import guard, options, units
+from harness import guard, options
 
 from .options import conditions_from, run_parser
-from .session import Session, all_well, draw, fleets_of, join, read_record, show
+from .session import Session, all_well, fleets_of, join, read_record, show
 from .simulation import simulate
 
 
@@ -26,32 +26,23 @@ def run(arguments):
     with Session(asked, fleets) as session:
         for conditions in fleets:
             session.run(conditions)
-    return 0 if present(session.record(), asked.plot) else 1
+    return 0 if present(session.record()) else 1
 
 
 def together(arguments):
-    """Several runs' JSON in one table and one picture."""
+    """Several runs' JSON in one table."""
     parser = argparse.ArgumentParser(
         prog="bench/fanout/run table",
         description="Prints the tables of earlier runs, with the races of several files on the same links in one table.")
     parser.add_argument("files", metavar="FILE", nargs="+", help="what --json wrote")
-    parser.add_argument("--plot", metavar="STEM", help="draw the completion curves: STEM.svg and STEM.png")
     asked = parser.parse_args(arguments)
-    present(join([read_record(file) for file in asked.files]), asked.plot)
+    present(join([read_record(file) for file in asked.files]))
     return 0
 
 
-def present(record, plot):
-    """The tables and the picture; whether every host of every race has the content."""
+def present(record):
+    """Prints the tables; whether every host of every race has the content."""
     fleets = list(fleets_of(record))
     for conditions, rows, curl_s in fleets:
         show(rows, conditions, curl_s)
-    some = fleets[0][0]
-    draw(plot, [(f"{conditions.hosts} hosts", rows) for conditions, rows, _ in fleets],
-         _title(some, some.hosts if len(fleets) == 1 else "N"))
     return all(all_well(rows) for _, rows, _ in fleets)
-
-
-def _title(conditions, hosts):
-    slow = f" (time slowed {conditions.time_scale} times)" if conditions.time_scale > 1 else ""
-    return f"{units.show_size(conditions.size)} to {hosts} hosts at {units.show_rate(conditions.seen_rate(conditions.rate))}{slow}"

@@ -58,7 +58,7 @@ def _leaves(text):
 
 def _add_link_options(parser):
     rate, size, piece_size = Conditions.rate, Conditions.size, Conditions.piece_size
-    add_shared(parser, rounds=1, size=size, dir=True, picture="the completion curves")
+    add_shared(parser, rounds=1, size=size, dir=True)
     add_shoal_options(parser)
     group = parser.add_argument_group("links and content")
     group.add_argument("--rate", type=checked(units.rate), metavar="RATE", default=rate,

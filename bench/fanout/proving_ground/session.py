@@ -1,4 +1,4 @@
-"""A measurement from its conditions to its results: the guard, the races one after the other, JSON, table, plot."""
+"""A measurement from its conditions to its results: the guard, the races one after the other, JSON, table."""
 
 import dataclasses
 import json
@@ -6,7 +6,7 @@ import pathlib
 import resource
 import sys
 
-from harness import plot, results
+from harness import results
 from harness.command import say
 from harness.content import random_file
 from harness.guard import Guard
@@ -14,7 +14,7 @@ from harness.strategies import STRATEGIES
 from harness.testbed.conditions import Conditions
 from harness.testbed.testbed import SERVE_S
 
-from . import curves, race_table, row
+from . import race_table, row
 from .race import Race, default_limit
 
 _BUILD_UP_S = 300  # real seconds for one race's network, its servers' start, and the verification after it
@@ -117,13 +117,6 @@ def show(rows, conditions, curl_s):
     for race in rows:
         for failure in race["failures"]:
             print(f"{race['strategy']}: {failure}", file=sys.stderr)
-
-
-def draw(stem, panels, title):
-    """The plot; says where it is."""
-    if stem:
-        vector, pixels = plot.save(curves.draw(panels, title), stem)
-        print(f"curves: {vector}, {pixels}")
 
 
 def all_well(rows):

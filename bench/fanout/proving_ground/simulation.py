@@ -7,19 +7,17 @@ import os
 import pathlib
 import subprocess
 
-from harness import plot, results, units
+from harness import results, units
 from harness.command import Failure
 from harness.options import add_shared, checked, counts, parse, whole
 from harness.table import draw
-
-from . import growth
 
 _HEAD = ["hosts", "complete", "slowest", "p50", "p99", "÷ bound", "copies sent", "until one copy", "tracker, announces",
          "in its busiest second", "messages a host", "connections a host", "took"]
 
 _EXAMPLES = """
 examples:
-  bench/fanout/run --simulate --hosts 1000,10000 --mtu 9000 --json scale.json --plot docs/fanout-scale
+  bench/fanout/run --simulate --hosts 1000,10000 --mtu 9000 --json scale.json
   bench/fanout/run --simulate --hosts 20 --rate 20Mbit/s --size 64MiB --piece-size 64KiB
   bench/fanout/run --simulate --hosts 1000 --mtu 9000 -- --origin-leaves --kill 300 --kill-at 2s
 """
@@ -38,7 +36,7 @@ def parser():
         prog="bench/fanout/run --simulate", epilog=_EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Brings one file to many simulated hosts, which the client's own swarm policy drives. Needs no root. "
                     "docs/benchmarking.md describes the model.")
-    add_shared(made, rounds=1, size=5 * 10**9, picture="how it grows with the fleet")
+    add_shared(made, rounds=1, size=5 * 10**9)
     made.add_argument("--hosts", type=counts("hosts"), metavar="N,N,...", default=[1000], help="sizes of fleet (1000)")
     made.add_argument("--rate", type=checked(units.rate), metavar="RATE", default=10**10,
                       help="of every link, both ways (10Gbit/s)")
@@ -71,11 +69,8 @@ def simulate(arguments):
           f"of {units.show_size(options.piece_size)}; one-copy bound {bound}.\n")
     print(table(merged) + "\n", flush=True)
     if options.json:
-        asked = {name: value for name, value in vars(options).items() if value is not None and name not in ("json", "plot", "bin")}
+        asked = {name: value for name, value in vars(options).items() if value is not None and name not in ("json", "bin")}
         results.write(options.json, {**results.stamp(), "simulated": True, "options": asked, "cpus": os.cpu_count(), "runs": rows})
-    if options.plot:
-        vector, pixels = plot.save(growth.draw(merged), options.plot)
-        print(f"growth: {vector}, {pixels}")
     return 0 if all(row["unfinished"] == 0 for row in rows) else 1
 
 

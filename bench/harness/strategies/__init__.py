@@ -4,8 +4,7 @@ from shoal_testing.clients import CLIENTS
 
 from .bare import Bare
 from .http import Leader, Mirrors, Sharded
-from .multicast import Udpcast
 from .swarm import SwarmStrategy
 
 STRATEGIES = {strategy.name: strategy
-              for strategy in (Leader(), Mirrors(), Sharded(), Bare(), Udpcast(), *(SwarmStrategy(client) for client in CLIENTS.values()))}
+              for strategy in (Leader(), Mirrors(), Sharded(), Bare(), *(SwarmStrategy(client) for client in CLIENTS.values()))}

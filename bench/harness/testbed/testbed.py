@@ -110,10 +110,6 @@ class Testbed:
             return False
         self._wait(connects, timeout, f"nothing listens on {host.address}:{port}")
 
-    def wait_for_output(self, text: str) -> None:
-        """Until the server that was started last has written that."""
-        self._wait(lambda: text in self.started[-1].output(), SERVE_S, f"no server says '{text}'")
-
     def wait_for_seeds(self, count, timeout=SERVE_S):
         """Until the tracker knows that many seeds of the content."""
         self._wait(lambda: clients.seeds(self._tracker_host, self._info_hash) >= count, timeout, f"the tracker does not see {count} origins")

@@ -67,7 +67,6 @@ def _parse(arguments):
     parser.add_argument("--baseline", type=pathlib.Path, metavar="DIR", help="also measure the shoal in this folder, without --shoal-options")
     parser.add_argument("--leechers", type=options.counts("leechers"), metavar="N,N,...", default=[1, 4], help="(1,4)")
     parser.add_argument("--piece-size", type=checked(units.size), metavar="SIZE", default=5 << 20, help="(5 MiB)")
-    parser.add_argument("--no-recheck", action="store_true", help=argparse.SUPPRESS)  # has no effect; recorded commands have it
     parser.add_argument("--limit", type=checked(units.duration), metavar="DUR", default=600.0,
                         help="give a transfer up after this long (600s)")
     return options.parse(parser, arguments)

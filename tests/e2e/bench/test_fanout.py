@@ -3,7 +3,6 @@
 import json
 import os
 import pathlib
-import shutil
 import signal
 import subprocess
 import sys
@@ -101,12 +100,6 @@ class SmallRun(Fanout):
         self.assertEqual([(race["strategy"], race["hosts"]) for race in races],
                          [(name, hosts) for hosts in (2, 3) for name in ("leader", "mirrors", "sharded", "aria2")])
         self.assertIn("one curl of it alone took", table)
-
-    @unittest.skipUnless(shutil.which("udp-sender"), "udpcast is not installed")
-    def test_multicast_sends_one_copy_to_all_hosts(self):
-        _, (race,) = self.measure("--no-curl", "--hosts", "4", "--rate", "20Mbit/s", "--size", "2MiB", "--strategies", "udpcast")
-        self.assertEqual(race["finished"], 4)
-        self.assertLess(race["servers_sent_copies"], 3)
 
     def test_contradictions_are_usage_errors(self):
         for arguments in (["--hosts", "5", "--kill", "9@1s"], ["--rate", "fast"], ["--strategies", "pigeon"],

@@ -11,7 +11,7 @@ sys.path[:0] = [str(_BENCH), str(_BENCH / "fanout")]
 from harness import units  # noqa: E402
 from harness.testbed.conditions import Churn, Conditions  # noqa: E402
 from harness.testbed.piece_map import PieceMap, holes, same_bytes  # noqa: E402
-from proving_ground import curves, row, session  # noqa: E402
+from proving_ground import row, session  # noqa: E402
 
 MIB = 1 << 20
 
@@ -180,19 +180,3 @@ class Disks(unittest.TestCase):
         self.assertFalse(same_bytes(one, other))
         other.write_bytes(b"x" * 2_999_999)
         self.assertFalse(same_bytes(one, other))
-
-
-class Curves(unittest.TestCase):
-    """What the pictures show; tests/plots draws them."""
-
-    def test_a_curve_ends_at_the_share_of_the_hosts_that_got_the_content(self):
-        race = {"bound_s": 10.0, "survivors": 2, "completed_s": {"0": 12.5, "1": 11.0, "2": None}}
-        self.assertEqual(curves.curve(race), ([1.1, 1.25], [0.5, 1.0]))
-        slow = {"bound_s": 10.0, "survivors": 2, "completed_s": {"0": 100.0, "1": None}}
-        self.assertEqual(curves.curve(slow), ([10.0], [0.5]))
-        low, high = curves.span([race, slow])
-        self.assertEqual((low, round(high, 6)), (0.8, 11.0))
-
-    def test_a_race_that_nobody_finished_has_an_axis_all_the_same(self):
-        race = {"bound_s": 10.0, "survivors": 1, "completed_s": {"0": None}}
-        self.assertEqual((curves.curve(race), curves.span([race])), (([], []), (0.8, 2.2)))

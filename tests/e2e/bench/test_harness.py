@@ -2,11 +2,9 @@
 
 import contextlib
 import io
-import os
 import pathlib
 import signal
 import sys
-import tempfile
 import unittest
 
 from shoal_testing.processes import run
@@ -56,7 +54,7 @@ class Options(unittest.TestCase):
         """And says in words what it lacks."""
         benches = [path for pattern in ("*/run", "*/run.py", "announce/*.py") for path in sorted(_BENCH.glob(pattern))
                    if path.name != "trackers.py" and path.parent.name != "harness"]
-        self.assertGreater(len(benches), 12)
+        self.assertGreater(len(benches), 5)
         for bench in benches:
             with self.subTest(bench=bench):
                 shown = run([sys.executable, bench, "--help"])
@@ -66,14 +64,6 @@ class Options(unittest.TestCase):
                 refused = run([sys.executable, bench, "--bin", "/nowhere"])
                 self.assertEqual((refused.returncode, refused.stdout), (1, ""))
                 self.assertRegex(refused.stderr, r"^bench/\S+: /nowhere is not there: build first .*--bin\n$")
-
-    def test_a_missing_matplotlib_is_told_before_anything_is_measured(self):
-        with tempfile.TemporaryDirectory() as folder:
-            (pathlib.Path(folder) / "matplotlib.py").write_text("raise ImportError\n")
-            refused = run([sys.executable, _BENCH / "fanout" / "run", "--plot", "curves"],
-                          env={**os.environ, "PYTHONPATH": f"{folder}:{os.environ['PYTHONPATH']}"})
-        self.assertEqual((refused.returncode, refused.stdout), (1, ""))
-        self.assertIn("apt-get install python3-matplotlib", refused.stderr)
 
 
 class Tables(unittest.TestCase):

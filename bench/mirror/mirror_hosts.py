@@ -1,0 +1,77 @@
+"""The hosts of one case: a server for the tracker and the upstream, and hosts whose daemons mirror it."""
+
+import contextlib
+import os
+import pathlib
+import tempfile
+from collections.abc import Iterator
+
+from harness import guard
+from harness.testbed.conditions import Conditions
+from shoal_testing import namespaces
+from shoal_testing.hub import Hub
+from shoal_testing.network import Host, Network
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.tools import program, tool
+
+MIRROR = "127.0.0.1:9180"
+
+
+class Site:
+    def __init__(self, stack: contextlib.ExitStack, parent: pathlib.Path, hosts: int) -> None:
+        self.stack = stack
+        self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=parent)))
+        self.network = stack.enter_context(Network(hosts + 1, prefix=guard.PREFIX))
+        self.server: Host = self.network.hosts[0]
+        self.hosts: list[Host] = self.network.hosts[1:]
+
+    def keep_files_in_memory(self) -> None:
+        """Real hosts do not wait for each other's flushes to one disk."""
+        run(["mount", "-t", "tmpfs", "hosts", self.folder], check=True)
+        self.stack.callback(run, ["umount", "--lazy", self.folder], check=True)
+
+    def limit_links(self, rate: int, server_rate: int) -> None:
+        """In bits a second."""
+        links = Conditions()
+        rates = [(self.server, server_rate), *((host, rate) for host in self.hosts)]
+        self.network.use_congestion_control(links.congestion)
+        self.network.shape_all([(host, links.host_port(bits), links.switch_port(bits)) for host, bits in rates])
+
+    def start_mirrors(self, upstream: str, *options: str) -> list[Background]:
+        """Starts a closed fleet in which the upstream has the name `up`, and returns its daemons."""
+        run([program("shoal"), "init", "--tracker", f"http://{self.server.address}:6969/announce", "-o", self.folder / "fleet"], self.server, check=True)
+        self._start(self.server, program("shoal-tracker"), "--db", ":memory:").wait_for("listening")
+        daemons = [self._start(host, program("shoal"), "daemon", "--state-dir", f"state{host.number}", "--mirror-upstream", f"up={upstream}", *options)
+                   for host in self.hosts]
+        for daemon in daemons:
+            daemon.wait_for("mirror port")
+        return daemons
+
+    def start_hub(self, file: pathlib.Path) -> Hub:
+        """Serves the file as model.bin of org/model."""
+        with namespaces.inside(self.server.namespace):
+            hub = Hub((self.server.address, 8000))
+        self.stack.callback(hub.close)
+        hub.commit("org/model", {"model.bin": file})
+        return hub
+
+    def start_nginx(self, host: Host) -> None:
+        """Serves the site's directory on the host's loopback."""
+        paths = "".join(f"{kind}_temp_path nginx; " for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+        (self.folder / "nginx.conf").write_text("daemon off; master_process off; pid nginx.pid; error_log stderr; events {} "
+                                                f"http {{ access_log off; sendfile on; {paths} server {{ listen 127.0.0.1:80; root .; }} }}")
+        self._start(host, tool("nginx"), "-p", str(self.folder), "-c", "nginx.conf")
+        wait_until((self.folder / "nginx.pid").exists, "nginx listens")
+
+    def _start(self, host: Host, *words: str) -> Background:
+        environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
+        log = self.folder / f"{os.path.basename(words[0])}{host.number}.log"
+        started = Background(words, log, host, cwd=self.folder, env=environment)
+        self.stack.enter_context(started)
+        return started
+
+
+@contextlib.contextmanager
+def new_site(parent: pathlib.Path, hosts: int) -> Iterator[Site]:
+    with contextlib.ExitStack() as stack:
+        yield Site(stack, parent, hosts)
