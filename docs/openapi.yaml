@@ -251,15 +251,22 @@ paths:
     post:
       tags: [tracker]
       operationId: forgetHost
-      summary: With `?forget`, removes a host from the channel's list until it reports again
-      description: It needs the role `operate`. The status is 409 if several hosts have the name.
-      security: [{bearer: []}]
+      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`
+      description: >-
+        `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
+        `?watcher` needs the role `publish` where the tracker has a token file.
+      security: [{}, {bearer: []}]
       requestBody:
         required: true
-        description: The host's name or id
-        content: {text/plain: {schema: {type: string}}}
+        description: The host's name or id, or the heartbeat
+        content:
+          text/plain: {schema: {type: string}}
+          application/json: {schema: {$ref: "#/components/schemas/WatcherReport"}}
       responses:
-        "200": {description: "The host as it was listed", content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}}
+        "200":
+          description: The host as it was listed, or an empty object for a heartbeat
+          content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Host"}, {type: object, maxProperties: 0}]}}}
+        "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -268,7 +275,7 @@ paths:
     delete:
       tags: [tracker]
       operationId: removeChannel
-      summary: Forgets a channel
+      summary: Forgets a channel with its releases, hosts, log and sequence; followers keep their content
       security: [{bearer: []}]
       responses:
         "200": {description: "It is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
@@ -276,6 +283,27 @@ paths:
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/leases/{lease}:
+    description: Mirrors use a lease to choose the host that fetches a blob. A closed fleet requires a member's token.
+    parameters:
+      - {name: lease, in: path, required: true, schema: {type: string, pattern: "^[0-9a-fA-F]{40}$"}}
+      - {name: holder, in: query, required: true, schema: {type: string, pattern: "^[0-9a-z]{1,64}$"}}
+    put:
+      tags: [tracker]
+      operationId: takeLease
+      summary: Takes or renews a lease for 5 seconds
+      responses:
+        "200":
+          description: Whether this holder has the lease
+          content: {application/json: {schema: {type: object, required: [granted], properties: {granted: {type: boolean}}}}}
+        "400": {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [tracker]
+      operationId: releaseLease
+      summary: Releases the lease if this holder has it
+      responses:
+        "200": {description: Done, content: {application/json: {schema: {type: object, maxProperties: 0}}}}
+        "400": {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
       tags: [tracker]
@@ -380,12 +408,28 @@ components:
                   required: [number, digest, size, note, published_at, hosts]
                   properties: {published_at: {type: integer, description: "Unix seconds; 0: it waits for a rollout"}}
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
+              watcher: {$ref: "#/components/schemas/Watcher"}
               failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/Host"}}
               attention:
                 type: object
                 description: The number of hosts that need attention, and the ten most urgent
                 required: [total, hosts]
                 properties: {total: {type: integer}, hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}}
+    WatcherReport:
+      type: object
+      required: [name, problem, stopped, interval]
+      properties:
+        name: {type: string, maxLength: 255, description: of the machine}
+        problem: {type: string, maxLength: 500, description: empty if there is none}
+        stopped: {type: boolean}
+        interval: {type: integer, minimum: 1, maximum: 300, description: the maximum number of seconds until the next heartbeat}
+    Watcher:
+      type: [object, "null"]
+      description: The last heartbeat of `publish --watch`; null if there was none for a week
+      required: [name, state, problem, seen_at]
+      properties:
+        state: {type: string, enum: [running, failing, silent, stopped], description: "`silent`: no heartbeat for three intervals"}
+        seen_at: {type: integer, description: Unix seconds}
     HostReport:
       type: object
       required: [host, name, labels, state, why, current, newest, sequence]
@@ -422,6 +466,7 @@ components:
       type: object
       anyOf:
         - required: [name, sequence, release, wave, releases, hosts]
+          properties: {watcher: {$ref: "#/components/schemas/Watcher"}}
         - required: [hosts]
           properties:
             now: {type: integer, description: "the tracker's clock, by which `seen_at` is to be read"}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds shoal and moves a real file from one origin to three clients through the tracker, all on this machine.
+# Builds shoal, sends a real file to three clients through the tracker, and pushes it to three hosts, all on this machine.
 #   examples/quickstart.sh [PATH]      PATH: a file or folder; without it, about 1 GiB of this machine's /usr
 set -euo pipefail
 
@@ -26,7 +26,7 @@ clean_up() {
     trap '' INT TERM
     [ ${#pids[@]} -eq 0 ] || kill "${pids[@]}" 2>/dev/null || true
     wait
-    [ -z "$work" ] || rm -rf "$work"
+    [ -z "$work" ] || { chmod -R u+w "$work"; rm -rf "$work"; } # a push keeps read-only directories so
 }
 trap clean_up EXIT
 trap 'exit 130' INT
@@ -159,9 +159,37 @@ for n in $(seq "$clients"); do
 done
 echo "All $clients copies are identical to the original."
 
+kill "${pids[@]}"
+wait
+pids=()
+rm -rf "$work"/client-*
+
+step "Pushing to $clients hosts, without a tracker: shoal push"
+# A real push logs in with ssh. Here, a host is a directory. The launcher is in the build directory, because TMPDIR may not allow programs.
+cat >"$build/local-host" <<'END'
+#!/bin/sh
+export HOME="$QUICKSTART_HOSTS/$1"
+mkdir -p "$HOME" && cd && exec sh -c "$2"
+END
+chmod +x "$build/local-host"
+push() {
+    QUICKSTART_HOSTS=$work XDG_CACHE_HOME=$work/cache \
+        shoal push "$content" --to pushed --hosts "host[1-$clients]" --launcher "$build/local-host" --peers-from 127.0.0.0/8
+}
+push
+for n in $(seq "$clients"); do
+    [ "$(digest "$work/host$n/pushed/$(basename "$content")")" = "$expected" ] || die "host$n: the content differs"
+done
+echo "All $clients copies are identical to the original."
+
+step "Pushing again, which sends only what has changed"
+push
+
 cat <<END
 
 What to try next, with $build/bin in your PATH:
+  shoal push BIGFILE --to DIRECTORY --hosts HOST1,HOST2 --install  # to hosts that you reach with ssh
+Or let the hosts fetch the file:
   shoal-tracker                                                    # on one machine, port 6969
   shoal share BIGFILE --tracker http://THAT-MACHINE:6969/announce  # on the machine that has the file
   shoal get BIGFILE.torrent -o FOLDER                              # on every machine that needs it

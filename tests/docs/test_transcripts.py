@@ -31,8 +31,23 @@ class Transcripts(unittest.TestCase):
     def test_push(self):
         self.check("docs/push.md")
 
+    def test_sources(self):
+        self.check("docs/sources.md")
+
     def test_tasks(self):
         self.check("docs/tasks.md")
+
+    def test_watch(self):
+        self.check("docs/watch.md")
+
+    def test_following(self):
+        self.check("docs/following.md")
+
+    def test_channels(self):
+        self.check("docs/channels.md")
+
+    def test_fleet(self):
+        self.check("docs/fleet.md")
 
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}

@@ -44,22 +44,3 @@ def unchecked():
     """Files that are older than clang-tidy's or mypy's check of their directory, and that those checks skip."""
     lines = (ROOT / "tests" / "house" / "unchecked.txt").read_text().splitlines()
     return {pathlib.Path(line) for line in lines if not line.startswith("#")}
-
-
-def table(document, first_column):
-    """Rows, as lists of cells, of the table of a document whose first column has this head."""
-    rows, inside = [], False
-    for line in (ROOT / document).read_text().split("\n"):
-        cells = [cell.strip() for cell in line.strip().strip("|").split("|")] if line.startswith("|") else []
-        if not cells:
-            inside = False
-        elif cells[0] == first_column:
-            inside = True
-        elif inside and not set(cells[0]) <= {"-", ":"}:
-            rows.append(cells)
-    return rows
-
-
-def names(cell):
-    """What stands in backticks."""
-    return re.findall(r"`([^`]+)`", cell)

@@ -1,14 +1,15 @@
-"""Which folder may include which, and which may see which library: the tables in docs/architecture.md, held to the word."""
+"""Which folder may include which, and which may see which library: the rules in include_rules.ini."""
 
 import collections
+import configparser
 import graphlib
 import re
 import unittest
 
 import house
 
-DOCUMENT = "docs/architecture.md"
-OURS = ("channel", "common", "hashing", "manifest", "torrentgen", "tracker", "client", "bench")
+DOCUMENT = "tests/house/include_rules.ini"
+OURS = ("channel", "common", "hashing", "manifest", "sources", "torrentgen", "tracker", "client", "bench")
 BASE = {"common/base", "common/net", "common/posix", "common/text"}
 
 
@@ -23,10 +24,11 @@ def included(path):
 class Arrows(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.allowed = {house.names(folder)[0]: set(house.names(arrows))
-                       for folder, _, arrows in house.table(DOCUMENT, "directory")}
-        cls.libraries = {house.names(library)[0]: set(house.names(rooms))
-                         for library, rooms in house.table(DOCUMENT, "library")}
+        rules = configparser.ConfigParser()
+        rules.optionxform = str
+        rules.read_string((house.ROOT / DOCUMENT).read_text())
+        cls.allowed = {directory: set(names.split()) for directory, names in rules["directories"].items()}
+        cls.libraries = {library: set(names.split()) for library, names in rules["libraries"].items()}
         cls.sources = [path for path in house.sources() if path.parts[0] in OURS]
 
     def may_include(self, folder):

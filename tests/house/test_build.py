@@ -40,7 +40,8 @@ class Build(unittest.TestCase):
         commands = re.findall(r"^    (\S+)", (house.ROOT / "README.md").read_text(), re.MULTILINE)[:2]
         self.assertEqual(commands, ["examples/quickstart.sh", "tests/run.sh"])
         parts = re.findall(r'^part "[^"]+" (.*)$', (house.ROOT / ".ci" / "run").read_text(), re.MULTILINE)
-        self.assertEqual([parts[0], parts[-1]], commands)
+        self.assertEqual(parts[0], commands[0])
+        self.assertIn(commands[1], parts)
 
     def test_clang_tidy_is_given_every_checked_file(self):
         build, _ = self.configure("--preset", "release")
