@@ -61,7 +61,7 @@ class Push {
 
     void run() {
         try {
-            while (!std::ranges::all_of(hosts_, &HostStatus::finished) || needs_source_facts()) step();
+            while (!std::ranges::all_of(hosts_, &HostStatus::finished) || waits_for_source()) step();
         } catch (...) {
             end_agents(kStopGrace);
             throw;
@@ -77,9 +77,11 @@ class Push {
     /// Something that a host has asked for, and that may still be in preparation.
     enum class Awaited { kContent, kHashes, kIndexedContent, kProgramId, kArchive };
 
-    /// A host that holds the source itself is done before the source is hashed.
-    [[nodiscard]] bool needs_source_facts() const {
-        return !content_.is_hashed() && std::ranges::count(hosts_, HostState::kDone, &HostStatus::state) > 0;
+    /// Hosts that fail at once must not hide an error in the source. A host that holds the source itself is
+    /// done before the source is hashed.
+    [[nodiscard]] bool waits_for_source() const {
+        if (content_.is_hashed()) return false;
+        return !content_.is_listed() || std::ranges::count(hosts_, HostState::kDone, &HostStatus::state) > 0;
     }
 
     void step() {

@@ -43,6 +43,8 @@ class SourceContent {
     /// pieces, so only the first call starts it.
     const SharedBytes& indexed_message();
 
+    /// Whether the files have been listed and checked, and hashing has begun.
+    [[nodiscard]] bool is_listed() const { return bytes_ > 0 || message_ != nullptr; }
     [[nodiscard]] bool has_draft() const { return reader_ != nullptr; }
     [[nodiscard]] bool is_hashed() const { return (has_draft() ? hashes_ : message_) != nullptr; }
     /// Whether hosts that download a draft may be waiting for the source.

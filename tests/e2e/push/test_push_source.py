@@ -91,6 +91,15 @@ class Access(LauncherCase):
         self.assert_delivered(self.out("a"))
 
 
+class BadSource(LauncherCase):
+    def test_its_error_is_reported_although_every_host_has_failed_first(self):
+        self.launcher(a="exit 255")
+        for number in range(20_000):  # listing them takes longer than the launcher needs to fail
+            (self.source / "sub" / str(number)).touch()
+        (self.source / "sub/zz").symlink_to(self.folder)
+        self.assertIn("--symlinks follow-outside", self.push("a", "--symlinks", "keep", code=5).stderr)
+
+
 class HashCache(LauncherCase):
     def test_an_edit_that_keeps_size_and_time_arrives(self):
         self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
