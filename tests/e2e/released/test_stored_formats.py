@@ -395,7 +395,7 @@ class FleetFile(FixtureCase):
             self.assertTrue(box.json("shoal", "init", "-o", "fleet", "--add-secret")["tls"])
             after = tomllib.loads(read("fleet/fleet.toml").decode())
             self.assertEqual({**after, "secrets": after["secrets"][:1]}, before)
-        self.for_each("tlsfleet", check, "95f19d4")
+        self.for_each("tlsfleet", check, "53e299f")
 
     def test_newer_file_is_refused(self):
         with unpacked(f"fleet-{THIRD_RELEASE}") as box:
