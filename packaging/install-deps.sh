@@ -27,7 +27,7 @@ packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap 
 images=(buildah umoci runc)
 roles=(ansible yamllint)
 arm64=(g++-aarch64-linux-gnu qemu-user)
-ci=(git clang lld clang-format clang-tidy libclang-rt-14-dev xz-utils)
+ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
 case "${1:-}" in
