@@ -38,6 +38,9 @@ find_package(Python3 3.9 QUIET COMPONENTS Interpreter)
 if(NOT Python3_FOUND)
   message(FATAL_ERROR "The end-to-end tests need python3. On Debian 12: apt-get install python3")
 endif()
+# A wrapper such as pyenv's takes longer to start than many tests take to run.
+execute_process(COMMAND "${Python3_EXECUTABLE}" -c "import sys; print(sys.executable, end='')"
+  OUTPUT_VARIABLE SHOAL_PYTHON COMMAND_ERROR_IS_FATAL ANY)
 
 # shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test.
 function(shoal_program_tests label)
@@ -53,7 +56,7 @@ function(shoal_program_tests label)
       elseif(line MATCHES "def (test_[A-Za-z0-9_]+)")
         set(test "${label}.${module}.${class}.${CMAKE_MATCH_1}")
         add_test(NAME "${test}"
-          COMMAND "${Python3_EXECUTABLE}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
+          COMMAND "${SHOAL_PYTHON}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${directory}")
         set_tests_properties("${test}" PROPERTIES LABELS "${label}" TIMEOUT ${SHOAL_TEST_TIMEOUT}
           ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1")
