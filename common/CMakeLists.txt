@@ -11,6 +11,7 @@ add_library(shoal_common STATIC
   net/ip_network.cpp
   net/socket_address.cpp
   posix/child_process.cpp
+  posix/copy_bytes.cpp
   posix/empty_folders.cpp
   posix/file_io.cpp
   posix/file_lock.cpp

@@ -10,11 +10,11 @@
 #include <cerrno>
 #include <cstdint>
 #include <system_error>
-#include <vector>
 
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/copy_bytes.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
 
@@ -31,19 +31,6 @@ FileDescriptor open_file(const fs::path& path, int flags) {
 struct UnreadableFile : Error {
     UnreadableFile(const fs::path& path, int reason) : Error(file_error(path.string(), reason)) {}
 };
-
-/// For file systems that leave copying to us. Returns how much it was, -1 for errno.
-ssize_t copy_some(int from, off_t& from_offset, int to, off_t& to_offset, std::size_t bytes) {
-    constexpr std::size_t kMost = 1 << 20;
-    std::vector<char> buffer(std::min(bytes, kMost));
-    const ssize_t read = ::pread(from, buffer.data(), buffer.size(), from_offset);
-    if (read <= 0) return read;
-    const ssize_t written = ::pwrite(to, buffer.data(), static_cast<std::size_t>(read), to_offset);
-    if (written < 0) return written;
-    from_offset += written;
-    to_offset += written;
-    return written;
-}
 
 }  // namespace
 
@@ -118,16 +105,9 @@ void copy_range(const std::filesystem::path& from, std::uint64_t from_offset, co
     if (target.get() < 0) throw file_error(to.string(), errno);
     auto read_at = static_cast<off_t>(from_offset);
     auto write_at = static_cast<off_t>(to_offset);
-    bool by_system = true;
     while (bytes > 0) {
-        const ssize_t copied =
-            by_system ? ::copy_file_range(source.get(), &read_at, target.get(), &write_at, bytes, 0)
-                      : copy_some(source.get(), read_at, target.get(), write_at, bytes);
+        const ssize_t copied = copy_bytes(source.get(), read_at, target.get(), write_at, bytes);
         if (copied < 0 && errno == EINTR) continue;
-        if (copied < 0 && by_system && errno != ENOSPC && errno != EIO && errno != EDQUOT) {
-            by_system = false;
-            continue;
-        }
         if (copied < 0) {
             const int reason = errno;
             if (target.close() != 0 || reports_errors_late(to)) discard_damaged(to);

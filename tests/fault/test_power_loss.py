@@ -140,6 +140,11 @@ class PowerCuts(WithPrograms):
     def test_daemon_add(self):
         self.try_some("daemon_add")
 
+    def test_more_files_are_chosen_where_the_kernel_refuses_to_copy(self):
+        """While it records, the preloaded library answers copy_file_range with EXDEV."""
+        scenario, changes = self.scenario("daemon_choose")
+        scenario.attempt(len(changes), loss="late")
+
     def test_daemon_move(self):
         self.try_some("daemon_move")
 

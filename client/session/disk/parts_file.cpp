@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "common/posix/copy_bytes.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client::disk {
@@ -24,8 +25,7 @@ int copy_data(int from, off_t begin, off_t end, int to, off_t shift) {
         const off_t hole = ::lseek(from, in, SEEK_HOLE);
         begin = hole < 0 ? end : std::min(hole, end);
         for (off_t out = in + shift; in < begin;) {
-            const ssize_t copied =
-                ::copy_file_range(from, &in, to, &out, static_cast<std::size_t>(begin - in), 0);
+            const ssize_t copied = copy_bytes(from, in, to, out, static_cast<std::size_t>(begin - in));
             if (copied == 0) return EIO;
             if (copied < 0 && errno != EINTR) return errno;
         }
