@@ -30,6 +30,11 @@ void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
     if (torrent.preparing()) return;                                    // all of it is looked at after that
     if (torrent.record.is_displaced()) return starter_.start(torrent);  // which looks at all of it first
+    if (torrent.is<Delivering>()) {
+        // The content has its final name already, but the record and the swarm still have the staged one.
+        torrent.verify_after_delivery = true;
+        return;
+    }
     if (!torrent.transfer.is_joined()) starter_.join(torrent);
     if (!torrent.transfer.is_joined()) return;
     if (!torrent.record.is_unverified() && (!torrent.record.is_staged() || places_.find_link(torrent))) {
@@ -136,6 +141,10 @@ void ContentVerifier::joined(Torrent& torrent) {
     const Look before = std::exchange(torrent.look, Look::kOver);
     // Where it did not believe what was saved, it checks everything anyway.
     if (before == Look::kJoiningToVerify && !torrent.checking()) verify(torrent);
+}
+
+void ContentVerifier::delivery_advanced(Torrent& torrent) {
+    if (std::exchange(torrent.verify_after_delivery, false)) verify(torrent);
 }
 
 }  // namespace shoal::daemon

@@ -23,6 +23,8 @@ class ContentVerifier {
     void evaluate_check(Torrent& torrent);
     /// The swarm has looked at the files of a joining torrent. Starts a check that had to wait for that.
     void joined(Torrent& torrent);
+    /// Starts a check that had to wait for the end of a delivery, if that has come.
+    void delivery_advanced(Torrent& torrent);
 
   private:
     void recheck(Torrent& torrent);

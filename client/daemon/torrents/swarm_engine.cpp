@@ -262,6 +262,12 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
     }
     if (!watched) places_.watch(torrent);
     saver_.touch(torrent);
+    verifier_.delivery_advanced(torrent);
+}
+
+void SwarmEngine::on(Torrent& torrent, const client::FilePlaced& placed) {
+    delivery_.file_placed(torrent, placed);
+    verifier_.delivery_advanced(torrent);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::MoveFailed& failed) {

@@ -129,7 +129,7 @@ class SwarmEngine : public Engine {
         starter_.metadata_received(torrent, got);
     }
     void on(Torrent& torrent, const client::Flushed&) { delivery_.flushed(torrent); }
-    void on(Torrent& torrent, const client::FilePlaced& placed) { delivery_.file_placed(torrent, placed); }
+    void on(Torrent& torrent, const client::FilePlaced& placed);
     void on(Torrent& torrent, const client::ResumeDataReady& resume) { saver_.write_soon(torrent, resume); }
     void on(Torrent& torrent, const client::ResumeDataFailed&) { saver_.no_answer(torrent); }
     void on(Torrent& torrent, const client::WebSeedFailed& failed) { web_seeds_.failed(torrent, failed); }

@@ -114,6 +114,7 @@ struct Torrent {
     Look look = Look::kOver;
     Work work;
     Question question;
+    bool verify_after_delivery = false;  ///< the user asked for it while the work was Delivering
     bool has_metadata = false;
     bool is_private = false;
     std::vector<std::string> hashes;  ///< that it may be asked for by

@@ -19,6 +19,7 @@ TorrentState state_of(const Torrent& torrent) {
     // A check goes on while the torrent is paused, and is what the user waits for.
     if (activity.state == TorrentActivity::State::kChecking) return TorrentState::kChecking;
     if (activity.state == TorrentActivity::State::kCheckWaiting) return TorrentState::kCheckWaiting;
+    if (torrent.verify_after_delivery && torrent.is<Delivering>()) return TorrentState::kCheckWaiting;
     if (activity.paused) return TorrentState::kStopped;
     const bool queued = torrent.is<Queued>();
     if (torrent.complete()) return queued ? TorrentState::kSeedWaiting : TorrentState::kSeeding;

@@ -312,6 +312,20 @@ TEST_F(EngineSteps, VerifyOnceTheSwarmHasLooked) {
     EXPECT_EQ(engine_->view(number).state, TorrentState::kDownloading);
 }
 
+TEST_F(EngineSteps, VerifyTheDeliveredTreeIfAskedDuringTheDelivery) {
+    const TorrentNumber number = add();
+    deliver(1);
+    std::filesystem::remove(downloads_ / "show/b");
+    engine_->verify(number);
+    EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting);
+    EXPECT_THAT(swarm_->calls, Not(Contains("recheck 1")));
+    engine_->handle(client::ContentMoved{1, downloads_});
+    EXPECT_THAT(swarm_->calls, Contains("recheck 1"));
+    engine_->handle(client::ContentChecked{1});
+    say(1, client::TorrentActivity::State::kFinished);
+    EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("b is missing"));
+}
+
 TEST_F(EngineSteps, StopTheTorrentThatLibtorrentThrowsOfAndNoOther) {
     const TorrentNumber one = add("one");
     const TorrentNumber two = add("two");
