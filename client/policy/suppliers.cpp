@@ -10,6 +10,9 @@ constexpr std::uint32_t kComparedBlocks = 32;
 constexpr std::uint32_t kMuchSlower = 4;
 constexpr std::uint32_t kSlowInARow = 2;
 constexpr int kSlowRest = 10;
+/// libtorrent sends its requests only after it has read from all connections. A supplier that has none for
+/// less than this many pieces may therefore be about to get more.
+constexpr std::uint32_t kIdlePieces = 3;
 /// A round trip takes less than so many HAVEs of all neighbours.
 constexpr std::uint32_t kBegAgain = 20;
 
@@ -83,7 +86,7 @@ bool Suppliers::offered(PeerId id) {
         return false;
     }
     peer.serves = peer.may_offer = true;
-    peer.idles = false;
+    peer.idle.reset();
     peer.blocks = peer.slow = 0;
     serving_.push_back(id);
     return true;
@@ -146,24 +149,34 @@ void Suppliers::asked(PeerId id, PieceIndex piece) {
     Peer& peer = peers_[id];
     if (peer.asked.empty()) peer.heard = patience_.now();
     ++peer.asked[piece];
-    peer.idles = false;
+    peer.idle.reset();
     wanted_.asked(piece);
 }
 
 void Suppliers::refused(PeerId id, PieceIndex piece) {
     Peer& peer = peers_[id];
+    forget_block(peer, piece);
+    look_for_rest(peer, piece);
+}
+
+void Suppliers::forget_block(Peer& peer, PieceIndex piece) {
     const auto found = peer.asked.find(piece);
     if (found == peer.asked.end()) return;  // it was forgotten
     if (--found->second == 0) peer.asked.erase(found);
     wanted_.refused(piece);
 }
 
+void Suppliers::look_for_rest(const Peer& peer, PieceIndex piece) {
+    if (!peer.serves && wanted_.wants(piece)) look_for_more();
+}
+
 void Suppliers::received(PeerId id, PieceIndex piece, std::uint32_t start) {
     // Before this block: libtorrent asks for the next one after it.
     part();
-    refused(id, piece);
-    wanted_.received(piece, start);
     Peer& peer = peers_[id];
+    forget_block(peer, piece);
+    wanted_.received(piece, start);
+    look_for_rest(peer, piece);
     ++peer.blocks;
     if (peer.equal) patience_.answered(peer.heard);
     peer.heard = patience_.now();
@@ -201,8 +214,9 @@ void Suppliers::part() {
         const PeerId id = serving_[n];
         Peer& peer = peers_.at(id);
         if (!peer.asked.empty()) continue;
-        // Idle twice in a row: what it has may be asked of a web seed, or is not wanted by libtorrent.
-        const bool fruitless = std::exchange(peer.idles, true);
+        if (!peer.idle) peer.idle = patience_.now();
+        // What it has may be asked of a web seed, or is not wanted by libtorrent.
+        const bool fruitless = patience_.pieces_since(*peer.idle) >= kIdlePieces;
         if (fruitless || !wants(id, peer)) decline(id, peer, fruitless ? 1 : 0);
     }
     if (serving_.size() < before) look_for_more();

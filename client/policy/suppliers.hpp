@@ -83,15 +83,15 @@ class Suppliers {
         bool equal = false;
         bool barred = false;
         bool serves = false;
-        bool may_offer = true;     ///< it was not declined since it was last asked
-        bool idles = false;        ///< nothing of it was under way when a block came
-        std::uint32_t begged = 0;  ///< how often
-        bool missed = false;       ///< it lost its slot for silence; a block makes up for that
-        bool mute = false;         ///< it has said nothing since it was last begged
-        int rests = 0;             ///< ticks in which it is not asked for a slot
-        std::uint32_t blocks = 0;  ///< since suppliers were compared
-        std::uint32_t slow = 0;    ///< comparisons in a row in which it was much slower
-        Patience::Moment heard;    ///< when it last brought a block, or was first asked
+        bool may_offer = true;                 ///< it was not declined since it was last asked
+        std::uint32_t begged = 0;              ///< how often
+        bool missed = false;                   ///< it lost its slot for silence; a block makes up for that
+        bool mute = false;                     ///< it has said nothing since it was last begged
+        int rests = 0;                         ///< ticks in which it is not asked for a slot
+        std::uint32_t blocks = 0;              ///< since suppliers were compared
+        std::uint32_t slow = 0;                ///< comparisons in a row in which it was much slower
+        Patience::Moment heard;                ///< when it last brought a block, or was first asked
+        std::optional<Patience::Moment> idle;  ///< since then nothing of it has been under way
         std::unordered_map<PieceIndex, std::uint32_t> asked;  ///< blocks on their way
         /// What it has and this host lacked; nothing: to be found out. Spares a search of all pieces.
         std::optional<std::vector<PieceIndex>> useful;
@@ -103,6 +103,9 @@ class Suppliers {
     void part();
     void stop(PeerId id, Peer& peer);
     void decline(PeerId id, Peer& peer, int rests);
+    void forget_block(Peer& peer, PieceIndex piece);
+    /// A former supplier may have left a part of its piece, which only another one can bring.
+    void look_for_rest(const Peer& peer, PieceIndex piece);
     void forget_asked(Peer& peer);
     void forget_useful();
     void look_for_more();

@@ -143,6 +143,11 @@ void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint3
     batches_.release(peer);
 }
 
+void EqualSlots::refused(policy::PeerId peer, policy::PieceIndex piece) {
+    suppliers_.refused(peer, piece);
+    answer();
+}
+
 void EqualSlots::limit_window(Peer& peer) {
     lt::tcp::socket* const socket = internals::tcp_socket(peer.connection);
     if (socket == nullptr || peer.message_id == 0) return;

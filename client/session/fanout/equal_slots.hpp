@@ -55,6 +55,7 @@ class EqualSlots {
     void set_depth(policy::PeerId peer);
     /// @param start  of the block, bytes
     void asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start);
+    void refused(policy::PeerId peer, policy::PieceIndex piece);
     void received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start);
     /// libtorrent has just written its HAVEs.
     void verified(policy::PieceIndex piece);

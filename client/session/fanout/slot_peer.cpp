@@ -146,8 +146,7 @@ bool SlotPeer::on_piece(const lt::peer_request& block, lt::span<const char>) {
 }
 
 bool SlotPeer::on_reject(const lt::peer_request& block) {
-    if (EqualSlots* slots = this->slots())
-        slots->suppliers().refused(id(*slots), from_libtorrent(block.piece));
+    if (EqualSlots* slots = this->slots()) slots->refused(id(*slots), from_libtorrent(block.piece));
     return false;
 }
 

@@ -318,6 +318,53 @@ TEST_F(SuppliersTest, PartWhenTheyHaveNothingMore) {
     EXPECT_EQ(answers().at(1), Need::kNone);
 }
 
+TEST_F(SuppliersTest, StayWhileTheirNextRequestsWaitBehindTheBlocksOfOthers) {
+    fill();
+    suppliers_.asked(2, 2);
+    suppliers_.received(1, 1, 0);
+    suppliers_.received(2, 2, 0);
+    suppliers_.received(2, 2, WantedPieces::kBlock);
+    suppliers_.verified(2);
+    suppliers_.received(3, 3, 0);
+    EXPECT_TRUE(suppliers_.serves(1));
+    EXPECT_FALSE(answers().contains(1));
+}
+
+TEST_F(SuppliersTest, PartWhenTheyAreAskedForNothingForSeveralPieces) {
+    ASSERT_TRUE(suppliers_.offered(1));
+    for (PieceIndex piece = 0; piece < 4; ++piece) {
+        EXPECT_TRUE(suppliers_.serves(1));
+        suppliers_.asked(2, piece);
+        suppliers_.received(2, piece, 0);
+        suppliers_.verified(piece);
+    }
+    EXPECT_FALSE(suppliers_.serves(1));
+    EXPECT_EQ(answers().at(1), Need::kNone);
+}
+
+/// Peer 1 has lost its slot in the middle of the only piece that peer 2 has too.
+class UnfinishedPieceTest : public SuppliersTest {
+  protected:
+    void SetUp() override {
+        has_[1] = has_[2] = {0};
+        ASSERT_TRUE(suppliers_.offered(1));
+        suppliers_.asked(1, 0);
+        ASSERT_FALSE(suppliers_.offered(2));
+        suppliers_.revoked(1);
+        ASSERT_EQ(answers().at(2), Need::kNone);
+    }
+};
+
+TEST_F(UnfinishedPieceTest, NeedsAnotherSupplierAfterItsLastRequestedBlock) {
+    suppliers_.received(1, 0, 0);
+    EXPECT_NE(answers().at(2), Need::kNone);
+}
+
+TEST_F(UnfinishedPieceTest, NeedsAnotherSupplierAfterARejection) {
+    suppliers_.refused(1, 0);
+    EXPECT_NE(answers().at(2), Need::kNone);
+}
+
 TEST_F(SuppliersTest, MakeRoomForOthersWhenTheyAreMuchSlower) {
     fill();
     suppliers_.offered(5);
