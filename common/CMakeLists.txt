@@ -47,9 +47,10 @@ target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
   PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)
 
-# Separate from shoal_common, because the tracker does not link libcurl.
-add_library(shoal_url STATIC net/url.cpp)
-target_link_libraries(shoal_url PUBLIC shoal_common PRIVATE CURL::libcurl shoal_warnings)
+# Separate from shoal_common, because the tracker does not use libcurl. The others load it at its first use.
+add_library(shoal_url STATIC net/libcurl.cpp net/url.cpp)
+target_include_directories(shoal_url SYSTEM PUBLIC "$<TARGET_PROPERTY:CURL::libcurl,INTERFACE_INCLUDE_DIRECTORIES>")
+target_link_libraries(shoal_url PUBLIC shoal_common PRIVATE ${CMAKE_DL_LIBS} shoal_warnings)
 
 add_subdirectory(cli)
 add_subdirectory(fetch)

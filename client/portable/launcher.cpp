@@ -50,8 +50,9 @@ int main(int argc, char** argv) {
     std::snprintf(program.data(), program.size(), "%s/lib/shoal/programs/%s", root, name);
 
     // The loader splits its path at colons before it expands $ORIGIN, so the directory may have any name.
-    const std::array<const char*, 7> first{loader.data(), "--inhibit-cache", "--library-path", "$ORIGIN/..",
-                                           "--argv0",     argv[0],           program.data()};
+    const std::array<const char*, 7> first{
+        loader.data(), "--inhibit-cache", "--library-path", "$ORIGIN/..:$ORIGIN/../curl",
+        "--argv0",     argv[0],           program.data()};
     const auto count = static_cast<std::size_t>(argc);
     auto* const arguments = static_cast<char**>(std::calloc(first.size() + count, sizeof(char*)));
     if (arguments == nullptr) return fail(name, program.data());

@@ -8,9 +8,11 @@
 #include <system_error>
 #include <vector>
 
+#include "client/portable/gzip.hpp"
 #include "client/portable/libraries.hpp"
 #include "client/portable/system_tool.hpp"
 #include "common/base/error.hpp"
+#include "common/net/libcurl.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/portable_root.hpp"
 #include "hashing/hex_digest.hpp"
@@ -83,6 +85,13 @@ void add_running_programs(const ArchiveLayout& layout, ArchiveContent content) {
         layout.link("lib/shoal/loader", {{name, dynamic_loader()}});
     }
     layout.link("lib/shoal", libraries);
+    if (content == ArchiveContent::kAll) {
+        NamedFiles for_curl = shared_libraries(libcurl().path());
+        for_curl.emplace(libcurl().path().filename(), libcurl().path());
+        std::erase_if(for_curl, [&](const auto& library) { return libraries.contains(library.first); });
+        layout.link("lib/shoal/curl", for_curl);
+        libraries.merge(for_curl);
+    }
 
     const LibraryLicenses licenses =
         content == ArchiveContent::kAll ? library_licenses(libraries) : LibraryLicenses();
@@ -94,13 +103,11 @@ void add_running_programs(const ArchiveLayout& layout, ArchiveContent content) {
 
 /// Names the members, because `root` may be a directory such as /usr/local.
 PortableArchive pack(const fs::path& root, ArchiveContent content) {
-    // The time is 2000-01-01, since tar warns about 1970 when it unpacks. gzip's default level is slower,
-    // and a push waits for it.
+    // The time is 2000-01-01, since tar warns about 1970 when it unpacks.
     std::vector<std::string> tar{"tar",
                                  "--create",
                                  "--file=-",
                                  "--directory=" + root.string(),
-                                 "--use-compress-program=gzip -4 --no-name",
                                  "--format=ustar",
                                  "--dereference",
                                  "--hard-dereference",
@@ -111,11 +118,12 @@ PortableArchive pack(const fs::path& root, ArchiveContent content) {
                                  "--numeric-owner",
                                  "--mode=a-s,u=rwX,go=rX"};
     if (content == ArchiveContent::kShoalOnly)
-        tar.insert(tar.end(), {"--exclude=shoal-tracker", "--exclude=torrentgen"});
+        tar.insert(tar.end(),
+                   {"--exclude=shoal-tracker", "--exclude=torrentgen", "--exclude=lib/shoal/curl"});
     for (const std::string& name : programs_in(content))
         if (fs::exists(root / "lib/shoal/programs" / name)) tar.push_back("bin/" + name);
     tar.emplace_back("lib/shoal");
-    PortableArchive archive{system_tool_output(tar),
+    PortableArchive archive{gzip_bytes(system_tool_output(tar)),
                             {},
                             {kLauncher, kLauncherSize},
                             fs::exists(root / "lib/shoal/licenses/SOURCES")};

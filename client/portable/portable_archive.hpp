@@ -12,7 +12,7 @@ struct PortableArchive {
     bool has_library_licenses = false;
 };
 
-/// The copy that a push puts in a host's cache needs neither the other programs nor the libraries' licenses.
+/// The copy that a push puts in a host's cache lacks the other programs, libcurl and the libraries' licenses.
 enum class ArchiveContent { kAll, kShoalOnly };
 
 /// The first 16 hex digits of the SHA-256.
@@ -20,12 +20,13 @@ std::string short_digest(std::string_view bytes);
 
 /// Packs the running shoal, and shoal-tracker and torrentgen if they are in its directory, for any Linux with
 /// the same processor architecture. The same programs and libraries give the same bytes, also when shoal runs
-/// from such an archive. It takes about two seconds and needs GNU tar and gzip. Throws Error.
+/// from such an archive. It takes about a second and needs GNU tar. Throws Error.
 ///
 ///     bin/NAME                  the launcher (launcher.cpp), which may be called through a symbolic link
 ///     lib/shoal/programs/NAME   the program
 ///     lib/shoal/loader/NAME     the dynamic loader, named so that ps and pkill see the program's name
 ///     lib/shoal/*.so.*          the libraries, where ldconfig does not find them even in /usr/local
+///     lib/shoal/curl/           libcurl, and the libraries that only it needs
 ///     lib/shoal/licenses/
 PortableArchive portable_archive(ArchiveContent content = ArchiveContent::kAll);
 

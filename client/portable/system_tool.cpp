@@ -42,7 +42,7 @@ std::string system_tool_output(const std::vector<std::string>& arguments) {
     ToolResult result = run_system_tool(arguments);
     if (!result.failure.empty())
         throw Error(ExitCode::kFailed, arguments.front(), result.failure,
-                    "creating a portable archive needs GNU tar, gzip and the programs' libraries");
+                    "creating a portable archive needs GNU tar and the programs' libraries");
     return std::move(result.output);
 }
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/portable/archive_file.hpp"
-#include "client/push/sealed_message.hpp"
+#include "client/portable/gzip.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::client::push {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "client/portable/gzip.hpp"
 #include "client/push/network_settings.hpp"
 #include "common/base/error.hpp"
 #include "hashing/hex_digest.hpp"
@@ -40,31 +41,18 @@ bool apply_gcm(CipherDirection direction, std::string_view key, std::string& byt
             EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_GET_TAG, kSealTagBytes, tag.data()) == 1);
 }
 
-/// Runs deflate() or inflate() over all of `input`.
-std::optional<std::string> run_zlib(int (*work)(z_stream*, int), z_stream& stream, std::string_view input,
-                                    std::size_t max_bytes) {
+std::optional<std::string> inflate_all(z_stream& stream, std::string_view input, std::size_t max_bytes) {
     std::string output(max_bytes, '\0');
     stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
     stream.avail_in = static_cast<uInt>(input.size());
     stream.next_out = reinterpret_cast<Bytef*>(output.data());
     stream.avail_out = static_cast<uInt>(output.size());
-    if (work(&stream, Z_FINISH) != Z_STREAM_END) return std::nullopt;
+    if (inflate(&stream, Z_FINISH) != Z_STREAM_END) return std::nullopt;
     output.resize(stream.total_out);
     return output;
 }
 
 }  // namespace
-
-std::string gzip_bytes(std::string_view bytes) {
-    constexpr int kLevel = 3;  // higher levels are much slower, and the hosts wait for it
-    z_stream stream{};
-    std::optional<std::string> compressed;
-    if (deflateInit2(&stream, kLevel, Z_DEFLATED, kGzipWindowBits, MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) == Z_OK)
-        compressed = run_zlib(deflate, stream, bytes, deflateBound(&stream, bytes.size()));
-    deflateEnd(&stream);
-    if (!compressed) throw Error(ExitCode::kFailed, "a message for the hosts", "zlib cannot compress it");
-    return std::move(*compressed);
-}
 
 SealedMessage seal_message(std::string_view message) {
     const std::string key = random_key();
@@ -88,7 +76,7 @@ std::optional<std::string> unseal_message(std::string_view bytes, const Frame& e
     if (!apply_gcm(CipherDirection::kDecrypt, end.bytes.substr(0, kSealKeyBytes), compressed, tag) ||
         inflateInit2(&stream, kGzipWindowBits) != Z_OK)
         return std::nullopt;
-    std::optional<std::string> message = run_zlib(inflate, stream, compressed, end.number);
+    std::optional<std::string> message = inflate_all(stream, compressed, end.number);
     inflateEnd(&stream);
     return message;
 }

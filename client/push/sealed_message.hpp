@@ -17,8 +17,7 @@ struct SealedMessage {
     Frame end;
 };
 
-/// These throw Error if a library fails.
-std::string gzip_bytes(std::string_view bytes);
+/// Throws Error if a library fails.
 SealedMessage seal_message(std::string_view message);
 /// Returns nothing unless `bytes` are those that `end` describes.
 std::optional<std::string> unseal_message(std::string_view bytes, const Frame& end);

@@ -46,8 +46,8 @@ std::pair<Kind, ExitCode> classify(CURLcode result) {
 }  // namespace
 
 std::shared_ptr<CURL> open_curl(const std::string& url) {
-    static const CURLcode global = curl_global_init(CURL_GLOBAL_DEFAULT);
-    std::shared_ptr<CURL> curl(curl_easy_init(), &curl_easy_cleanup);
+    static const CURLcode global = libcurl().global_init(CURL_GLOBAL_DEFAULT);
+    std::shared_ptr<CURL> curl(libcurl().easy_init(), libcurl().easy_cleanup);
     if (global != CURLE_OK || !curl) throw Error(ExitCode::kFailed, url, "libcurl does not start");
     return curl;
 }
@@ -57,7 +57,9 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     for (const std::string& header : request_.headers) add_header(header);
     // Otherwise libcurl asks first whether a large body may come, and waits a second for the answer.
     if (request_.method != "GET" && !request_.expect_continue) add_header("Expect:");
-    const auto set = [this](CURLoption option, auto value) { curl_easy_setopt(curl_.get(), option, value); };
+    const auto set = [this](CURLoption option, auto value) {
+        libcurl().easy_setopt(curl_.get(), option, value);
+    };
     set(CURLOPT_PROTOCOLS_STR, "http,https");
     set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
     // libcurl keeps copies of these texts.
@@ -106,12 +108,12 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
 }
 
 void Exchange::add_header(const std::string& header) {
-    headers_.reset(curl_slist_append(headers_.release(), header.c_str()));
+    headers_.reset(libcurl().slist_append(headers_.release(), header.c_str()));
 }
 
 std::string Exchange::last_url() const {
     char* url = nullptr;
-    curl_easy_getinfo(curl_.get(), CURLINFO_EFFECTIVE_URL, &url);
+    libcurl().easy_getinfo(curl_.get(), CURLINFO_EFFECTIVE_URL, &url);
     return url == nullptr || *url == '\0' ? request_.url : url;
 }
 
@@ -124,9 +126,10 @@ bool Exchange::give_head() {
     head_.last_modified = head_.field("last-modified");
     head_.content_range = head_.field("content-range");
     head_.content_encoding = head_.field("content-encoding");
-    if (const auto date = curl_getdate(head_.field("date").c_str(), nullptr); date >= 0) head_.date = date;
+    if (const auto date = libcurl().getdate(head_.field("date").c_str(), nullptr); date >= 0)
+        head_.date = date;
     char* address = nullptr;
-    curl_easy_getinfo(curl_.get(), CURLINFO_PRIMARY_IP, &address);
+    libcurl().easy_getinfo(curl_.get(), CURLINFO_PRIMARY_IP, &address);
     if (address != nullptr) head_.address = IpAddress::parse(address);
     constexpr long kFirstError = 400;
     if (head_.status >= kFirstError && !proxy_in_use(request_.route, head_.url).empty())
@@ -177,12 +180,12 @@ HttpHead Exchange::finish(CURLcode result) {
     if (failed_) std::rethrow_exception(failed_);
     if (result == CURLE_ABORTED_BY_CALLBACK) throw Error(ExitCode::kInterrupted, request_.url, "interrupted");
     if (result != CURLE_OK && !enough_) {
-        const std::string why = detail_[0] != '\0' ? detail_.data() : curl_easy_strerror(result);
+        const std::string why = detail_[0] != '\0' ? detail_.data() : libcurl().easy_strerror(result);
         const auto [kind, code] = classify(result);
         TransferError failure(code, request_.url, with_proxy_note(why, request_.route, last_url()),
                               request_.advice);
         failure.kind = kind;
-        failure.summary = curl_easy_strerror(result);
+        failure.summary = libcurl().easy_strerror(result);
         failure.detail = why;
         failure.url = last_url();
         throw TransferError(failure);

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <curl/curl.h>
-
 #include <array>
 #include <cstddef>
 #include <exception>
@@ -9,6 +7,7 @@
 #include <string>
 
 #include "common/fetch/http_request.hpp"
+#include "common/net/libcurl.hpp"
 
 namespace shoal::fetch {
 
@@ -22,7 +21,7 @@ class Exchange {
     Exchange(const Exchange&) = delete;
     Exchange& operator=(const Exchange&) = delete;
     /// Leaves the handle with its connections, for another request.
-    ~Exchange() { curl_easy_reset(curl_.get()); }
+    ~Exchange() { libcurl().easy_reset(curl_.get()); }
 
     [[nodiscard]] CURL* handle() const { return curl_.get(); }
     /// Returns and throws as send().
@@ -41,7 +40,7 @@ class Exchange {
     HttpRequest request_;
     HttpSink sink_;
     std::shared_ptr<CURL> curl_;
-    std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, &curl_slist_free_all};
+    std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, libcurl().slist_free_all};
     std::array<char, CURL_ERROR_SIZE> detail_{};
     HttpHead head_;
     bool head_given_ = false;

@@ -34,7 +34,7 @@ class HttpLoop::Worker {
             const Lock lock(mutex_);
             stop_ = true;
         }
-        curl_multi_wakeup(multi_.get());
+        libcurl().multi_wakeup(multi_.get());
         thread_.join();
     }
 
@@ -51,13 +51,13 @@ class HttpLoop::Worker {
             orders_.push_back(std::move(order));
         }
         if (thread_.joinable()) {
-            curl_multi_wakeup(multi_.get());
+            libcurl().multi_wakeup(multi_.get());
             return;
         }
         open_curl("http://localhost");  // libcurl itself must be started first
-        multi_.reset(curl_multi_init());
+        multi_ = {libcurl().multi_init(), libcurl().multi_cleanup};
         if (!multi_) throw Error(ExitCode::kFailed, "libcurl", "does not start");
-        curl_multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);
+        libcurl().multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);
         thread_ = std::thread([this] { run(); });
     }
 
@@ -70,7 +70,7 @@ class HttpLoop::Worker {
             if (std::erase_if(orders_, [id](const Order& one) { return one.id == id; }) > 0)
                 cancelled_.erase(id);
         }
-        curl_multi_wakeup(multi_.get());
+        libcurl().multi_wakeup(multi_.get());
     }
 
     std::vector<News> take() {
@@ -127,8 +127,8 @@ class HttpLoop::Worker {
         } catch (const Error& failure) {
             return tell({id, {}, true, {}, failure});
         }
-        curl_easy_setopt(running->exchange->handle(), CURLOPT_PRIVATE, running.get());
-        curl_multi_add_handle(multi_.get(), running->exchange->handle());
+        libcurl().easy_setopt(running->exchange->handle(), CURLOPT_PRIVATE, running.get());
+        libcurl().multi_add_handle(multi_.get(), running->exchange->handle());
         running_[id] = std::move(running);
     }
 
@@ -154,7 +154,7 @@ class HttpLoop::Worker {
     void forget(Id id) {
         const auto found = running_.find(id);
         if (found == running_.end()) return;
-        curl_multi_remove_handle(multi_.get(), found->second->exchange->handle());
+        libcurl().multi_remove_handle(multi_.get(), found->second->exchange->handle());
         running_.erase(found);
     }
 
@@ -176,16 +176,16 @@ class HttpLoop::Worker {
     void run() {
         // libcurl starts without its means to be woken where no descriptor is free, and never makes them
         // later.
-        const int wait = curl_multi_wakeup(multi_.get()) == CURLM_OK ? kLongestWait : kWaitWithoutWakeUp;
+        const int wait = libcurl().multi_wakeup(multi_.get()) == CURLM_OK ? kLongestWait : kWaitWithoutWakeUp;
         while (take_orders()) {
             int count = 0;
-            curl_multi_perform(multi_.get(), &count);
-            while (const CURLMsg* const message = curl_multi_info_read(multi_.get(), &count)) {
+            libcurl().multi_perform(multi_.get(), &count);
+            while (const CURLMsg* const message = libcurl().multi_info_read(multi_.get(), &count)) {
                 Running* running = nullptr;
-                curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &running);
+                libcurl().easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &running);
                 end(*running, message->data.result);
             }
-            curl_multi_poll(multi_.get(), nullptr, 0, wait, nullptr);
+            libcurl().multi_poll(multi_.get(), nullptr, 0, wait, nullptr);
         }
         while (!running_.empty()) forget(running_.begin()->first);
     }
@@ -193,7 +193,7 @@ class HttpLoop::Worker {
     long connections_;
     Authorize authorize_;
     WakeEvent event_;
-    std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{nullptr, &curl_multi_cleanup};
+    std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{nullptr, nullptr};
     std::map<Id, std::unique_ptr<Running>> running_;  ///< of the thread
     Mutex mutex_;
     std::vector<Order> orders_ SHOAL_GUARDED_BY(mutex_);

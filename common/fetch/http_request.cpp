@@ -16,7 +16,7 @@ HttpHead send(const HttpRequest& request, const HttpSink& sink) {
 HttpHead HttpConnection::send(const HttpRequest& request, const HttpSink& sink) {
     if (!handle_) handle_ = open_curl(request.url);
     Exchange exchange(request, sink, handle_);
-    return exchange.finish(curl_easy_perform(exchange.handle()));
+    return exchange.finish(libcurl().easy_perform(exchange.handle()));
 }
 
 HttpAnswer send_for_answer(const HttpRequest& request, std::size_t most) {

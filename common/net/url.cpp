@@ -1,9 +1,8 @@
 #include "common/net/url.hpp"
 
-#include <curl/curl.h>
-
 #include <memory>
 
+#include "common/net/libcurl.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal {
@@ -14,13 +13,14 @@ std::optional<Url> parse_url(std::string_view text) {
     if (!written || written->authority.empty() || text.find('\0') != std::string_view::npos)
         return std::nullopt;
     constexpr unsigned kFlags = CURLU_NON_SUPPORT_SCHEME | CURLU_PATH_AS_IS | CURLU_ALLOW_SPACE;
-    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(curl_url(), &curl_url_cleanup);
-    if (!parsed || curl_url_set(parsed.get(), CURLUPART_URL, std::string(text).c_str(), kFlags) != CURLUE_OK)
+    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(libcurl().url(), libcurl().url_cleanup);
+    if (!parsed ||
+        libcurl().url_set(parsed.get(), CURLUPART_URL, std::string(text).c_str(), kFlags) != CURLUE_OK)
         return std::nullopt;
     const auto part = [&parsed](CURLUPart which) {
         char* value = nullptr;
-        if (curl_url_get(parsed.get(), which, &value, 0) != CURLUE_OK) return std::string();
-        const std::unique_ptr<char, decltype(&curl_free)> owner(value, &curl_free);
+        if (libcurl().url_get(parsed.get(), which, &value, 0) != CURLUE_OK) return std::string();
+        const std::unique_ptr<char, decltype(&curl_free)> owner(value, libcurl().free);
         return std::string(value);
     };
     Url url{part(CURLUPART_SCHEME), lower_case(part(CURLUPART_HOST)),

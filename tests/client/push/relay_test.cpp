@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "client/portable/gzip.hpp"
 #include "client/push/protocol.hpp"
 #include "client/push/sealed_message.hpp"
 
@@ -33,6 +34,17 @@ TEST(SealedMessage, IsCompressedAndNeedsItsKeyAndDigest) {
         Frame end = sealed.end;
         end.bytes[at] ^= 1;
         EXPECT_FALSE(unseal_message(sealed.bytes, end));
+    }
+}
+
+TEST(SealedMessage, SurvivesAnySizeAroundThePartsThatAreCompressedSeparately) {
+    constexpr std::size_t kPart = 1 << 20;
+    for (const std::size_t size : {std::size_t{1}, kPart - 1, kPart, kPart + 1, 3 * kPart}) {
+        std::string message;
+        for (std::size_t number = 0; message.size() < size; ++number) message += std::to_string(number);
+        message.resize(size);
+        const SealedMessage sealed = seal_message(message);
+        EXPECT_TRUE(unseal_message(sealed.bytes, sealed.end) == message) << size;
     }
 }
 

@@ -38,8 +38,7 @@ class Portable(unittest.TestCase):
         return data
 
     def test_warns_about_licenses_without_dpkg(self):
-        for name in ("tar", "gzip"):
-            (self.folder / name).symlink_to(tool(name))
+        (self.folder / "tar").symlink_to(tool("tar"))
         done = self.succeed([program("shoal"), "portable", "-o", self.folder / "shoal.tar.gz"], env={"PATH": str(self.folder)})
         self.assertIn("lacks the licenses", done.stderr)
 

@@ -92,6 +92,7 @@ class Relays(FirewallCase):
         for host in hosts:
             installed, = (host.home / ".cache" / "shoal").iterdir()
             self.assertCountEqual(os.listdir(installed), ["bin", "lib"])
+            self.assertEqual(list(installed.rglob("libcurl*")), [])
             self.assertEqual(os.listdir(installed / "bin"), ["shoal"])
 
 
