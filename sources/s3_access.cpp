@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <ctime>
+
 namespace shoal::sources {
 namespace {
 
@@ -9,6 +11,14 @@ void sign_request(const S3Store& store, fetch::HttpRequest& request) {
     // Temporary credentials in a file get renewed, and the file is empty while it is rewritten.
     S3Key key = s3_store_of_environment().key;
     if (key.id.empty()) key = store.key;
+    if (request.url.find("%2B", request.url.find('?')) != std::string::npos) {
+        // libcurl 8.14 signs a plus sign in a query as a space, and a listing's continuation token may have
+        // one.
+        S3Store renewed = store;
+        renewed.key = key;
+        request.url = presigned_url(request.url, renewed, std::time(nullptr), std::chrono::minutes(15));
+        return;
+    }
     request.sigv4 = fmt::format("aws:amz:{}:s3", store.region);
     request.credentials = key.id + ":" + key.secret;
     request.headers.emplace_back("x-amz-content-sha256: UNSIGNED-PAYLOAD");

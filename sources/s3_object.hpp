@@ -46,7 +46,7 @@ std::string object_url(const S3Object& object, const S3Store& store);
 
 /// The URL with a signature in its query (Signature Version 4), with which whoever has it may read the object
 /// for `valid`, counted from `now`.
-/// @param url    as object_url makes it
+/// @param url    as object_url makes it; a query must be escaped and sorted, with lower-case names
 /// @param now    seconds since 1970
 /// @param valid  1 second to 7 days, the most that the signature allows
 std::string presigned_url(const std::string& url, const S3Store& store, std::int64_t now,
