@@ -9,6 +9,7 @@
 #include "client/session/internals/certificate_lookup.hpp"
 #include "client/session/membership/member_check.hpp"
 #include "client/session/session_settings.hpp"
+#include "client/session/torrent/start_session.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
@@ -102,7 +103,7 @@ lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refus
     params.settings.set_int(lt::settings_pack::connections_limit,
                             session_limit(network_, network_.session_connections, open_files_allowed()));
     const CertificateLookup lookup(profile_.contacts_servers);
-    return lt::session(std::move(params));
+    return start_session(std::move(params));
 }
 
 void Sessions::update_ip_filter() {

@@ -12,6 +12,7 @@
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/stripes/striped_torrent.hpp"
 #include "client/session/torrent/network_thread.hpp"
+#include "client/session/torrent/start_session.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 
 namespace shoal::client {
@@ -99,7 +100,7 @@ lt::session& StripeSessions::add(lt::session_params params, std::shared_ptr<disk
     const auto link = std::make_shared<SessionLink>(disk::use_disk_io(params, std::move(times)));
     params.extensions.push_back(link);
     Session& added = *sessions_.emplace_back(
-        new Session{std::make_unique<FanOut>(fan_out_), lt::session(std::move(params))});
+        new Session{std::make_unique<FanOut>(fan_out_), start_session(std::move(params))});
     added.fan_out->attach(added.session);
     link->open(added.session);
     context_->sessions.push_back(link);

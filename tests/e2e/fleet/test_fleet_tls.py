@@ -108,6 +108,17 @@ class FleetTls(FleetCase):
         daemon.wait_for("torrent is dormant")
         self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer)
 
+    def test_the_ports_survive_a_new_address_and_the_end_of_tls(self) -> None:
+        def listens_on(*addresses: str) -> bool:
+            ports = run([tool("ss"), "-Hltn"], self.origin).stdout.replace("%eth0", "")
+            return all(f"{address}:6881" in ports for address in addresses)
+        daemon = self.start_daemon(self.origin, self.fleet)
+        run([tool("ip"), "address", "add", "10.77.9.9/16", "dev", "eth0"], self.origin).check_returncode()
+        wait_until(lambda: listens_on(self.origin.address, "10.77.9.9"), "the daemon listens on both addresses")
+        self.change("--no-tls", daemon)
+        wait_until(lambda: daemon.output().count("listening for peers address=10.77.9.9:6881") == 2, "it has opened its plain ports")
+        self.assertTrue(listens_on(self.origin.address, "10.77.9.9"))
+
     def test_a_certificate_with_only_the_right_name_is_refused(self) -> None:
         """The name is visible on the path. Even the authorities that the host trusts for HTTPS do not count."""
         def derive(key: bytes, label: bytes) -> bytes:
