@@ -13,8 +13,10 @@ class Libcurl {
     static void* find(const char* name);
 
   public:
+// NOLINTBEGIN(bugprone-macro-parentheses): the argument is the name of a member
 #define SHOAL_CURL_FUNCTION(name) \
     decltype(&curl_##name) name = reinterpret_cast<decltype(&curl_##name)>(find("curl_" #name))
+    // NOLINTEND(bugprone-macro-parentheses)
     SHOAL_CURL_FUNCTION(easy_cleanup);
     SHOAL_CURL_FUNCTION(easy_getinfo);
     SHOAL_CURL_FUNCTION(easy_init);
