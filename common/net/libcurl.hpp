@@ -7,7 +7,7 @@
 namespace shoal {
 
 /// The functions of libcurl, which is loaded at its first use. It depends on about 25 other libraries, which
-/// would slow down the start of every command and make up a third of what `push --install` sends to a host.
+/// would slow down the start of every command and enlarge the archive that `push --install` sends to a host.
 class Libcurl {
     /// Throws Error if the library or the function is missing.
     static void* find(const char* name);
