@@ -15,6 +15,7 @@
 #include "common/text/hex.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "sources/aws_profile.hpp"
+#include "sources/remote_file.hpp"
 #include "sources/variables.hpp"
 
 namespace shoal::sources {
@@ -161,16 +162,16 @@ std::string presigned_url(const std::string& url, const S3Store& store, std::int
     if (!store.key.session_token.empty())
         query += "&X-Amz-Security-Token=" + percent_encoded(store.key.session_token);
     query += "&X-Amz-SignedHeaders=host";
-    const std::string without_query = url.substr(0, url.find('?'));
-    if (without_query.size() < url.size()) query += "&" + url.substr(without_query.size() + 1);
-    const UrlText parts = split_url(without_query).value();
+    const std::string base = without_query(url);
+    if (base.size() < url.size()) query += "&" + url.substr(base.size() + 1);
+    const UrlText parts = split_url(base).value();
     const std::string request =
         fmt::format("GET\n{}\n{}\nhost:{}\n\nhost\nUNSIGNED-PAYLOAD", parts.target, query, parts.authority);
     const std::string text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, hex(sha256(request)));
     std::string key = "AWS4" + store.key.secret;
     for (const std::string& part : {day, store.region, std::string("s3"), std::string("aws4_request")})
         key = hmac(key, part);
-    return fmt::format("{}?{}&X-Amz-Signature={}", without_query, query, hex(hmac(key, text)));
+    return fmt::format("{}?{}&X-Amz-Signature={}", base, query, hex(hmac(key, text)));
 }
 
 }  // namespace shoal::sources
