@@ -18,6 +18,7 @@ shoal_unit_test(policy_tests
     policy/simulation_test.cpp
     policy/slots_test.cpp
     policy/standard_share_test.cpp
+    policy/suppliers_test.cpp
     policy/window_test.cpp)
 
 # Sockets on loopback, so not a unit test.
