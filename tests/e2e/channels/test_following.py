@@ -140,8 +140,8 @@ class Following(FollowingCase):
     def test_a_new_release_ends_the_download_of_the_last(self):
         machine = Machine(self, "one")
         machine.follow()
-        self.release(1, "--limit-up", "20kB/s")
-        machine.wait("fetching", 1)
+        self.release(1, "--limit-up", "20kB/s", size=10_000_000)  # a download that needs less than 30 s would be finished
+        wait_until(lambda: machine.wait("fetching", 1)["progress"] > 0, "the first data")
         content = self.release(2)
         self.assertEqual(machine.wait("healthy", 2)["kept"], [2])
         self.assertEqual(machine.current(), {"today": content})
