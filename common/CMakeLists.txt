@@ -15,6 +15,7 @@ add_library(shoal_common STATIC
   posix/empty_folders.cpp
   posix/file_io.cpp
   posix/file_lock.cpp
+  posix/file_stamp.cpp
   posix/live_lines.cpp
   posix/lost_writes.cpp
   posix/move_file.cpp

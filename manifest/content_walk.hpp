@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/error.hpp"
+#include "common/posix/file_stamp.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/path_filter.hpp"
 
@@ -38,10 +39,11 @@ struct WalkedFile {
     bool followed = false;   ///< `on_disk` is a symbolic link to the file
     bool cached = false;     ///< see mark_cached()
 
+    [[nodiscard]] FileStamp stamp() const { return {size, inode, modified, changed}; }
     /// Ignores the ctime and the version, which a new hard link changes too.
     bool operator==(const WalkedFile& other) const {
-        return path == other.path && size == other.size && modified == other.modified &&
-               inode == other.inode && executable == other.executable && symlink == other.symlink;
+        return path == other.path && stamp().is_same_version(other.stamp()) &&
+               executable == other.executable && symlink == other.symlink;
     }
 };
 

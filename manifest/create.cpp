@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "common/base/error.hpp"
-#include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/piece_hasher.hpp"
@@ -129,9 +128,7 @@ CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hash
 bool is_cached_or_unchanged(const WalkedFile& file) {
     struct stat now {};
     return file.cached || !file.symlink.empty() ||
-           (::stat(file.on_disk.c_str(), &now) == 0 && now.st_ino == file.inode &&
-            nanoseconds_of(now.st_ctim) == file.changed && nanoseconds_of(now.st_mtim) == file.modified &&
-            static_cast<std::uint64_t>(now.st_size) == file.size);
+           (::stat(file.on_disk.c_str(), &now) == 0 && FileStamp::of(now) == file.stamp());
 }
 
 }  // namespace

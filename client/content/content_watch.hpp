@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/content/resume_record.hpp"
+#include "common/posix/file_stamp.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/manifest.hpp"
 

@@ -35,8 +35,10 @@ class LinkTimes {
         const Lock lock(mutex_);
         // Only a file that this process has linked needs the lock for its stat.
         if (times_.contains({info.st_dev, info.st_ino}) && !read()) return std::nullopt;
-        return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds_of(info.st_mtim),
-                         original(info), info.st_dev};
+        FileStamp stamp = FileStamp::of(info);
+        stamp.changed_ns = original(info);
+        stamp.device = info.st_dev;
+        return stamp;
     }
 
     /// Runs a system call that adds or removes a name of the file at `path`. Returns 0 or errno.

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "client/content/resume_record.hpp"
+#include "common/posix/file_stamp.hpp"
 
 /// Adding or removing a hard link sets a file's ctime, just as a write does. These functions remember the
 /// ctimes that this process has caused, so that a file which several releases share still counts as

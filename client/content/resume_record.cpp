@@ -1,12 +1,9 @@
 #include "client/content/resume_record.hpp"
 
 #include <openssl/evp.h>
-#include <sys/stat.h>
 
 #include <array>
 #include <nlohmann/json.hpp>
-
-#include "common/posix/file_io.hpp"
 
 namespace shoal::client {
 namespace {
@@ -48,13 +45,6 @@ std::vector<bool> unpack_bits(std::string_view bytes, std::size_t count) {
 }
 
 }  // namespace
-
-std::optional<FileStamp> stamp_of(const std::filesystem::path& path) {
-    struct stat info {};
-    if (::lstat(path.c_str(), &info) != 0) return std::nullopt;
-    return FileStamp{static_cast<std::uint64_t>(info.st_size), info.st_ino, nanoseconds_of(info.st_mtim),
-                     nanoseconds_of(info.st_ctim)};
-}
 
 std::string encode_resume_record(const ResumeRecord& record) {
     json stamps = json::array();

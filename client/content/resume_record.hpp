@@ -1,26 +1,14 @@
 #pragma once
 
 #include <cstdint>
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/posix/file_stamp.hpp"
+
 namespace shoal::client {
-
-/// What stat(2) tells of a file. A write by anybody changes it, whatever they do to the modification time.
-struct FileStamp {
-    std::uint64_t size = 0;
-    std::uint64_t inode = 0;
-    std::int64_t modified_ns = 0;
-    std::int64_t changed_ns = 0;
-    std::uint64_t device = 0;  ///< only content_stamp() sets it; it may differ after a reboot
-    bool operator==(const FileStamp&) const = default;
-};
-
-/// Nothing where there is no such file.
-std::optional<FileStamp> stamp_of(const std::filesystem::path& path);
 
 /// How far an unfinished download came, as kept beside its content.
 struct ResumeRecord {

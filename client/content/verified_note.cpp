@@ -12,9 +12,9 @@
 
 #include "client/content/content_watch.hpp"
 #include "client/content/existing_content.hpp"
-#include "client/content/resume_record.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/file_stamp.hpp"
 
 namespace shoal::client {
 namespace {

@@ -57,9 +57,7 @@ void create_sparse(LocalCopy::File& file) {
 }  // namespace
 
 void restore_time(const LocalCopy::File& file) {
-    constexpr std::int64_t kSecond = 1'000'000'000;
-    const std::array<timespec, 2> times{
-        {{0, UTIME_OMIT}, {file.modified / kSecond, file.modified % kSecond}}};
+    const std::array<timespec, 2> times{{{0, UTIME_OMIT}, timespec_of(file.modified)}};
     if (::utimensat(AT_FDCWD, file.on_disk.c_str(), times.data(), 0) != 0)
         throw file_error(file.on_disk, errno);
 }

@@ -24,7 +24,7 @@ manifest::Walk list_snapshot(const manifest::CreateOptions& snapshot, const mani
 bool forget_changed(manifest::Walk& walk) {
     bool any = false;
     for (manifest::WalkedFile& file : walk.files) {
-        if (file.version.empty() || source_stamp(file.on_disk) == listed_stamp(file)) continue;
+        if (file.version.empty() || source_stamp(file.on_disk) == file.stamp()) continue;
         file.version.clear();
         any = true;
     }

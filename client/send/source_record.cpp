@@ -20,13 +20,6 @@ namespace {
 
 constexpr std::string_view kRecordTitle = "shoal hashes 1\n";
 
-/// A second write within the same tick of the file system's clock would leave the stamp as it is.
-bool is_racy(const FileStamp& stamp, std::int64_t taken_ns) {
-    constexpr std::int64_t kMillisecond = 1'000'000;
-    const bool coarse = stamp.changed_ns % (10 * kMillisecond) == 0;
-    return stamp.changed_ns + (coarse ? 2000 : 20) * kMillisecond >= taken_ns;
-}
-
 std::string record_checksum(std::string_view body) {
     return hashing::hex_digest(hashing::Algorithm::kSha256, body);
 }
@@ -107,10 +100,9 @@ void SourceRecord::validate_versions(manifest::Walk& walk) const {
     for (manifest::WalkedFile& file : walk.files) {
         if (file.version.empty()) continue;
         const auto known = files_.find(file.path);
-        if (known != files_.end() && known->second.stamp == listed_stamp(file) &&
-            !known->second.version.empty())
+        if (known != files_.end() && known->second.stamp == file.stamp() && !known->second.version.empty())
             file.version = known->second.version;
-        else if (is_racy(listed_stamp(file), now.count()))
+        else if (file.stamp().is_racy(now.count()))
             file.version.clear();
     }
 }
@@ -120,7 +112,7 @@ void SourceRecord::remember(const manifest::Walk& walk, std::filesystem::path sn
     files_.clear();
     bytes_ = 0;
     for (const manifest::WalkedFile& file : walk.files) {
-        if (file.symlink.empty()) files_[file.path] = {listed_stamp(file), file.version};
+        if (file.symlink.empty()) files_[file.path] = {file.stamp(), file.version};
         bytes_ += file.size;
     }
 }

@@ -6,17 +6,13 @@
 #include <optional>
 #include <string>
 
-#include "client/content/resume_record.hpp"
+#include "common/posix/file_stamp.hpp"
 #include "manifest/file_groups.hpp"
 
 namespace shoal::client {
 
 /// The stamp of a file to publish. It follows links and omits the device, whose number a reboot may change.
 std::optional<FileStamp> source_stamp(const std::filesystem::path& path);
-
-inline FileStamp listed_stamp(const manifest::WalkedFile& file) {
-    return {file.size, file.inode, file.modified, file.changed};
-}
 
 /// The hash cache of one source: the size, inode and times of each file that was hashed last, and the hashes.
 class SourceRecord {

@@ -66,4 +66,11 @@ inline std::int64_t nanoseconds_of(const timespec& time) {
     return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
 }
 
+/// The inverse of nanoseconds_of().
+inline timespec timespec_of(std::int64_t time_ns) {
+    constexpr std::int64_t kSecond = 1'000'000'000;
+    const std::int64_t rest = time_ns % kSecond;
+    return rest < 0 ? timespec{time_ns / kSecond - 1, rest + kSecond} : timespec{time_ns / kSecond, rest};
+}
+
 }  // namespace shoal

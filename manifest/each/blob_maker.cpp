@@ -48,9 +48,8 @@ std::optional<Error> read_whole(const Blob& blob, std::byte* out) {
     }
     struct stat status {};
     if (::fstat(file.get(), &status) != 0) return file_error(blob.path, errno);
-    const std::int64_t modified = nanoseconds_of(status.st_mtim);
-    if (done == blob.size && static_cast<std::uint64_t>(status.st_size) == blob.size &&
-        modified == blob.modified) {
+    if (done == blob.size &&
+        FileStamp::of(status).size_and_time() == FileStamp{blob.size, 0, blob.modified}) {
         return std::nullopt;
     }
     return Error(ExitCode::kFileSystem, blob.path, "the file changed while it was hashed",

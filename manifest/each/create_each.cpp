@@ -209,14 +209,14 @@ class Run {
                 remember(blob, next->look);
                 ++next;
             } else if (result.outcome == Outcome::kUnchanged) {
-                remember(blob, folder_.look(result.name + ".torrent").value_or(FileLook{}));
+                remember(blob, folder_.look(result.name + ".torrent").value_or(FileStamp{}));
             }
             tell(result);
         }
         waiting_.clear();
     }
 
-    void remember(const Finished& blob, const FileLook& manifest) {
+    void remember(const Finished& blob, const FileStamp& manifest) {
         const BlobResult& result = blob.result;
         if (result.outcome == Outcome::kFailed) return;
         record_.insert_or_assign(
@@ -228,7 +228,8 @@ class Run {
     ManifestFolder folder_;
     const std::string settings_;
     MadeRecord record_;
-    std::unordered_map<std::string, FileLook> ours_;  // manifests of the record whose content is hashed again
+    std::unordered_map<std::string, FileStamp>
+        ours_;  // manifests of the record whose content is hashed again
     const BlobMaker maker_;
     std::vector<Blob> blobs_;  // to be hashed, a thread each
     std::vector<Blob> large_;  // to be hashed, each by all threads

@@ -39,7 +39,7 @@ std::string write_record(const MadeRecord& record, std::string_view settings) {
     std::string text = fmt::format("{}{}\n", kTitle, settings);
     for (const auto& [name, made] : record) {
         fmt::format_to(std::back_inserter(text), "{} {} {} {} {} {} {}\n", made.stamp, made.manifest.size,
-                       made.manifest.modified, made.size, or_none(made.info_hash_v1),
+                       made.manifest.modified_ns, made.size, or_none(made.info_hash_v1),
                        or_none(made.info_hash_v2), name);
     }
     return text;
@@ -57,7 +57,7 @@ MadeRecord read_record(std::string_view text, std::string_view settings) {
         const std::string_view stamp = take_until(line, ' ');
         if (current) made.stamp = stamp;
         const bool good = read_number(take_until(line, ' '), made.manifest.size) &&
-                          read_number(take_until(line, ' '), made.manifest.modified) &&
+                          read_number(take_until(line, ' '), made.manifest.modified_ns) &&
                           read_number(take_until(line, ' '), made.size);
         made.info_hash_v1 = none_to_empty(take_until(line, ' '));
         made.info_hash_v2 = none_to_empty(take_until(line, ' '));

@@ -5,21 +5,15 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "common/posix/file_stamp.hpp"
 #include "manifest/create.hpp"
 
 namespace shoal::each {
 
-/// A file as a look at it tells it from another version of itself.
-struct FileLook {
-    std::uint64_t size = 0;
-    std::int64_t modified = 0;  ///< nanoseconds since 1970
-    bool operator==(const FileLook&) const = default;
-};
-
 /// A manifest, and the content that it was made of.
 struct Made {
-    std::string stamp;  ///< Blob::stamp; empty: the manifest may not be what the content asks for
-    FileLook manifest;
+    std::string stamp;       ///< Blob::stamp; empty: the manifest may not be what the content asks for
+    FileStamp manifest;      ///< only its size_and_time()
     std::uint64_t size = 0;  ///< bytes of content
     std::string info_hash_v1;
     std::string info_hash_v2;

@@ -30,10 +30,6 @@ bool holds_only(const fs::path& folder, const fs::path& one) {
     return !error;
 }
 
-FileLook look_of(const struct stat& status) {
-    return {static_cast<std::uint64_t>(status.st_size), nanoseconds_of(status.st_mtim)};
-}
-
 }  // namespace
 
 ManifestFolder::ManifestFolder(fs::path folder) : folder_(std::move(folder)), own_(folder_ / ".torrentgen") {
@@ -60,10 +56,10 @@ void ManifestFolder::remove_waiting() const {
     }
 }
 
-std::optional<FileLook> ManifestFolder::look(const std::string& name) const {
+std::optional<FileStamp> ManifestFolder::look(const std::string& name) const {
     struct stat status {};
     if (::fstatat(files_.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) return std::nullopt;
-    return look_of(status);
+    return FileStamp::of(status).size_and_time();
 }
 
 int ManifestFolder::make_file(const std::string& temporary) const {
@@ -90,7 +86,7 @@ Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bo
         ::unlinkat(hidden_.descriptor(), staged.temporary.c_str(), 0);
         throw file_error(path_of(name), error);
     }
-    staged.look = look_of(status);
+    staged.look = FileStamp::of(status).size_and_time();
     return staged;
 }
 

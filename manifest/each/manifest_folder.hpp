@@ -19,7 +19,7 @@ struct Staged {
     std::string name;       ///< it is to have in the folder
     std::string temporary;  ///< path in the hidden folder
     bool replace = false;   ///< what has that name goes
-    FileLook look;
+    FileStamp look;
     std::optional<Error> trouble;  ///< why it did not get its name
 };
 
@@ -43,7 +43,7 @@ class ManifestFolder {
 
     [[nodiscard]] std::string path_of(const std::string& name) const { return (folder_ / name).string(); }
     /// Nothing where no file has that name.
-    [[nodiscard]] std::optional<FileLook> look(const std::string& name) const;
+    [[nodiscard]] std::optional<FileStamp> look(const std::string& name) const;
     /// It held nothing when this run began. A look for a name waits while other manifests get theirs.
     [[nodiscard]] bool was_empty() const { return was_empty_; }
 

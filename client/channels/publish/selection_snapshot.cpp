@@ -48,7 +48,7 @@ std::unique_ptr<ContentSnapshot> snapshot_selection(const std::filesystem::path&
             const auto last = record.last_version(file.path);
             if (selection.held.contains(file.path)) {
                 from.earlier = file.on_disk;
-            } else if (last && last->stamp == listed_stamp(file)) {
+            } else if (last && last->stamp == file.stamp()) {
                 if (source_stamp(file.on_disk) != last->stamp)
                     from.earlier = last->copy;  // it was deleted or replaced after the scan
                 else if (from.copy || !copied_before.contains(file.path))
@@ -62,7 +62,7 @@ std::unique_ptr<ContentSnapshot> snapshot_selection(const std::filesystem::path&
         });
     for (const manifest::WalkedFile* file : from_source)
         if (stamp_of(snapshot->content() / file->path).value_or(FileStamp{}).inode != file->inode &&
-            source_stamp(file->on_disk) != listed_stamp(*file))
+            source_stamp(file->on_disk) != file->stamp())
             throw changed_while_published(*file);
     return snapshot;
 }

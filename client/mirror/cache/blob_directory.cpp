@@ -8,11 +8,11 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
-#include "client/content/resume_record.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/file_stamp.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::mirror {
@@ -24,7 +24,7 @@ constexpr int kRecordFormat = 1;
 
 bool read_record(BlobDirectory& directory) {
     const std::filesystem::path path = directory.path / kRecordName;
-    const auto file = client::stamp_of(path);
+    const auto file = stamp_of(path);
     if (!file) return false;
     try {
         const nlohmann::json record = parse_json(read_file(path, 1 << 20));
@@ -78,7 +78,7 @@ FileDescriptor BlobDirectory::open() const {
 }
 
 std::string BlobDirectory::current_stamp() const {
-    const client::FileStamp file = client::stamp_of(path / id.file_name()).value_or(client::FileStamp());
+    const FileStamp file = stamp_of(path / id.file_name()).value_or(FileStamp());
     return fmt::format("{} {} {} {}", file.size, file.inode, file.modified_ns, file.changed_ns);
 }
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "client/content/resume_record.hpp"
+#include "common/posix/file_stamp.hpp"
 
 namespace shoal::client {
 

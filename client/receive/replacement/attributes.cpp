@@ -5,7 +5,6 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
-#include <ratio>
 
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -13,18 +12,13 @@
 namespace shoal::client {
 namespace {
 
-timespec timespec_of(std::int64_t time_ns) {
-    constexpr std::int64_t kSecond = std::nano::den;
-    const std::int64_t rest = time_ns % kSecond;
-    return rest < 0 ? timespec{time_ns / kSecond - 1, rest + kSecond} : timespec{time_ns / kSecond, rest};
-}
-
 /// Lustre and sshfs store seconds, and SMB stores tenths of microseconds.
 bool has_time(const EntryStatus& status, const ListedEntry& wanted) {
     constexpr long kToleranceNs = 1000;
     const timespec time = timespec_of(wanted.modified_ns);
-    return status.modified.tv_sec == time.tv_sec &&
-           (status.modified.tv_nsec == 0 || std::abs(status.modified.tv_nsec - time.tv_nsec) <= kToleranceNs);
+    const timespec stored = timespec_of(status.stamp.modified_ns);
+    return stored.tv_sec == time.tv_sec &&
+           (stored.tv_nsec == 0 || std::abs(stored.tv_nsec - time.tv_nsec) <= kToleranceNs);
 }
 
 bool has_mode(const EntryStatus& status, const ListedEntry& wanted) {

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "common/posix/file_io.hpp"
+#include "common/posix/file_stamp.hpp"
 
 namespace shoal::client {
 
@@ -12,18 +12,12 @@ namespace shoal::client {
 struct EntryStatus {
     EntryStatus() = default;
     EntryStatus(const struct stat& status)
-        : inode(status.st_ino),
-          size(status.st_size),
-          modified(status.st_mtim),
-          changed_ns(nanoseconds_of(status.st_ctim)),
+        : stamp(FileStamp::of(status)),
           owner(status.st_uid),
           mode(static_cast<std::uint16_t>(status.st_mode)),
           has_one_name(status.st_nlink == 1) {}
 
-    ino_t inode = 0;
-    off_t size = 0;
-    timespec modified{};
-    std::int64_t changed_ns = 0;
+    FileStamp stamp;
     uid_t owner = 0;
     std::uint16_t mode = 0;  ///< with the type
     bool has_one_name = false;

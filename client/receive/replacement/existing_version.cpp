@@ -30,15 +30,6 @@ void set_pieces(std::vector<bool>& pieces, const PieceGroup& group, bool value) 
 
 }  // namespace
 
-bool is_same_version(const EntryStatus& before, const EntryStatus& now) {
-    return before.inode == now.inode && before.size == now.size &&
-           nanoseconds_of(before.modified) == nanoseconds_of(now.modified);
-}
-
-bool is_untouched(const EntryStatus& before, const EntryStatus& now) {
-    return is_same_version(before, now) && before.changed_ns == now.changed_ns;
-}
-
 ExistingVersion::ExistingVersion(fs::path root, const manifest::Manifest& manifest,
                                  const TreeListing& listing)
     : root_(std::move(root)),
@@ -74,7 +65,7 @@ void ExistingVersion::compare_shapes(const PresentEntries& present) {
         if (file.pad || !is_right(*entries_[i])) continue;
         const EntryStatus& status = *present[entries_[i]->number];
         if (file.symlink.empty())
-            set_right(*entries_[i], static_cast<std::uint64_t>(status.size) == file.size &&
+            set_right(*entries_[i], status.stamp.size == file.size &&
                                         (!has_modes || ((status.mode & S_IXUSR) != 0) == file.executable));
         else
             compare_link(file.path, *entries_[i], manifest::link_text(file.path, file.symlink));
@@ -94,10 +85,11 @@ std::string ExistingVersion::digest_of(const Group& group, std::string_view hash
     facts += hashes.substr(group.range.first_piece * kHash,
                            (group.range.end_piece - group.range.first_piece) * kHash);
     for (const File& one : group.files) {
-        const EntryStatus& status = *present[one.entry.number];
-        const std::array<std::int64_t, 4> stamp{static_cast<std::int64_t>(status.inode), status.size,
-                                                nanoseconds_of(status.modified), status.changed_ns};
-        facts.append(reinterpret_cast<const char*>(stamp.data()), sizeof stamp);
+        const FileStamp& stamp = present[one.entry.number]->stamp;
+        const std::array<std::int64_t, 4> numbers{static_cast<std::int64_t>(stamp.inode),
+                                                  static_cast<std::int64_t>(stamp.size), stamp.modified_ns,
+                                                  stamp.changed_ns};
+        facts.append(reinterpret_cast<const char*>(numbers.data()), sizeof numbers);
     }
     return hashing::hex_digest(hashing::Algorithm::kSha256, facts);
 }
@@ -157,7 +149,7 @@ bool ExistingVersion::compare_with_staged(const fs::path& staged, const PresentE
     for (const Group& group : groups_) {
         for (const auto& [file, entry] : group.files) {
             if (is_in_place(entry)) {
-                if (!is_right(entry) || !is_untouched(*before[entry.number], *present[entry.number]))
+                if (!is_right(entry) || before[entry.number]->stamp != present[entry.number]->stamp)
                     return false;
             } else if (is_right(entry)) {
                 set_right(entry, group.files.size() > 1 && file.size < manifest::kDefaultPieceSize &&

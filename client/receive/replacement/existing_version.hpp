@@ -10,11 +10,6 @@
 
 namespace shoal::client {
 
-/// Checks that both describe one inode, with one size and modification time.
-bool is_same_version(const EntryStatus& before, const EntryStatus& now);
-/// The same, and that nothing has changed its ctime.
-bool is_untouched(const EntryStatus& before, const EntryStatus& now);
-
 /// Finds the entries of a new version that an existing tree already has at their paths.
 ///
 /// A group of files that was verified has a digest of its piece hashes, the inodes and times of its files,

@@ -14,8 +14,9 @@ constexpr std::string_view kFileSetHeader = "shoal files 1\n";
 
 std::string version_of(std::string_view path, const EntryStatus& status) {
     if (S_ISDIR(status.mode)) return fmt::format("d {}", path);
-    return fmt::format(FMT_COMPILE("{},{},{}.{:09} {}"), status.inode, status.size, status.modified.tv_sec,
-                       status.modified.tv_nsec, path);
+    const timespec modified = timespec_of(status.stamp.modified_ns);
+    return fmt::format(FMT_COMPILE("{},{},{}.{:09} {}"), status.stamp.inode, status.stamp.size,
+                       modified.tv_sec, modified.tv_nsec, path);
 }
 
 }  // namespace

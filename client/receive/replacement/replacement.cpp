@@ -134,7 +134,7 @@ Replacement::Reusable Replacement::reusable() const {
         const auto& status = survey_.present[entry.number];
         if (entry.type != S_IFREG || !status || existing_.is_in_place(entry)) continue;
         found.files.push_back(path);
-        found.bytes += static_cast<std::uint64_t>(status->size);
+        found.bytes += status->stamp.size;
     }
     return found;
 }
@@ -193,7 +193,7 @@ bool Replacement::apply_in_place(const std::string& path, const ListedEntry& wan
     const auto before = link_status(on_disk);
     if (!before || (before->st_mode & S_IFMT) != wanted.type) return false;
     // The new times would hide a write since the file was compared.
-    if (wanted.type == S_IFREG && !is_untouched(*known, *before)) existing_.set_right(wanted, false);
+    if (wanted.type == S_IFREG && known->stamp != FileStamp::of(*before)) existing_.set_right(wanted, false);
     const bool applied = apply(on_disk, *before, wanted);
     known = link_status(on_disk).value_or(*before);
     return applied;
@@ -205,7 +205,7 @@ void Replacement::restrict_access(const Chooser& chosen) {
         if (!status || (status->mode & ~entry.mode & (S_IRWXG | S_IRWXO)) == 0 || !chosen(path, entry))
             continue;
         apply_in_place(path, {entry.type, (entry.mode | S_IRWXU | S_ISVTX) & status->mode,
-                              nanoseconds_of(status->modified), entry.number});
+                              status->stamp.modified_ns, entry.number});
     }
 }
 
@@ -214,7 +214,8 @@ void Replacement::refresh(const std::string& path, const ListedEntry& entry) {
     std::optional<EntryStatus>& known = survey_.present[entry.number];
     const auto now = link_status(path_below(destination_, path));
     const bool same =
-        now && known && (entry.type == S_IFDIR ? S_ISDIR(now->st_mode) : is_same_version(*known, *now));
+        now && known &&
+        (entry.type == S_IFDIR ? S_ISDIR(now->st_mode) : known->stamp.is_same_version(FileStamp::of(*now)));
     existing_.set_right(entry, same && (entry.type == S_IFDIR || existing_.is_right(entry)));
     known = same ? now : std::nullopt;
 }
@@ -246,7 +247,8 @@ void Replacement::accept_existing(std::string_view manifest_bytes) {
 void Replacement::update_record(WorkDirectory& work, std::string_view manifest_bytes) const {
     if (manifest_.single_file) {
         const auto now = link_status(destination_);
-        if (now && existing_.is_right(listing_.at("")) && is_untouched(*survey_.present.front(), *now) &&
+        if (now && existing_.is_right(listing_.at("")) &&
+            survey_.present.front()->stamp == FileStamp::of(*now) &&
             !is_noted_verified(manifest_, destination_))
             note_verified(manifest_, destination_);
         return;
@@ -294,11 +296,12 @@ bool Replacement::link_into(const fs::path& staged, const std::string& path, con
     const EntryStatus& verified = *survey_.present[entry.number];
     const bool linked = ::link(from.c_str(), to.c_str()) == 0;
     if (!linked)
-        copy_file_start(from, to, static_cast<std::uint64_t>(verified.size), [this](const auto&) {
+        copy_file_start(from, to, verified.stamp.size, [this](const auto&) {
             listener_.step();
             return true;
         });
-    if (struct stat now{}; ::lstat(from.c_str(), &now) != 0 || !is_same_version(verified, now))
+    if (struct stat now{};
+        ::lstat(from.c_str(), &now) != 0 || !verified.stamp.is_same_version(FileStamp::of(now)))
         throw Error(ExitCode::kMismatch, from, "changed while the new version was put in place",
                     "push again");
     return linked;

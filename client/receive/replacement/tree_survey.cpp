@@ -86,7 +86,7 @@ class Surveyor {
 
         if (type == S_IFREG) {
             survey_.reusable.push_back(path);
-            survey_.reusable_bytes += static_cast<std::uint64_t>(status.size);
+            survey_.reusable_bytes += status.stamp.size;
         }
         if (type == S_IFDIR) {
             const bool may_hold_kept = !rules_.selection.is_everything() || rules_.extra == ExtraFiles::kKeep;

@@ -76,11 +76,9 @@ std::error_code create_parents(const std::string& path) {
 OpenFile::OpenFile(int descriptor, OnLoss on_loss)
     : descriptor_(descriptor), on_loss_(std::move(on_loss)), opened_(stamp()) {}
 
-OpenFile::Stamp OpenFile::stamp() const {
-    constexpr std::int64_t kNanoseconds = 1'000'000'000;
+FileStamp OpenFile::stamp() const {
     struct stat info {};
-    if (::fstat(descriptor_, &info) != 0) return {};
-    return {info.st_size, info.st_mtim.tv_sec * kNanoseconds + info.st_mtim.tv_nsec};
+    return ::fstat(descriptor_, &info) == 0 ? FileStamp::of(info).size_and_time() : FileStamp();
 }
 
 bool OpenFile::as_opened() const {
@@ -90,7 +88,8 @@ bool OpenFile::as_opened() const {
 int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const {
     // An ordinary write is the cheapest, but it would have to wait for the one in progress.
     if (writers_ > 0) {
-        std::call_once(map_once_, [this] { mapping_.emplace(descriptor_, opened_.size); });
+        std::call_once(map_once_,
+                       [this] { mapping_.emplace(descriptor_, static_cast<std::int64_t>(opened_.size)); });
         if (mapping_->write(offset, parts, bytes)) return 0;
     }
     ++writers_;

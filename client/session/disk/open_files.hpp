@@ -18,6 +18,7 @@
 
 #include "client/session/disk/writable_mapping.hpp"
 #include "common/base/mutex.hpp"
+#include "common/posix/file_stamp.hpp"
 
 namespace shoal::client::disk {
 
@@ -52,16 +53,11 @@ class OpenFile {
     int write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const;
 
   private:
-    struct Stamp {
-        std::int64_t size = 0;
-        std::int64_t modified_ns = 0;
-        bool operator==(const Stamp&) const = default;
-    };
-    [[nodiscard]] Stamp stamp() const;
+    [[nodiscard]] FileStamp stamp() const;
 
     int descriptor_;
     OnLoss on_loss_;
-    Stamp opened_;
+    FileStamp opened_;
     mutable std::atomic<int> writers_ = 0;  ///< threads in an ordinary write
     mutable std::once_flag map_once_;
     mutable std::optional<WritableMapping> mapping_;

@@ -2,10 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-
-#include "tests/support/temporary_folder.hpp"
-
 namespace shoal::client {
 namespace {
 
@@ -44,19 +40,6 @@ TEST(ResumeRecord, IsNotBelievedWhenCutOrChanged) {
         EXPECT_FALSE(decode_resume_record(damaged)) << i;
     }
     EXPECT_FALSE(decode_resume_record(whole + "x"));
-}
-
-TEST(FileStamp, ChangesWithEveryWrite) {
-    const test::TemporaryFolder folder;
-    const auto path = folder / "file";
-    EXPECT_FALSE(stamp_of(path));
-    std::ofstream(path) << "one";
-    const auto before = stamp_of(path);
-    ASSERT_TRUE(before);
-    EXPECT_EQ(before->size, 3u);
-    EXPECT_EQ(stamp_of(path), before);
-    std::ofstream(path) << "two!";
-    EXPECT_NE(stamp_of(path), before);
 }
 
 }  // namespace
