@@ -18,6 +18,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 #include "manifest/path_rules.hpp"
 #include "manifest/tree.hpp"
 
@@ -290,7 +291,7 @@ void LeftOut::report(std::vector<std::string>& warnings) const {
     if (count_ == 0) return;
     warnings.push_back(
         count_ == 1 ? fmt::format("{}: {} {}", printable(first_), what_, why_)
-                    : fmt::format("{} {}s {} (the first: {})", count_, what_, why_, printable(first_)));
+                    : fmt::format("{} {} (the first: {})", count_of(count_, what_), why_, printable(first_)));
 }
 
 Error special_file_error(const std::string& on_disk) {

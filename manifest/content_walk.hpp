@@ -74,7 +74,7 @@ struct WalkOptions {
 /// Counts the paths that are left out for one reason.
 class LeftOut {
   public:
-    /// @param what  a noun whose plural ends in "s"
+    /// @param what  a noun for count_of()
     LeftOut(const char* what, const char* why) : what_(what), why_(why) {}
 
     void add(const std::string& path);

@@ -176,6 +176,8 @@ std::string format_duration(std::chrono::milliseconds duration) {
 }
 
 std::string count_of(std::uint64_t count, std::string_view what) {
+    if (count != 1 && what.ends_with("ry"))
+        return fmt::format("{} {}ies", count, what.substr(0, what.size() - 1));
     return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
 }
 

@@ -82,5 +82,11 @@ TEST(Format, WritesWhatPeopleRead) {
     EXPECT_EQ(count_of(0, "peer"), "0 peers");
 }
 
+TEST(CountOf, SpellsThePlural) {
+    EXPECT_EQ(count_of(1, "directory"), "1 directory");
+    EXPECT_EQ(count_of(2, "directory"), "2 directories");
+    EXPECT_EQ(count_of(2, "key"), "2 keys");
+}
+
 }  // namespace
 }  // namespace shoal
