@@ -144,11 +144,22 @@ WalkOptions walk_options(const CreateOptions& options) {
 }
 
 void check_unchanged(const CreateOptions& options, const Walk& before) {
-    const Walk after = walk_for(options);
     const auto fail = [](const std::string& path, std::string_view what) {
         throw Error(ExitCode::kFileSystem, printable(path), what,
                     "run again when nothing writes to the content");
     };
+    if (options.listed_only) {
+        for (const WalkedFile& file : before.files) {
+            if (file.size == 0 || !file.symlink.empty()) continue;
+            struct stat now {};
+            if (::stat(file.on_disk.c_str(), &now) != 0)
+                fail(file.on_disk, "the file disappeared while the content was hashed");
+            if (!FileStamp::of(now).is_same_version(file.stamp()))
+                fail(file.on_disk, "the file changed while it was hashed");
+        }
+        return;
+    }
+    const Walk after = walk_for(options);
     auto old_file = before.files.begin();
     for (const WalkedFile& file : after.files) {
         if (old_file == before.files.end() || path_less(file.path, old_file->path)) {

@@ -56,6 +56,8 @@ struct CreateOptions {
     bool partial_index = false;
     bool lint = true;  ///< warn about what other clients may not accept
     EmptyContent empty = EmptyContent::kRefuse;
+    /// The content is not walked again after hashing, so that a file which appears meanwhile is no error.
+    bool listed_only = false;
 };
 
 struct CreateProgress {
@@ -98,7 +100,8 @@ struct CreatePlan {
 /// Which files of `content` the manifest takes, with `ignore` and `only`.
 WalkOptions walk_options(const CreateOptions& options);
 
-/// Walks the content again. Throws Error (kFileSystem) with the first file that differs from `before`.
+/// Walks the content again, or with `listed_only` checks the listed files that have bytes. Throws Error
+/// (kFileSystem) with the first file that differs from `before`.
 void check_unchanged(const CreateOptions& options, const Walk& before);
 
 /// Throws as create_manifest does.

@@ -46,7 +46,7 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
     prepare.create.partial_index = has_changes_;
     prepare.create.lint = false;
     prepare.create.empty = manifest::EmptyContent::kAccept;
-    prepare.single_walk = true;
+    prepare.create.listed_only = prepare.single_walk = true;
     prepare.copy = options_.copy;
     prepare.dry_run = options_.dry_run;
     prepare.warn = [&](const std::string& warning) { warnings.push_back(warning); };
@@ -67,7 +67,9 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
             draft_ = std::move(draft);
             wake_.signal();
         };
-    Prepared prepared = prepare_content(source, prepare);
+    // Only this process writes to the copy of a remote source, so listing that again is harmless.
+    Prepared prepared =
+        with_index && !options_.copy ? prepare_listed(walk_, prepare) : prepare_content(source, prepare);
     if (!options_.dry_run) cache_->save();
     return prepared;
 }
@@ -107,7 +109,9 @@ SharedBytes SourceContent::index_source() {
     Seed indexed = hash(true, reported_before).seed;
     if (indexed.facts.info_hash != facts_.info_hash) {
         try {
-            manifest::check_unchanged(options_.create, walk_);
+            manifest::CreateOptions create = options_.create;
+            create.listed_only = true;
+            manifest::check_unchanged(create, walk_);
         } catch (const Error& named) {
             throw Error(ExitCode::kMismatch, named.what(), {});
         }
