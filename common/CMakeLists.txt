@@ -18,6 +18,7 @@ add_library(shoal_common STATIC
   posix/file_stamp.cpp
   posix/live_lines.cpp
   posix/lost_writes.cpp
+  posix/mount_table.cpp
   posix/move_file.cpp
   posix/open_files.cpp
   posix/poller.cpp

@@ -1,12 +1,10 @@
 #include "client/channels/publish/source_mounts.hpp"
 
 #include <fmt/format.h>
-#include <mntent.h>
 #include <sys/statvfs.h>
 
 #include <fstream>
 #include <iomanip>
-#include <memory>
 #include <sstream>
 #include <utility>
 
@@ -14,6 +12,7 @@
 #include "client/send/source_record.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/mount_table.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::client {
@@ -24,15 +23,13 @@ constexpr std::string_view kMountsTitle = "shoal mounts 1";
 /// All directories here end with a slash, so that a prefix is an ancestor.
 std::map<std::string, std::string> file_systems_of(const std::string& root) {
     std::map<std::string, std::string> found{{root, ""}};
-    const auto close = [](FILE* table) { ::endmntent(table); };
-    const std::unique_ptr<FILE, decltype(close)> table(::setmntent("/proc/self/mounts", "re"), close);
     std::size_t longest = 0;
-    while (const mntent* mount = table ? ::getmntent(table.get()) : nullptr) {
-        const std::string point = (std::filesystem::path(mount->mnt_dir) / "").string();
+    for (const Mount& mount : mount_table()) {
+        const std::string point = (std::filesystem::path(mount.point) / "").string();
         const bool holds_root = root.starts_with(point) && point.size() >= longest;
         if (holds_root) longest = point.size();
         if (holds_root || point.starts_with(root))
-            found[holds_root ? root : point] = fmt::format("{} {}", mount->mnt_type, point);
+            found[holds_root ? root : point] = fmt::format("{} {}", mount.type, point);
     }
     for (auto& [directory, identifier] : found)
         if (struct statvfs info{}; ::statvfs(directory.c_str(), &info) == 0)

@@ -1,15 +1,10 @@
 #include "client/receive/staging/mount_points.hpp"
 
-#include <mntent.h>
-
-#include <climits>
-#include <cstdio>
-#include <memory>
 #include <string>
 #include <system_error>
-#include <vector>
 
 #include "common/base/error.hpp"
+#include "common/posix/mount_table.hpp"
 
 namespace shoal::client {
 
@@ -18,13 +13,8 @@ void require_no_mount(const std::filesystem::path& path, bool below,
     std::error_code error;
     const std::string real =
         (std::filesystem::canonical(path.parent_path(), error) / path.filename()).string();
-    const auto close = [](FILE* file) { ::endmntent(file); };
-    const std::unique_ptr<FILE, decltype(close)> mounts(::setmntent("/proc/self/mounts", "re"), close);
-    if (error || !mounts) return;
-    std::vector<char> buffer(std::size_t{4} * PATH_MAX);
-    mntent mount{};
-    while (::getmntent_r(mounts.get(), &mount, buffer.data(), static_cast<int>(buffer.size())) != nullptr) {
-        const std::string directory = mount.mnt_dir;
+    if (error) return;
+    for (const auto& [directory, type] : mount_table()) {
         if (directory == real && !(stays && stays("")))
             throw Error(
                 ExitCode::kFileSystem, path.string(), "is a mount point, which cannot be replaced",
