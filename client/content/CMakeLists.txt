@@ -6,6 +6,7 @@ add_library(shoal_content STATIC
   file_selection.cpp
   hard_links.cpp
   open_writers.cpp
+  private_directory.cpp
   resume_record.cpp
   verified_note.cpp)
 target_link_libraries(shoal_content

@@ -6,7 +6,7 @@
 
 #include "client/push/source_tree.hpp"
 #include "client/receive/replacement/attributes.hpp"
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client::push {

@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client::push {

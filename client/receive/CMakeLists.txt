@@ -7,9 +7,9 @@ add_library(shoal_staging STATIC
   staging/link_check.cpp
   staging/mount_points.cpp
   staging/overlap.cpp
-  staging/private_directory.cpp
   staging/remove_content.cpp
-  staging/staging_folder.cpp)
+  staging/staging_folder.cpp
+  update/directories.cpp)
 target_link_libraries(shoal_staging PUBLIC shoal_content PRIVATE shoal_warnings)
 
 add_library(shoal_reuse STATIC reuse/chunk_layout.cpp reuse/chunk_reuse.cpp reuse/reuse.cpp reuse/shared_files.cpp)

@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/private_directory.hpp"
 #include "client/content/resume_record.hpp"
-#include "client/receive/staging/private_directory.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"

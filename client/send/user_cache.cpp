@@ -6,7 +6,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::client {

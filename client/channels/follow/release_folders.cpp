@@ -14,7 +14,6 @@
 #include <system_error>
 
 #include "client/channels/follow/linked_tree.hpp"
-#include "client/content/hard_links.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
@@ -269,21 +268,6 @@ void write_out(const fs::path& path) {
         }
     });
     if (first_failure) std::rethrow_exception(first_failure);
-}
-
-void delete_all(const fs::path& path) {
-    std::error_code error;
-    // Folders first: what is in them can only be deleted where they may be written to.
-    const std::function<void(const fs::path&)> open = [&](const fs::path& folder) {
-        if (struct stat info{}; ::lstat(folder.c_str(), &info) == 0)
-            change_mode(folder, info.st_mode | S_IRWXU);
-        for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
-            if (!entry->is_symlink() && entry->is_directory()) open(entry->path());
-    };
-    if (fs::is_directory(fs::symlink_status(path, error))) open(path);
-    client::unlink_files(path);
-    fs::remove_all(path, error);
-    if (error) throw file_error(path.string(), error.value());
 }
 
 }  // namespace shoal::daemon

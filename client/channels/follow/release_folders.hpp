@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/daemon/api/channels.hpp"
+#include "client/receive/update/directories.hpp"
 
 namespace shoal::daemon {
 
@@ -79,7 +80,6 @@ class ReleaseFolders {
 /// Writes the files and folders below `path`, and itself, through to the disk. Throws Error after
 /// deleting damaged files. It skips hard links, which were written with the release that had them first.
 void write_out(const std::filesystem::path& path);
-/// Deletes it with all that is below, also where that is read-only.
-void delete_all(const std::filesystem::path& path);
+using client::delete_all;
 
 }  // namespace shoal::daemon

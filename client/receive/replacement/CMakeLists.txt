@@ -2,7 +2,6 @@ add_library(shoal_replacement STATIC
   abandoned_staging.cpp
   attributes.cpp
   destination_checks.cpp
-  directories.cpp
   exchange_plan.cpp
   existing_version.cpp
   file_set.cpp

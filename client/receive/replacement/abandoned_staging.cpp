@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/replacement/directories.hpp"
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
 #include "client/receive/staging/staging_folder.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "manifest/path_rules.hpp"
 

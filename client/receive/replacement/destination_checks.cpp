@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/replacement/directories.hpp"
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::client {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/content/verified_note.hpp"
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"
 #include "manifest/path_rules.hpp"

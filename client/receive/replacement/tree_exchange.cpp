@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/rename.hpp"

@@ -53,13 +53,4 @@ void decode_attributes(std::string_view bytes, TreeListing& listing) {
     }
 }
 
-std::string_view parent_of(std::string_view path) {
-    const std::size_t slash = path.rfind('/');
-    return path.substr(0, slash == std::string_view::npos ? 0 : slash);
-}
-
-std::string child_of(const std::string& directory, const std::string& name) {
-    return directory.empty() ? name : directory + "/" + name;
-}
-
 }  // namespace shoal::client

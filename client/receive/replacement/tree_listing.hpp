@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/receive/update/directories.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
@@ -47,18 +48,5 @@ class ListingCursor {
 std::string encode_attributes(const TreeListing& listing);
 /// Throws Error (kFailed) if `bytes` has another number of entries.
 void decode_attributes(std::string_view bytes, TreeListing& listing);
-
-/// Returns the directory of a path below the root.
-std::string_view parent_of(std::string_view path);
-/// Returns the path of an entry of `directory`.
-std::string child_of(const std::string& directory, const std::string& name);
-
-/// Checks whether `paths` has `path` or a directory above it, apart from the root.
-template <typename Paths>
-bool is_at_or_below(std::string_view path, const Paths& paths) {
-    for (; !path.empty(); path = parent_of(path))
-        if (paths.contains(path)) return true;
-    return false;
-}
 
 }  // namespace shoal::client

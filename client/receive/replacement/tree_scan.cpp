@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "client/receive/replacement/directories.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client {

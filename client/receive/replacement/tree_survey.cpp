@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "manifest/path_rules.hpp"
 #include "manifest/tree.hpp"

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/replacement/directories.hpp"
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/rename.hpp"

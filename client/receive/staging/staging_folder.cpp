@@ -20,7 +20,8 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/hard_links.hpp"
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/lost_writes.hpp"
@@ -61,12 +62,6 @@ void make_folders_below(const fs::path& root, const fs::path& relative) {
 std::optional<std::string> read_if_there(const fs::path& path) {
     if (!is_there(path)) return std::nullopt;
     return read_file(path, manifest::kMaxManifestBytes);
-}
-
-/// A rename keeps it. 0 where there is nothing.
-std::uint64_t inode_of(const fs::path& path) {
-    struct stat info {};
-    return ::lstat(path.c_str(), &info) == 0 ? info.st_ino : 0;
 }
 
 }  // namespace

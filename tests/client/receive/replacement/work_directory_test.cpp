@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "client/receive/replacement/directories.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
 

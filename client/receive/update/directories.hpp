@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -16,11 +17,34 @@ namespace shoal::client {
 /// Returns `root` itself for the empty path, without the slash that would make it a directory's name.
 std::filesystem::path path_below(const std::filesystem::path& root, std::string_view path);
 
+/// The same without the cost of splitting it into components, for loops over thousands of files.
+std::string text_below(const std::filesystem::path& root, const std::string& path);
+
+/// Returns the directory of a path below the root.
+std::string_view parent_of(std::string_view path);
+/// Returns the path of an entry of `directory`.
+std::string child_of(const std::string& directory, const std::string& name);
+
+/// Checks whether `paths` has `path` or a directory above it, apart from the root.
+template <typename Paths>
+bool is_at_or_below(std::string_view path, const Paths& paths) {
+    for (; !path.empty(); path = parent_of(path))
+        if (paths.contains(path)) return true;
+    return false;
+}
+
 /// lstat(2); errno is set if it returns nothing.
 std::optional<struct stat> link_status(const std::string& path);
 
+/// A rename keeps it. Returns 0 if there is nothing.
+std::uint64_t inode_of(const std::string& path);
+
 /// Returns the names in order. A directory that cannot be read has none.
 std::vector<std::string> names_in(const std::filesystem::path& directory);
+
+/// Deletes a file or a directory with all that is below it, also if that is read-only. Throws Error
+/// (kFileSystem).
+void delete_all(const std::filesystem::path& path);
 
 /// Lets the owner write to a read-only directory while this object lives. Moving a directory needs that too.
 /// It does nothing for other types and for directories of other users.

@@ -1,4 +1,4 @@
-#include "client/receive/staging/private_directory.hpp"
+#include "client/content/private_directory.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>
