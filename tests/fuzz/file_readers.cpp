@@ -131,7 +131,7 @@ daemon::FollowRecord followed() {
 std::string resume() {
     client::ResumeRecord record;
     record.have = {true, false, true};
-    record.stamps = {std::nullopt, client::FileStamp{5, 6, 7, 8}};
+    record.stamps = {std::nullopt, FileStamp{5, 6, 7, 8}};
     record.file_choices = {0, 1};
     return client::encode_resume_record(record).substr(resume_title().size() + kDigest);
 }
