@@ -78,8 +78,7 @@ class LinkTimes {
 void unlink_entry(const std::filesystem::directory_entry& entry) {
     std::error_code error;
     if (entry.is_symlink(error)) return;
-    if (entry.is_regular_file(error))
-        LinkTimes::instance().change(entry.path().native(), [&] { return ::unlink(entry.path().c_str()); });
+    if (entry.is_regular_file(error)) remove_hard_link(entry.path().native());
     if (!entry.is_directory(error)) return;
     for (std::filesystem::directory_iterator below(entry, error), end; !error && below != end;
          below.increment(error))
@@ -95,6 +94,10 @@ std::optional<FileStamp> content_stamp(const std::string& path, bool follow) {
 int add_hard_link(const std::string& from, const std::string& to) {
     return LinkTimes::instance().change(
         from, [&] { return ::linkat(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW); });
+}
+
+int remove_hard_link(const std::string& path) {
+    return LinkTimes::instance().change(path, [&] { return ::unlink(path.c_str()); });
 }
 
 void unlink_files(const std::filesystem::path& path) {

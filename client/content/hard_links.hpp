@@ -19,6 +19,9 @@ std::optional<FileStamp> content_stamp(const std::string& path, bool follow = fa
 /// Makes `to` another name of the file that `from` leads to. Returns 0 or errno.
 int add_hard_link(const std::string& from, const std::string& to);
 
+/// Deletes one name of a regular file. Returns 0 or errno.
+int remove_hard_link(const std::string& path);
+
 /// Deletes the regular files at or below `path`. Errors are left to the caller, which deletes the rest.
 void unlink_files(const std::filesystem::path& path);
 

@@ -27,6 +27,8 @@
 namespace shoal::client::push {
 namespace {
 
+constexpr std::chrono::hours kUntilStopped{24 * 365};
+
 /// One address of "CLIENT PORT SERVER PORT", or none without ssh.
 std::vector<IpAddress> ssh_address(std::size_t field) {
     const char* const connection = std::getenv("SSH_CONNECTION");
@@ -63,7 +65,7 @@ Place place_of(const Setup& setup, const std::filesystem::path& destination) {
 /// An index costs a second manifest, and makes both ends cut the changed files into chunks.
 bool is_index_worthwhile(const Replacement& replacement, std::size_t manifest_bytes) {
     constexpr std::uint64_t kMaxCutPerSavedByte = 64;
-    const std::uint64_t older = replacement.reusable().bytes;
+    const std::uint64_t older = replacement.reusable_bytes();
     const std::uint64_t saving = std::min(older, replacement.existing().missing_bytes());
     return saving > 2 * (replacement.manifest().piece_size + manifest_bytes) &&
            saving > older / kMaxCutPerSavedByte;
@@ -96,19 +98,20 @@ class Agent final : public DownloadListener {
             place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
         if (!setup_.dry_run) clean_up(content->manifest);
-        replaces_ = is_there(destination_);
-        inspect(content->manifest);
+        compare(content->manifest);
         if (setup_.dry_run) return send_done(predict_outcome(*replacement_));
-        if (finish_without_torrent(content->manifest)) {
-            swarm_.reset();
-            link_.await<Setup>();  // none comes, but its relay serves other hosts until the push ends
-            return;
-        }
         if (!content->draft && is_index_worthwhile(*replacement_, content->manifest.size())) {
             link_.send(NeedsIndex{});
             content = link_.await<Content>();
         }
-        if (content) download(std::move(content->manifest));
+        if (!content) return;
+        // A host that needs no data does not serve any.
+        if (replacement_->is_up_to_date() || replacement_->wanted(replacement_->manifest()).total_size == 0)
+            update_without_data(content->manifest);
+        else
+            download(std::move(content->manifest), kUntilStopped);
+        swarm_.reset();
+        link_.await<Setup>();  // none comes, but its relay serves other hosts until the push ends
     }
 
     void on_metadata(const ContentFacts&) override {}
@@ -138,15 +141,19 @@ class Agent final : public DownloadListener {
     }
     void on_warning(const std::string& message) override { link_.send(Warning{message}); }
     void on_waiting(const std::string&) override {
-        link_.send(Progress{Progress::Step::kWaiting, 0, 0, 0, 0, {}});
+        link_.send(Progress{Progress::Step::kWaiting, steps_, 0, 0, 0, {}});
+    }
+    void on_other_progress() override {
+        ++steps_;
+        on_waiting({});
     }
     void on_needs_hashes() override { link_.send(NeedsHashes{}); }
     void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
     void on_done(const DownloadResult& result) override {
-        const Outcome outcome = result.already_complete ? Outcome::kUnchanged
-                                : replaces_             ? Outcome::kReplaced
-                                                        : Outcome::kCreated;
         const TreeChanges& changes = replacement_->changes();
+        const Outcome outcome = result.already_complete && changes.deleted == 0 ? Outcome::kUnchanged
+                                : replacement_->existed()                       ? Outcome::kReplaced
+                                                                                : Outcome::kCreated;
         if (changes.moved > 0 && !origin_reports_changes_)
             on_warning(count_of(changes.moved, "extra path") + " moved to " + changes.moved_to);
         send_done({outcome, {}, result.downloaded, {}, changes});
@@ -198,42 +205,23 @@ class Agent final : public DownloadListener {
         return true;
     }
 
-    void inspect(const std::string& manifest) {
-        replacement_->inspect(
+    void compare(const std::string& manifest) {
+        replacement_->compare(
             manifest,
             [this](const auto& checked) { return on_checking(checked.bytes_done, checked.bytes_total); },
             std::exchange(scan_, std::nullopt));
     }
 
-    /// Handles a destination that is up to date and content without bytes, and returns false for any other.
-    bool finish_without_torrent(const std::string& manifest) {
-        StagingFolder staging(place_.directory, replacement_->manifest().info_hash(),
-                              StagingFolder::Access::kPrivate);
-        if (replacement_->is_up_to_date() && !is_there(staging.folder())) {
-            replacement_->accept_existing(manifest);
-            on_done({.path = destination_, .already_complete = true});
-            return true;
-        }
-        if (replacement_->manifest().total_size > 0) return false;
-        replacement_->require_replaceable();
-        while (!staging.try_lock()) wait();
+    void update_without_data(const std::string& manifest) {
         try {
-            staging.open();
-            inspect(manifest);  // another host may share the directory
-            replacement_->prepare(staging);
-            const bool unchanged = replacement_->is_up_to_date();
-            if (unchanged)
-                replacement_->accept_existing(manifest);
-            else
-                replacement_->deliver(staging, manifest, setup_.sync);  // no file is left in place
-            on_done({.path = destination_, .already_complete = unchanged});
-        } catch (const Error&) {
-            staging.remove();
-            clean_up();
-            throw;
+            download(manifest, {});
+        } catch (const Error& error) {
+            if ((error.error_number() != ENOSPC && error.error_number() != EDQUOT) ||
+                !replacement_->delete_in_place())
+                throw;
+            compare(manifest);
+            download(manifest, {});
         }
-        staging.remove();
-        return true;
     }
 
     void send_done(Done done) {
@@ -246,14 +234,14 @@ class Agent final : public DownloadListener {
     /// Any number that changes tells the origin that the host makes progress.
     void step() { on_checking(++steps_, 0); }
 
-    void wait() {
-        on_waiting({});
+    void wait(bool advanced) {
+        advanced ? on_other_progress() : on_waiting({});
         if (stop_.wait_for(std::chrono::milliseconds(100)))
             throw Error(ExitCode::kInterrupted, setup_.name, "interrupted");
     }
 
     Replacement::Listener replacement_listener() {
-        return {[this] { step(); }, [this] { wait(); },
+        return {[this] { step(); }, [this](bool advanced) { wait(advanced); },
                 [this](const std::string& message) { on_warning(message); }};
     }
 
@@ -265,21 +253,22 @@ class Agent final : public DownloadListener {
         }
     }
 
-    [[nodiscard]] DownloadOptions download_options() {
-        constexpr std::chrono::hours kUntilStopped{24 * 365};
+    [[nodiscard]] DownloadOptions download_options(std::chrono::milliseconds seed_for) {
         DownloadOptions options;
         options.target = place_.directory;
         options.force = true;
-        options.replacement = &*replacement_;
+        options.method = &*replacement_;
+        options.manifest = &replacement_->manifest();
+        options.yields = true;
         options.late_hashes = late_hashes_;
         options.sync = setup_.sync;
         options.advice.other_directory = "choose another directory with --to";
-        options.goals.seed_for = kUntilStopped;
+        options.goals.seed_for = seed_for;
         return options;
     }
 
-    void download(std::string manifest) {
-        Download download(*swarm_, {setup_.name, std::move(manifest), {}}, download_options(), *this);
+    void download(std::string manifest, std::chrono::milliseconds seed_for) {
+        Download download(*swarm_, {setup_.name, std::move(manifest), {}}, download_options(seed_for), *this);
         download.start(Clock::now());
         while (!download.over()) {
             for (const Event& event : swarm_->wait(std::chrono::milliseconds(200), link_.file_descriptor())) {
@@ -343,7 +332,6 @@ class Agent final : public DownloadListener {
     bool origin_reports_changes_ = false;
     std::uint64_t steps_ = 0;
     std::uint64_t verified_bytes_ = 0;  ///< 0 until the download is complete
-    bool replaces_ = false;
     std::unique_ptr<Swarm> swarm_;
     TorrentId torrent_ = 0;
     std::vector<Endpoint> listening_;

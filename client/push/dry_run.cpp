@@ -21,8 +21,8 @@ void require_room(const Replacement& replacement) {
     if (::access((existing / ".").c_str(), W_OK) != 0) throw file_error(existing.string(), errno);
     const auto free = FreeSpace::of(existing);
     if (!free) return;
-    std::uint64_t needed =
-        replacement.missing_space(StagingFolder(directory, manifest.info_hash()).content(manifest.name));
+    std::uint64_t needed = replacement.missing_space(
+        manifest, StagingFolder(directory, manifest.info_hash()).content(manifest.name));
     needed -= std::min(needed, abandoned_staging_bytes(directory, manifest));
     if (const auto shortage = free->shortage(manifest.name, needed, 0,
                                              "free some space, or choose another directory with --to"))
@@ -33,12 +33,12 @@ void require_room(const Replacement& replacement) {
 
 Done predict_outcome(Replacement& replacement) {
     Done done;
-    if (is_there(replacement.destination())) {
+    if (is_there(replacement.path())) {
         done.outcome = replacement.is_up_to_date() ? Outcome::kUnchanged : Outcome::kReplaced;
         done.changes = replacement.predict();
         if (done.outcome == Outcome::kUnchanged) return done;
         done.difference = replacement.describe_difference();
-        replacement.require_replaceable();
+        replacement.require_replaceable(true);
     }
     require_room(replacement);
     return done;

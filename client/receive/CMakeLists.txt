@@ -7,9 +7,17 @@ add_library(shoal_staging STATIC
   staging/link_check.cpp
   staging/mount_points.cpp
   staging/overlap.cpp
+  staging/progress_marker.cpp
   staging/remove_content.cpp
   staging/staging_folder.cpp
-  update/directories.cpp)
+  update/access.cpp
+  update/directories.cpp
+  update/renames.cpp
+  update/stand_in.cpp
+  update/tree_comparison.cpp
+  update/tree_update.cpp
+  update/update_plan.cpp
+  update/update_steps.cpp)
 target_link_libraries(shoal_staging PUBLIC shoal_content PRIVATE shoal_warnings)
 
 add_library(shoal_reuse STATIC reuse/chunk_layout.cpp reuse/chunk_reuse.cpp reuse/reuse.cpp reuse/shared_files.cpp)
@@ -17,7 +25,7 @@ target_link_libraries(shoal_reuse PUBLIC shoal_content PRIVATE shoal_warnings)
 
 add_subdirectory(replacement)
 
-add_library(shoal_receive STATIC destination.cpp transfer.cpp)
-target_link_libraries(shoal_receive PUBLIC shoal_replacement shoal_reuse shoal_swarm shoal_webseed PRIVATE shoal_warnings)
+add_library(shoal_receive STATIC destination.cpp exact_delivery.cpp transfer.cpp)
+target_link_libraries(shoal_receive PUBLIC shoal_staging shoal_reuse shoal_swarm shoal_webseed PRIVATE shoal_warnings)
 
 add_subdirectory(download)

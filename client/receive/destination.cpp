@@ -1,16 +1,12 @@
 #include "client/receive/destination.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/verified_note.hpp"
-#include "client/receive/replacement/replacement.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/letter_case.hpp"
 #include "client/receive/staging/link_check.hpp"
-#include "client/receive/staging/mount_points.hpp"
 
 namespace shoal::client {
 
@@ -18,39 +14,12 @@ namespace fs = std::filesystem;
 using manifest::FileEntry;
 using manifest::Match;
 
-namespace {
-
-std::vector<std::string> paths_of(const manifest::Manifest& manifest) {
-    std::vector<std::string> paths;
-    paths.reserve(manifest.files.size());
-    for (const FileEntry& file : manifest.files) paths.push_back(file.path);
-    return paths;
-}
-
-}  // namespace
-
-fs::path Destination::path() const {
-    return replacement_ != nullptr ? replacement_->destination() : fs::path(record_.folder) / record_.name;
-}
-
 fs::path Destination::content_path() const {
     return record_.is_staged() ? staging_layout().content(record_.name) : path();
 }
 
 bool Destination::reads_in_place() const {
-    return replacement_ != nullptr && record_.is_staged() &&
-           !replacement_->existing().pieces_in_place().empty();
-}
-
-manifest::Manifest Destination::wanted(const Manifest& manifest) const {
-    if (replacement_ != nullptr) return replacement_->staged_files();
-    return part_of(manifest, [this](std::uint32_t file, const auto&) { return record_.wants(file); });
-}
-
-manifest::Manifest Destination::incoming(const Manifest& manifest) const {
-    return part_of(manifest, [this](std::uint32_t file, const auto&) {
-        return record_.wants(file) && !record_.is_placed(file);
-    });
+    return record_.is_staged() && !method_.pieces_in_place().empty();
 }
 
 void Destination::choose(bool read_only) {
@@ -97,42 +66,11 @@ bool Destination::stage_missing_files(const Manifest& manifest, const std::vecto
     return record_.placed_ != before;
 }
 
-std::string Destination::verify(const std::string& manifest_bytes, const Manifest& manifest, bool trust_note,
-                                const manifest::CreateProgressFunction& progress) {
-    const fs::path root = path();
-    if (!is_there(root)) return {};
-    const auto compare = [&](const Manifest& part, Match match) -> std::string {
-        try {
-            return difference(manifest_bytes, part, root, match, progress);
-        } catch (const Error& failure) {
-            // A new download is the remedy for a file with a bad sector.
-            if (record_.may_replace_ && failure.error_number() == EIO) return failure.what();
-            throw;
-        }
-    };
-    if (replacement_ != nullptr) {
-        if (!replacement_->is_up_to_date()) return "it is another version";
-        replacement_->accept_existing(manifest_bytes);
-    } else if (!record_.wants_all() && fs::is_directory(fs::symlink_status(root))) {
-        std::vector<std::int8_t> absent = record_.file_choices;
-        const Manifest present = part_of(manifest, [&](std::uint32_t number, const FileEntry& file) {
-            return is_there(root / file.path) && std::exchange(absent.at(number), kUnwanted) != kUnwanted;
-        });
-        if (present.files.empty()) return {};
-        if (std::string differs = compare(present, Match::kTree); !differs.empty()) return differs;
-        if (std::ranges::max(absent) != kUnwanted) {
-            record_.file_choices = std::move(absent);
-            return {};
-        }
-    } else {
-        const Match match = record_.may_replace_ ? Match::kExact : Match::kTree;
-        std::string differs = tree_difference(manifest, root, match);
-        if (differs.empty() && !(trust_note && is_noted_verified(manifest, root)))
-            differs = compare(manifest, Match::kBytes);
-        if (!differs.empty()) return differs;
-    }
-    record_.state_ = State::kOwned;
-    return {};
+std::string Destination::verify(const Manifest& manifest, const DeliveryMethod::Inspection& inspection) {
+    if (!is_there(path())) return {};
+    const DeliveryMethod::Finding finding = method_.inspect(manifest, inspection);
+    if (finding.complete) record_.state_ = State::kOwned;
+    return finding.differs;
 }
 
 std::string Destination::compare_tree(const Manifest& manifest, Match match) const {
@@ -144,8 +82,8 @@ std::string Destination::compare_tree(const Manifest& manifest, Match match) con
 }
 
 std::string Destination::compare_awaited(const Manifest& manifest) const {
-    const auto missing =
-        manifest::compare_tree(incoming(manifest), staging_layout().content(record_.name), Match::kBytes);
+    const auto missing = manifest::compare_tree(incoming_files(manifest, record_),
+                                                staging_layout().content(record_.name), Match::kBytes);
     return missing.empty() ? "" : manifest::describe(missing.front());
 }
 
@@ -157,34 +95,34 @@ std::optional<fs::path> Destination::find_link(const Manifest& manifest) const {
 std::optional<fs::path> Destination::find_obstacle(const Manifest& manifest) const {
     if (record_.may_replace_ || !is_there(path())) return std::nullopt;
     if (record_.is_staged()) return path();
-    for (const std::string& file : paths_of(incoming(manifest)))
+    for (const std::string& file : paths_of(incoming_files(manifest, record_)))
         if (is_there(path() / file)) return path() / file;
     return std::nullopt;
 }
 
 void Destination::require_replaceable(bool everything) const {
-    if (!is_there(path())) return;
-    if (replacement_ != nullptr) return replacement_->require_replaceable();
-    require_no_mount(path(), everything && record_.wants_all());
+    if (is_there(path())) method_.require_replaceable(everything);
 }
 
 StagingFolder& Destination::staging() {
-    using enum StagingFolder::Access;
     if (!staging_)
-        staging_ = std::make_unique<StagingFolder>(record_.folder, record_.hash,
-                                                   replacement_ != nullptr ? kPrivate : kByUmask);
+        staging_ = std::make_unique<StagingFolder>(record_.folder, record_.hash, method_.staging_access());
     return *staging_;
 }
 
 void Destination::prepare(const Manifest& manifest) {
     staging().open();
-    if (replacement_ != nullptr) replacement_->prepare(*staging_);
+    method_.prepare(*staging_);
     require_letter_case(manifest, staging_->content(""));
 }
 
+void Destination::stage_everything(const DeliveryMethod::Inspection& inspection) {
+    method_.stage_everything(inspection);
+    stage();
+}
+
 std::uint64_t Destination::missing_space(const Manifest& manifest) const {
-    if (replacement_ != nullptr) return replacement_->missing_space(content_path());
-    return client::missing_space(wanted(manifest), content_path());
+    return method_.missing_space(manifest, content_path());
 }
 
 std::map<std::uint32_t, std::string> Destination::staged_paths(const Manifest& manifest) const {
@@ -208,28 +146,20 @@ std::map<std::uint32_t, std::string> Destination::staged_paths(const Manifest& m
 ReuseJob Destination::reuse_job(std::string manifest_bytes, const Manifest& manifest,
                                 OlderVersion older) const {
     older.path = record_.reuse;
-    if (replacement_ != nullptr) {
-        older.files = replacement_->reusable().files;
-        older.pieces = replacement_->existing().pieces_in_place();
-        older.pieces.resize(manifest.piece_count);
-    }
+    older.files = method_.reusable_files();
+    older.pieces = method_.pieces_in_place();
+    if (older.files) older.pieces.resize(manifest.piece_count);
     return std::bind_front(reuse_older_version, std::move(manifest_bytes), wanted(manifest), std::move(older),
                            content_path());
 }
 
-void Destination::deliver(const Manifest& manifest, const DeliveryOptions& options) {
+bool Destination::deliver(const Manifest& manifest, const DeliveryOptions& options) {
     const bool whole = record_.is_staged() && record_.wants_all();
-    const Manifest files = incoming(manifest);
     require_same_stamps(linked_);
-    finish_tree(files, staging().content(record_.name), whole ? Match::kExact : Match::kTree);
-    if (options.sync) staging_->sync();
-    if (options.before_rename) options.before_rename();
-    OldContent old = options.keep_old || record_.keep_old ? OldContent::kKeep : OldContent::kRemove;
-    if (!record_.may_replace_) old = OldContent::kRefuse;
     delivered_.clear();
-    if (whole) return staging_->deliver(record_.name, old, options.durable);
-    staging_->deliver_files(record_.name, paths_of(files), old);
-    note_delivered(manifest, paths_of(files));
+    if (!method_.deliver(manifest, staging(), options)) return false;
+    if (!whole) note_delivered(manifest, paths_of(incoming_files(manifest, record_)));
+    return true;
 }
 
 void Destination::note_delivered(const Manifest& manifest, const std::vector<std::string>& files) {
@@ -244,7 +174,7 @@ void Destination::note_delivered(const Manifest& manifest, const std::vector<std
 bool Destination::resume_delivery(const Manifest& manifest) {
     if (staging().finish_delivery(record_.name) != StagingFolder::Delivery::kOver) return false;
     const std::vector<std::string> files = staging_->noted_files();
-    if (!record_.is_staged() && files != paths_of(incoming(manifest))) return false;
+    if (!record_.is_staged() && files != paths_of(incoming_files(manifest, record_))) return false;
     if (!files.empty()) note_delivered(manifest, files);
     return true;
 }

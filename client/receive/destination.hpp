@@ -10,13 +10,11 @@
 #include <vector>
 
 #include "client/receive/destination_record.hpp"
+#include "client/receive/exact_delivery.hpp"
 #include "client/receive/reuse/reuse.hpp"
-#include "client/receive/staging/staging_folder.hpp"
 #include "manifest/tree.hpp"
 
 namespace shoal::client {
-
-class Replacement;
 
 /// The files of one torrent on this host. It inspects what is at the final path, stages a download beside it,
 /// starts that from an older version, delivers it, and recovers after a crash. Nothing is ever downloaded to
@@ -27,16 +25,18 @@ class Destination {
     using Manifest = manifest::Manifest;
 
     /// Both arguments outlive this object.
-    /// @param replacement  the rules of a push; null: old content is replaced as a whole
-    explicit Destination(DestinationRecord& record, Replacement* replacement = nullptr)
-        : record_(record), replacement_(replacement) {}
+    /// @param method  null: an ExactDelivery
+    explicit Destination(DestinationRecord& record, DeliveryMethod* method = nullptr)
+        : record_(record), exact_(record), method_(method != nullptr ? *method : exact_) {}
+    Destination(const Destination&) = delete;
+    Destination& operator=(const Destination&) = delete;
 
     [[nodiscard]] const DestinationRecord& record() const { return record_; }
-    [[nodiscard]] std::filesystem::path path() const;
+    [[nodiscard]] std::filesystem::path path() const { return method_.path(); }
     /// The staged content while there is any, and otherwise path().
     [[nodiscard]] std::filesystem::path content_path() const;
     /// Returns the manifest with only the wanted files. A push wants those that it stages.
-    [[nodiscard]] Manifest wanted(const Manifest& manifest) const;
+    [[nodiscard]] Manifest wanted(const Manifest& manifest) const { return method_.wanted(manifest); }
 
     /// The session reads the unchanged files of a push at the final path, and the others at staged_paths().
     [[nodiscard]] bool reads_in_place() const;
@@ -61,12 +61,9 @@ class Destination {
 
     // Inspection.
 
-    /// Hashes the wanted files at the final path, and accepts them if all are right. If only some files of
-    /// the torrent are wanted, those that exist and are right are no longer wanted.
-    /// @param trust_note  skips content that has not changed since a delivery verified it
+    /// Hashes the wanted files at the final path, and accepts them if all are right.
     /// @return how the existing files differ, or an empty string
-    std::string verify(const std::string& manifest_bytes, const Manifest& manifest, bool trust_note,
-                       const manifest::CreateProgressFunction& progress);
+    std::string verify(const Manifest& manifest, const DeliveryMethod::Inspection& inspection);
     /// Describes a difference that pieces do not show, such as a size or a mode, or returns an empty string.
     [[nodiscard]] std::string compare_tree(const Manifest& manifest, manifest::Match match) const;
     /// The same for the sizes of the files that were selected after a delivery.
@@ -90,6 +87,8 @@ class Destination {
     }
     /// Opens the staging directory, and checks that its file system can hold this content.
     void prepare(const Manifest& manifest);
+    /// Stages all files again, after one that was left at the final path has changed.
+    void stage_everything(const DeliveryMethod::Inspection& inspection);
     /// The bytes that the wanted files will still take on their file system.
     [[nodiscard]] std::uint64_t missing_space(const Manifest& manifest) const;
     /// TorrentSpec::paths for the staged files, if the others are at the final path.
@@ -106,15 +105,9 @@ class Destination {
 
     // Delivery.
 
-    struct DeliveryOptions {
-        bool keep_old = false;  ///< whatever the record says
-        bool sync = false;      ///< the content is on stable storage before it is renamed
-        Durable durable = Durable::kNow;
-        std::function<void()> before_rename{};
-    };
-    /// Completes the staged tree and renames it, or its incoming files, to the final path. A push calls
-    /// Replacement::deliver() instead.
-    void deliver(const Manifest& manifest, const DeliveryOptions& options);
+    /// Completes the staged tree and moves it, or its incoming files, to the final path.
+    /// @return false if stage_everything() must come first
+    bool deliver(const Manifest& manifest, const DeliveryOptions& options);
     /// Completes a deliver() that failed or was not committed. Returns false if there is none.
     bool resume_delivery(const Manifest& manifest);
     /// Records the delivery. The session reaches the files through the staging directory until that is
@@ -138,14 +131,13 @@ class Destination {
   private:
     using State = DestinationRecord::State;
 
-    /// Returns the manifest with the files that the next delivery moves.
-    [[nodiscard]] Manifest incoming(const Manifest& manifest) const;
     /// @param files  that a delivery moved one by one
     void note_delivered(const Manifest& manifest, const std::vector<std::string>& files);
     void set_placed(std::vector<bool> placed);
 
     DestinationRecord& record_;
-    Replacement* replacement_;
+    ExactDelivery exact_;
+    DeliveryMethod& method_;
     std::unique_ptr<StagingFolder> staging_;
     std::vector<StampedFile> linked_;
     std::vector<bool> delivered_;  ///< the placed files after commit(); empty: all

@@ -50,7 +50,7 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
 
 void ContentDelivery::flushed(Torrent& torrent) {
     if (!torrent.transfer.flushed() || !torrent.is<Flushing>()) return;
-    torrent.work = Settled{};
+    Flushing flushing = std::get<Flushing>(std::exchange(torrent.work, Settled{}));
     // Others were chosen meanwhile: it is told again when these are there too. Where nobody ever chose, and
     // no check is under way, the swarm said so itself.
     const bool chosen = !torrent.record.file_choices.empty();
@@ -64,7 +64,8 @@ void ContentDelivery::flushed(Torrent& torrent) {
     const TorrentRecord& record = torrent.record;
     auto facts = std::make_unique<const manifest::Manifest>(
         manifest::parse_manifest(store_.manifest(record.number).value_or(""), record.name));
-    if (!torrent.destination.resume_delivery(*facts) && !deliver(torrent, *facts)) return;
+    if (!torrent.destination.resume_delivery(*facts) && !deliver(torrent, *facts, std::move(flushing)))
+        return;
     std::map<std::uint32_t, std::string> paths;
     for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
         if (!record.is_staged() && record.wants(number) && !record.is_placed(number))
@@ -75,10 +76,30 @@ void ContentDelivery::flushed(Torrent& torrent) {
                        : swarm_.place_files(torrent.transfer.id(), paths);
 }
 
-bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts) {
+bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manifest& facts,
+                                        Flushing& flushing) {
+    if (!client::replaces_directory(facts, torrent.record)) return false;
+    if (flushing.comparison && flushing.comparison->done) return false;
+    if (!flushing.comparison) {
+        flushing.comparison = std::make_shared<Flushing::Comparison>();
+        starter_.jobs().start(
+            torrent.number(),
+            [comparison = flushing.comparison, files = client::incoming_files(facts, torrent.record),
+             staged = torrent.destination.staging_layout().content(torrent.record.name),
+             live = torrent.destination.path()](const client::FileJobs::Stopped& stopped) {
+                comparison->unchanged = client::find_unchanged_files(files, staged, live,
+                                                                     [&](const auto&) { return !stopped(); });
+                comparison->done = true;
+            });
+    }
+    torrent.work = flushing;
+    return true;
+}
+
+bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts, Flushing flushing) {
     client::Destination& destination = torrent.destination;
-    client::Destination::DeliveryOptions options{.keep_old = settings_.options().keep_old,
-                                                 .durable = client::Durable::kLater};
+    client::DeliveryOptions options{.keep_old = settings_.options().keep_old,
+                                    .durable = client::Durable::kLater};
     if (!torrent.record.is_staged()) {
         // The swarm may not have received the choice yet; then the next check finds them.
         if (!destination.compare_awaited(facts).empty()) return false;
@@ -98,8 +119,9 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts)
         places_.require_replaceable(torrent);
         options.before_rename = [&] { take_over_place(torrent); };
     }
-    destination.deliver(facts, options);
-    return true;
+    if (awaits_comparison(torrent, facts, flushing)) return false;
+    if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
+    return destination.deliver(facts, options);
 }
 
 void ContentDelivery::take_over_place(Torrent& torrent) {

@@ -23,8 +23,11 @@ class ContentDelivery {
     void abort(Torrent& torrent);
 
   private:
+    /// Returns whether the staged files are still being compared with the directory that they replace. The
+    /// torrent is flushed again when that ends.
+    bool awaits_comparison(Torrent& torrent, const manifest::Manifest& facts, Flushing& flushing);
     /// Returns false if the files are not ready, or the torrent has failed.
-    bool deliver(Torrent& torrent, const manifest::Manifest& facts);
+    bool deliver(Torrent& torrent, const manifest::Manifest& facts, Flushing flushing);
     /// Stops the torrents that own its place.
     void take_over_place(Torrent& torrent);
     void announce_done(Torrent& torrent, const manifest::Manifest* facts = nullptr);

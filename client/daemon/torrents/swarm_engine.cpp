@@ -76,7 +76,10 @@ bool SwarmEngine::join_next() {
         if (torrent == nullptr) continue;
         outcomes_.guarded(*torrent, [&] {
             if (torrent->is<FinishingMove>()) return mover_.resumed_move_ended(*torrent, job.failure);
-            if (torrent->is<Copying>()) starter_.copied(*torrent, job.failure);
+            if (torrent->is<Copying>()) return starter_.copied(*torrent, job.failure);
+            if (!torrent->is<Flushing>()) return;
+            if (job.failure) std::rethrow_exception(job.failure);
+            torrent->request_flush();
         });
     }
     return starter_.join_waiting();

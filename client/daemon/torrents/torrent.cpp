@@ -14,7 +14,7 @@ void Torrent::clear_error() {
 
 bool Torrent::await_flush() {
     if (!is<Settled>() && !is<Flushing>()) return false;
-    work = Flushing{};
+    if (is<Settled>()) work = Flushing{};
     return true;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -57,8 +58,14 @@ struct Copying {
 /// The daemon was killed while content moved to record.moving_to: the rest of it follows, then it joins the
 /// swarm.
 struct FinishingMove {};
-/// What is verified is on its way to the disk.
-struct Flushing {};
+/// What is verified is on its way to the disk, and is then compared with a directory that it replaces.
+struct Flushing {
+    struct Comparison {
+        client::UnchangedFiles unchanged;  ///< a job writes it until `done`
+        std::atomic<bool> done = false;
+    };
+    std::shared_ptr<Comparison> comparison;  ///< null until it has begun
+};
 /// Complete content, or files that were chosen later, take their place.
 struct Delivering {
     std::size_t files = 0;         ///< that the swarm has still to call by their final names

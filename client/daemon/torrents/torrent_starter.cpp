@@ -282,6 +282,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
     if (!torrent.transfer.is_joined()) return;
+    jobs_.cancel(torrent.number());
     queue_.over(torrent);
     space_.release(torrent.number());
     torrent.watch.reset();

@@ -4,7 +4,6 @@ add_library(shoal_download STATIC
   get_queue.cpp
   linger_rule.cpp
   lingering.cpp
-  progress_marker.cpp
   progress_sum.cpp
   saved_download.cpp
   tracker_health.cpp)

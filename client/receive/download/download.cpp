@@ -8,10 +8,8 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/verified_note.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/metainfo/resolve.hpp"
-#include "client/receive/replacement/replacement.hpp"
 #include "client/receive/staging/free_space.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/printable.hpp"
@@ -124,8 +122,8 @@ void Download::start(TimePoint now) {
     health_.begin(now);
     guarded(now, [&] {
         if (!source_.magnet.empty()) return start_magnet(now);
-        manifest::Manifest manifest = options_.replacement
-                                          ? options_.replacement->manifest()
+        manifest::Manifest manifest = options_.manifest != nullptr
+                                          ? *options_.manifest
                                           : manifest::parse_manifest(source_.manifest, source_.label);
         start_content(std::move(source_.manifest), std::move(manifest), now);
     });
@@ -136,7 +134,6 @@ void Download::resolve_draft(const std::string& hashes, TimePoint now) {
     guarded(now, [&] {
         manifest_bytes_ = manifest::with_piece_hashes(manifest_bytes_, hashes);
         manifest_ = manifest::parse_manifest(manifest_bytes_, source_.label);
-        if (options_.replacement) options_.replacement->resolve_draft(manifest_.info_hash_v1);
         if (const std::size_t wrong = options_.late_hashes->resolve(hashes); wrong > 0) {
             listener_.on_warning(count_of(wrong, "piece") +
                                  " arrived damaged: checking the files and downloading again");
@@ -227,7 +224,10 @@ void Download::begin_waiting(TimePoint now) {
 
 void Download::poll_while_waiting(TimePoint now) {
     if (now - last_poll_ < kPollEvery) return;
-    if (saved_->marker().was_touched()) health_.content_begins(now);
+    if (saved_->marker().was_touched()) {
+        health_.content_begins(now);
+        listener_.on_other_progress();
+    }
     inherited_stall_ = health_.without_progress(now);
     manifest_bytes_.empty() ? find_metadata(now) : find_content(now);
     if (phase_ == Phase::kWaiting && options_.timeout && inherited_stall_ >= *options_.timeout)
@@ -243,10 +243,8 @@ manifest::CreateProgressFunction Download::checking() {
 }
 
 bool Download::has_content() {
-    if (options_.replacement && saved_->had_to_wait())
-        options_.replacement->inspect(manifest_bytes_, checking());
     const std::string differs = destination_.verify(
-        manifest_bytes_, manifest_, options_.believe_verified || saved_->had_to_wait(), checking());
+        manifest_, {manifest_bytes_, options_.believe_verified, saved_->had_to_wait(), checking()});
     if (record_.is_owned()) return true;
     destination_.require_replaceable(options_.force);
     if (differs.empty() || options_.force) return false;
@@ -258,7 +256,8 @@ bool Download::has_content() {
 void Download::find_content(TimePoint now) {
     StagingFolder& staging = destination_.staging();
     // Content that is only to be read needs no lock, so any number of processes verify it in parallel.
-    if (!options_.force && record_.wants_all() && !is_there(staging.folder()) && has_content())
+    const bool cheap_to_check = !options_.force || options_.method != nullptr;
+    if (cheap_to_check && record_.wants_all() && !is_there(staging.folder()) && has_content())
         return use_what_is_in_place(now);
     bool busy = false;
     try {
@@ -268,9 +267,11 @@ void Download::find_content(TimePoint now) {
         if (!is_there(destination_.path())) throw;
     }
     if (lacks_hashes() && (busy || is_there(destination_.content_path()))) return listener_.on_needs_hashes();
-    if (busy)
-        return saved_->holder_has_delivered(manifest_) && has_content() ? use_what_is_in_place(now)
-                                                                        : begin_waiting(now);
+    if (busy) {
+        if (saved_->holder_has_delivered(manifest_) && has_content()) return use_what_is_in_place(now);
+        if (options_.yields) saved_->ask_holder_to_leave();
+        return begin_waiting(now);
+    }
     const bool was_delivered = destination_.resume_delivery(manifest_);
     if (has_content()) {
         // Otherwise it may belong to a run that wanted more files, and can go on.
@@ -279,6 +280,11 @@ void Download::find_content(TimePoint now) {
     }
     destination_.stage();
     destination_.prepare(manifest_);
+    if (!transfer_.is_joined() && record_.wants_all() && destination_.wanted(manifest_).total_size == 0) {
+        if (!deliver(now)) return;
+        listener_.on_done({destination_.path(), asked_bytes_, duration_cast<milliseconds>(now - started_)});
+        return finish();
+    }
     staging.save_manifest(staged_as_draft_ ? manifest::draft_of(manifest_bytes_) : manifest_bytes_);
     require_space();
     begin_transfer(now);
@@ -404,24 +410,29 @@ void Download::restage(TimePoint now) {
     listener_.on_warning(destination_.path().string() +
                          " changed during the update, so all of it is replaced");
     transfer_.leave();
-    options_.replacement->stage_everything();
-    options_.replacement->inspect(manifest_bytes_, checking());
-    destination_.stage();
+    destination_.stage_everything({.manifest_bytes = manifest_bytes_, .progress = checking()});
     require_space();
     begin_transfer(now);
+}
+
+bool Download::deliver(TimePoint now) {
+    if (!destination_.deliver(manifest_, {.sync = options_.sync,
+                                          .note_verified = true,
+                                          .progress = checking(),
+                                          .manifest_bytes = manifest_bytes_})) {
+        restage(now);
+        return false;
+    }
+    destination_.commit();
+    staging_obsolete_ = true;
+    return true;
 }
 
 void Download::on_flushed(TimePoint now) {
     if (phase_ == Phase::kStopping) return swarm_.request_resume_data(transfer_.id());
     if (phase_ != Phase::kFlushing || lacks_hashes()) return;
     const std::uint64_t downloaded = swarm_.status(transfer_.id()).downloaded;
-    if (!options_.replacement)
-        destination_.deliver(manifest_, {.sync = options_.sync});
-    else if (!options_.replacement->deliver(destination_.staging(), manifest_bytes_, options_.sync))
-        return restage(now);
-    destination_.commit();
-    staging_obsolete_ = true;
-    if (record_.wants_all() && !options_.replacement) note_verified(manifest_, destination_.path());
+    if (!deliver(now)) return;
     serve(now);
     listener_.on_done(
         {destination_.path(), asked_bytes_, duration_cast<milliseconds>(now - started_), downloaded, false});
@@ -526,6 +537,7 @@ void Download::look(TimePoint now) {
 
 void Download::look_as_seed(const TorrentStatus& status, TimePoint now) {
     constexpr std::size_t kFilesPerPoll = 200;
+    if (options_.yields && saved_->is_asked_to_leave()) return finish();
     if (const std::string seen = watch_->changed(kFilesPerPoll, false); !seen.empty())
         look_after_content(seen);
     const Lingering::Next next = lingering_.look(status, now);

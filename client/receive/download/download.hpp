@@ -92,6 +92,8 @@ class Download {
     void dispatch(const Event& event, TimePoint now);
     /// Stages all files of a push, because one that it left at the destination has changed.
     void restage(TimePoint now);
+    /// Returns false if it had to restage().
+    bool deliver(TimePoint now);
     void on_flushed(TimePoint now);
     void on_piece_rejected(const PieceRejected& rejected, TimePoint now);
     void on_resume_data(const ResumeDataReady& data);
@@ -135,7 +137,7 @@ class Download {
     std::uint64_t asked_bytes_ = 0;
     std::uint32_t wanted_pieces_ = 0;
     DestinationRecord record_;
-    Destination destination_{record_, options_.replacement};
+    Destination destination_{record_, options_.method};
     std::optional<SavedDownload> saved_;
     bool staging_obsolete_ = false;
     std::optional<ContentWatch> watch_;

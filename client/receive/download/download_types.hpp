@@ -15,9 +15,13 @@
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
 
+namespace shoal::manifest {
+struct Manifest;
+}
+
 namespace shoal::client {
 
-class Replacement;
+class DeliveryMethod;
 
 /// Phrases for errors, in which a command names its own options.
 struct DownloadAdvice {
@@ -43,9 +47,13 @@ struct DownloadOptions {
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
     /// With `force` and all files: decides about existing files, and delivers the content. Its directory is
-    /// `target`, it has inspected the destination, and it outlives the download. Null: the old content is
-    /// replaced as a whole.
-    Replacement* replacement = nullptr;
+    /// `target`, it has inspected the destination, and it outlives the download. Null: an ExactDelivery.
+    DeliveryMethod* method = nullptr;
+    /// The source's manifest, if the caller has parsed it already.
+    const manifest::Manifest* manifest = nullptr;
+    /// The download stops seeding when another such one needs its staging directory for other content, and
+    /// asks for the same. Two commands that each seed on one host and wait on another would never end.
+    bool yields = false;
     /// Not null if the swarm is that of the manifest's draft. Unless it is resolved, the given manifest is
     /// that draft too, and Download::resolve_draft() must follow. It needs `force`.
     std::shared_ptr<LateHashes> late_hashes;
@@ -96,6 +104,8 @@ class DownloadListener {
     virtual void on_warning(const std::string& message) = 0;
     /// Once, if another process is downloading the same torrent into the same directory.
     virtual void on_waiting(const std::string& message) { on_warning(message); }
+    /// That process has made progress.
+    virtual void on_other_progress() {}
     /// The download of a draft cannot begin without the hashes, because there are files to check.
     virtual void on_needs_hashes() {}
     /// A web seed that was asked for nothing yet, or was good until now. Told once for each reason.

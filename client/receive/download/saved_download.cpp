@@ -12,6 +12,7 @@ namespace shoal::client {
 bool SavedDownload::try_lock() {
     locked_ = destination_.staging().try_lock();
     had_to_wait_ = had_to_wait_ || !locked_;
+    request_.was_touched();  // a request to an earlier holder does not count
     return locked_;
 }
 
@@ -22,13 +23,20 @@ bool SavedDownload::holder_has_delivered(const manifest::Manifest& manifest) {
         return false;
     }
     // The note that saves the hashing follows the delivery by a moment, if the file system can store it.
-    constexpr int kPollsForNote = 5;
     if (polls_since_delivery_ >= kPollsForNote) return false;
     if (++polls_since_delivery_ < kPollsForNote && destination_.record().wants_all() &&
         !is_noted_verified(manifest, destination_.path()))
         return false;
     polls_since_delivery_ = kPollsForNote;
     return true;
+}
+
+void SavedDownload::ask_holder_to_leave() const {
+    if (polls_since_delivery_ >= kPollsForNote) request_.touch_if_due();
+}
+
+bool SavedDownload::is_asked_to_leave() {
+    return locked_ && request_.was_touched();
 }
 
 std::optional<std::string> SavedDownload::load_manifest() {

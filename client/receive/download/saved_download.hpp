@@ -5,7 +5,7 @@
 
 #include "client/content/resume_record.hpp"
 #include "client/receive/destination.hpp"
-#include "client/receive/download/progress_marker.hpp"
+#include "client/receive/staging/progress_marker.hpp"
 #include "client/swarm/events.hpp"
 
 namespace shoal::client {
@@ -15,7 +15,9 @@ namespace shoal::client {
 class SavedDownload {
   public:
     explicit SavedDownload(Destination& destination)
-        : destination_(destination), marker_(destination.staging().folder() / "progress") {}
+        : destination_(destination),
+          marker_(destination.staging().progress_marker()),
+          request_(destination.staging().folder() / "leave") {}
 
     /// Returns false if another process is downloading the same torrent into the same directory.
     bool try_lock();
@@ -24,6 +26,10 @@ class SavedDownload {
     ProgressMarker& marker() { return marker_; }
     /// Returns true once, when the holder of the lock has delivered the content. It keeps the lock to seed.
     bool holder_has_delivered(const manifest::Manifest& manifest);
+    /// Does nothing before holder_has_delivered() has returned true. Call it repeatedly while waiting.
+    void ask_holder_to_leave() const;
+    /// For the holder: returns whether another process has asked since the previous call.
+    bool is_asked_to_leave();
 
     /// The manifest that an earlier run got for a magnet link. The caller checks it again.
     std::optional<std::string> load_manifest();
@@ -33,10 +39,13 @@ class SavedDownload {
     std::optional<ResumeRecord> load(const manifest::Manifest& manifest);
 
   private:
+    static constexpr int kPollsForNote = 5;
+
     [[nodiscard]] std::vector<std::optional<FileStamp>> stamps(const manifest::Manifest& manifest) const;
 
     Destination& destination_;
     ProgressMarker marker_;
+    ProgressMarker request_;
     bool locked_ = false;
     bool had_to_wait_ = false;
     int polls_since_delivery_ = 0;

@@ -2,11 +2,10 @@ add_library(shoal_replacement STATIC
   abandoned_staging.cpp
   attributes.cpp
   destination_checks.cpp
-  exchange_plan.cpp
   existing_version.cpp
   file_set.cpp
   replacement.cpp
-  tree_exchange.cpp
+  replacement_plan.cpp
   tree_listing.cpp
   tree_scan.cpp
   tree_survey.cpp

@@ -1,6 +1,7 @@
 #include "client/receive/replacement/attributes.hpp"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -38,6 +39,13 @@ bool is_refusal(int reason) {
 
 bool has_attributes(const EntryStatus& status, const ListedEntry& wanted) {
     return has_mode(status, wanted) && has_time(status, wanted);
+}
+
+bool may_change_in_place(const EntryStatus& status, const ListedEntry& wanted) {
+    // Another name of the file, such as one in a backup, must keep its attributes. So must another user's
+    // file.
+    return status.has_one_name &&
+           (::geteuid() == 0 || status.owner == ::geteuid() || !exposes(status.mode, wanted));
 }
 
 int set_attributes(const std::string& path, const struct stat& status, const ListedEntry& wanted) {

@@ -14,6 +14,10 @@ namespace shoal::client {
 /// Compares times only as precisely as the file system seems to store them.
 bool has_attributes(const EntryStatus& status, const ListedEntry& wanted);
 
+/// Returns whether a file with the right bytes may get other attributes where it is, instead of being
+/// replaced by a copy.
+bool may_change_in_place(const EntryStatus& status, const ListedEntry& wanted);
+
 /// Sets what differs. Throws Error (kFileSystem) for a storage error, and if the entry stays readable for
 /// users who should not read it.
 /// @param status  of `path`

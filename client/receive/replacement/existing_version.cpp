@@ -7,6 +7,7 @@
 
 #include "client/content/verified_note.hpp"
 #include "client/receive/update/directories.hpp"
+#include "client/receive/update/tree_comparison.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"
 #include "manifest/path_rules.hpp"
@@ -15,14 +16,6 @@ namespace shoal::client {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool have_equal_bytes(const fs::path& one, const fs::path& other, std::uint64_t size) {
-    try {
-        return read_file(one, size) == read_file(other, size);
-    } catch (const Error&) {
-        return false;  // an unreadable file is replaced
-    }
-}
 
 void set_pieces(std::vector<bool>& pieces, const PieceGroup& group, bool value) {
     for (std::size_t piece = group.first_piece; piece < group.end_piece; ++piece) pieces[piece] = value;
@@ -144,18 +137,21 @@ void ExistingVersion::leave_in_place(const Predicate& usable) {
 }
 
 bool ExistingVersion::compare_with_staged(const fs::path& staged, const PresentEntries& before,
-                                          const PresentEntries& present, const Predicate& likely_right) {
+                                          const PresentEntries& present,
+                                          const manifest::CreateProgressFunction& progress) {
+    const std::vector<bool> was_right = right_;
     compare_shapes(present);
     for (const Group& group : groups_) {
         for (const auto& [file, entry] : group.files) {
-            if (is_in_place(entry)) {
-                if (!is_right(entry) || before[entry.number]->stamp != present[entry.number]->stamp)
-                    return false;
-            } else if (is_right(entry)) {
-                set_right(entry, group.files.size() > 1 && file.size < manifest::kDefaultPieceSize &&
-                                     likely_right(entry) &&
-                                     have_equal_bytes(root_ / file.path, staged / file.path, file.size));
-            }
+            const bool untouched = is_right(entry) && before[entry.number] &&
+                                   before[entry.number]->stamp == present[entry.number]->stamp;
+            if (is_in_place(entry) && !untouched) return false;
+            // The pieces of a file that is alone in its group have decided already.
+            if (untouched && (was_right[entry.number] || group.files.size() == 1))
+                set_right(entry, was_right[entry.number]);
+            else if (is_right(entry))
+                set_right(entry, have_equal_bytes(file_path(manifest_, file, root_),
+                                                  file_path(manifest_, file, staged), progress));
         }
     }
     return true;

@@ -28,11 +28,11 @@ class ExistingVersion {
                  const manifest::CreateProgressFunction& progress);
     /// Chooses the groups that need no staging: those whose files are all right and `usable`.
     void leave_in_place(const Predicate& usable);
-    /// Compares again after the download. A small file that shares its pieces with a changed one is compared
-    /// with its staged copy if it is `likely_right`.
+    /// Compares again after the download. A file that shares its pieces with a changed one is compared with
+    /// its staged copy.
     /// @return false if a file that was left in place has changed
     bool compare_with_staged(const std::filesystem::path& staged, const PresentEntries& before,
-                             const PresentEntries& present, const Predicate& likely_right);
+                             const PresentEntries& present, const manifest::CreateProgressFunction& progress);
     /// Adds the digests of the groups that are right.
     void add_digests(std::string_view manifest_bytes, const PresentEntries& present, FileSet& record) const;
 

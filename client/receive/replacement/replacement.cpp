@@ -15,8 +15,10 @@
 #include "client/receive/replacement/abandoned_staging.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/replacement/destination_checks.hpp"
+#include "client/receive/replacement/replacement_plan.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/mount_points.hpp"
+#include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/for_each_index.hpp"
@@ -38,6 +40,7 @@ Replacement::Replacement(Place place, manifest::Manifest manifest, std::string_v
       rules_(std::move(rules)),
       keep_old_(keep_old),
       stages_everything_(keep_old),
+      existed_(is_there(destination_)),
       listener_(std::move(listener)) {
     refuse_likely_mistake(destination_, listing_, rules_);
     if (!has_attributes_) return;
@@ -51,7 +54,13 @@ Replacement::Replacement(Place place, manifest::Manifest manifest, std::string_v
                 (cursor.find(manifest_.single_file ? std::string_view() : file.path)->mode & S_IXUSR) != 0;
 }
 
+void Replacement::step() const {
+    listener_.step();
+    for (const ProgressMarker& marker : markers_) marker.touch_if_due();
+}
+
 void Replacement::clean_up(std::string_view manifest_bytes) {
+    markers_.clear();
     if (WorkDirectory work(place_); work.exists() && work.try_lock()) finish_earlier_deliveries(work);
     manifest::Manifest staged;
     staged.name = manifest_.name;
@@ -61,7 +70,9 @@ void Replacement::clean_up(std::string_view manifest_bytes) {
 }
 
 void Replacement::finish_earlier_deliveries(const WorkDirectory& work) const {
-    for (const WorkDirectory::Moved& moved : work.finish_deliveries(listener_.step))
+    for (const Error& error : work.resume_deliveries([this] { step(); }))
+        listener_.warn(std::string("cannot finish an interrupted update: ") + error.what());
+    for (const WorkDirectory::Moved& moved : work.finish_deliveries([this] { step(); }))
         listener_.warn(fmt::format("moved {} from an interrupted update to {}",
                                    count_of(moved.entries, "path"), moved.to.string()));
 }
@@ -69,11 +80,12 @@ void Replacement::finish_earlier_deliveries(const WorkDirectory& work) const {
 void Replacement::survey(ScannedEntry scan) {
     const fs::path record = push_record_of(place_);
     record_ = is_untrusted(record) ? FileSet() : FileSet::load(record);
+    existed_ = existed_ || (!place_.fill && scan.status().mode != 0);
     survey_ = {};
-    survey_ = survey_tree(place_, std::move(scan), listing_, rules_, record_, listener_.step);
+    survey_ = survey_tree(place_, std::move(scan), listing_, rules_, record_, [this] { step(); });
 }
 
-void Replacement::inspect(const std::string& manifest_bytes, const manifest::CreateProgressFunction& progress,
+void Replacement::compare(const std::string& manifest_bytes, const manifest::CreateProgressFunction& progress,
                           std::optional<ScannedEntry> scan) {
     survey(scan ? std::move(*scan) : ScannedEntry(destination_));
     // A single file has no record beside it.
@@ -82,7 +94,14 @@ void Replacement::inspect(const std::string& manifest_bytes, const manifest::Cre
                                                           : record_.contains_digest(digest));
     };
     existing_.compare(manifest_bytes, survey_.present, trusted, progress);
-    existing_.leave_in_place([this](const ListedEntry& entry) { return may_stay(entry); });
+    const std::vector<bool> staying = find_staying();
+    existing_.leave_in_place(
+        [&](const ListedEntry& entry) { return !stages_everything_ && staying[entry.number]; });
+}
+
+void Replacement::stage_everything(const Inspection& inspection) {
+    stages_everything_ = true;
+    compare(inspection.manifest_bytes, inspection.progress);
 }
 
 bool Replacement::is_up_to_date() const {
@@ -110,7 +129,7 @@ std::string Replacement::describe_difference() const {
     return differs;
 }
 
-void Replacement::require_replaceable() const {
+void Replacement::require_replaceable(bool) const {
     require_no_mount(destination_, true, [this](std::string_view path) {
         return path.empty() ? place_.fill : is_at_or_below(path, survey_.kept);
     });
@@ -122,25 +141,31 @@ void Replacement::require_replaceable() const {
     }
 }
 
-manifest::Manifest Replacement::staged_files() const {
+manifest::Manifest Replacement::wanted(const Manifest&) const {
     return existing_.part([this](const auto& file, const auto& entry) {
         return file.size > 0 && !existing_.is_in_place(entry);
     });
 }
 
-Replacement::Reusable Replacement::reusable() const {
-    Reusable found{survey_.reusable, survey_.reusable_bytes};
-    for (const auto& [path, entry] : listing_) {
-        const auto& status = survey_.present[entry.number];
-        if (entry.type != S_IFREG || !status || existing_.is_in_place(entry)) continue;
-        found.files.push_back(path);
-        found.bytes += status->stamp.size;
-    }
-    return found;
+std::optional<std::vector<std::string>> Replacement::reusable_files() const {
+    std::vector<std::string> files = survey_.reusable;
+    for (const auto& [path, entry] : listing_)
+        if (entry.type == S_IFREG && survey_.present[entry.number] && !existing_.is_in_place(entry))
+            files.push_back(path);
+    return files;
 }
 
-std::uint64_t Replacement::missing_space(const fs::path& staged) const {
-    const std::uint64_t copies = client::missing_space(staged_files(), staged);
+std::uint64_t Replacement::reusable_bytes() const {
+    std::uint64_t bytes = survey_.reusable_bytes;
+    for (const auto& [path, entry] : listing_)
+        if (const auto& status = survey_.present[entry.number];
+            entry.type == S_IFREG && status && !existing_.is_in_place(entry))
+            bytes += status->stamp.size;
+    return bytes;
+}
+
+std::uint64_t Replacement::missing_space(const Manifest& manifest, const fs::path& staged) const {
+    const std::uint64_t copies = client::missing_space(wanted(manifest), staged);
     return existing_.missing_bytes() < copies && supports_reflinks(place_.directory)
                ? existing_.missing_bytes()
                : copies;
@@ -167,13 +192,22 @@ bool Replacement::needs_attributes(const EntryStatus& status, const ListedEntry&
     return has_attributes_ && !(place_.fill && wanted.number == 0) && !has_attributes(status, wanted);
 }
 
-bool Replacement::may_stay(const ListedEntry& entry) const {
-    if (stages_everything_ || !existing_.is_right(entry)) return false;
-    const EntryStatus& status = *survey_.present[entry.number];
-    if (!needs_attributes(status, entry)) return true;
-    if (entry.type == S_IFDIR) return (status.mode & kSentModeBits) == entry.mode;
-    // Another name of the file, such as one in a backup, must keep its attributes.
-    return status.has_one_name && status.owner == ::geteuid();
+std::vector<bool> Replacement::find_staying() const {
+    std::vector<bool> staying(listing_.size());
+    std::set<std::string_view> replaced_directories;
+    for (const auto& [path, entry] : listing_) {
+        const auto& status = survey_.present[entry.number];
+        bool stays = existing_.is_right(entry) && !replaced_directories.contains(parent_of(path));
+        if (entry.type == S_IFDIR) {
+            stays = stays &&
+                    (survey_.merged.contains(path) || may_keep_directory(text_below(destination_, path)));
+            if (!stays) replaced_directories.insert(path);
+        } else if (stays && needs_attributes(*status, entry)) {
+            stays = may_change_in_place(*status, entry);
+        }
+        staying[entry.number] = stays;
+    }
+    return staying;
 }
 
 bool Replacement::apply(const std::string& path, const struct stat& status, const ListedEntry& wanted) {
@@ -188,7 +222,7 @@ bool Replacement::apply(const std::string& path, const struct stat& status, cons
 bool Replacement::apply_in_place(const std::string& path, const ListedEntry& wanted) {
     std::optional<EntryStatus>& known = survey_.present[wanted.number];
     if (!known || !needs_attributes(*known, wanted)) return false;
-    listener_.step();
+    step();
     const fs::path on_disk = path_below(destination_, path);
     const auto before = link_status(on_disk);
     if (!before || (before->st_mode & S_IFMT) != wanted.type) return false;
@@ -199,10 +233,10 @@ bool Replacement::apply_in_place(const std::string& path, const ListedEntry& wan
     return applied;
 }
 
-void Replacement::restrict_access(const Chooser& chosen) {
+void Replacement::restrict_access(const UpdatePlan& plan) {
     for (const auto& [path, entry] : listing_) {
         const auto& status = survey_.present[entry.number];
-        if (!status || (status->mode & ~entry.mode & (S_IRWXG | S_IRWXO)) == 0 || !chosen(path, entry))
+        if (!status || (status->mode & ~entry.mode & (S_IRWXG | S_IRWXO)) == 0 || plan.replaces(path))
             continue;
         apply_in_place(path, {entry.type, (entry.mode | S_IRWXU | S_ISVTX) & status->mode,
                               status->stamp.modified_ns, entry.number});
@@ -210,7 +244,7 @@ void Replacement::restrict_access(const Chooser& chosen) {
 }
 
 void Replacement::refresh(const std::string& path, const ListedEntry& entry) {
-    listener_.step();
+    step();
     std::optional<EntryStatus>& known = survey_.present[entry.number];
     const auto now = link_status(path_below(destination_, path));
     const bool same =
@@ -230,18 +264,46 @@ TreeChanges Replacement::predict() {
     return changes;
 }
 
-void Replacement::accept_existing(std::string_view manifest_bytes) {
+DeliveryMethod::Finding Replacement::inspect(const Manifest& manifest, const Inspection& inspection) {
+    manifest_.info_hash_v1 = manifest.info_hash_v1;  // the constructor may have had a draft
+    if (inspection.after_waiting) compare(inspection.manifest_bytes, inspection.progress);
+    if (!is_up_to_date()) return {false, "it is another version"};
+    warn_about_immovable();
     changes_.attributes = predict().attributes;
     if (changes_.attributes > 0) {
         // A file must be private before the directory that protected it is opened.
-        restrict_access([](const auto&, const auto&) { return true; });
+        restrict_access({});
         for (const auto& [path, entry] : listing_)
             if (needs_attributes(*survey_.present[entry.number], entry) && !apply_in_place(path, entry) &&
                 changes_.attributes > 0)
                 --changes_.attributes;
     }
     WorkDirectory work(place_);
-    update_record(work, manifest_bytes);
+    update_record(work, inspection.manifest_bytes);
+    return {true};
+}
+
+void Replacement::warn_about_immovable() const {
+    if (survey_.immovable.empty()) return;
+    listener_.warn(fmt::format("left {} of another user in place, first {}",
+                               count_of(survey_.immovable.size(), "extra directory"),
+                               (destination_ / survey_.immovable.front()).string()));
+}
+
+bool Replacement::delete_in_place() {
+    if (keep_old_ ||
+        !std::ranges::all_of(listing_, [this](const auto& one) { return existing_.is_right(one.second); }))
+        return false;
+    const std::uint64_t before = changes_.deleted;
+    for (const std::string& path : survey_.deleted) {
+        step();
+        const fs::path entry = destination_ / path;
+        const WritableDirectory writable(entry.parent_path());
+        const auto status = link_status(entry);
+        if (status && survey_.disposable.contains(path, *status) && ::remove(entry.c_str()) == 0)
+            ++changes_.deleted;
+    }
+    return changes_.deleted > before;
 }
 
 void Replacement::update_record(WorkDirectory& work, std::string_view manifest_bytes) const {
@@ -275,39 +337,23 @@ void Replacement::prepare(const StagingFolder& staging) const {
         throw Error(ExitCode::kFileSystem, path_below(destination_, *exposed).string(),
                     "is private, but this file system does not store permissions",
                     "choose another --to, or let everyone read it with --chmod a+rX");
-    // A run that ended during its delivery has set the final modes, and linked files of the destination.
+    // A run that ended during its delivery has set the final modes, and version 0.3.0 has linked files of the
+    // destination.
     const fs::path staged = staging.content(manifest_.name);
     if (!is_there(staged)) return;
     for (const auto& [path, entry] : listing_) {
-        listener_.step();
+        step();
         const fs::path file = path_below(staged, path);
-        const auto status = entry.type == S_IFREG ? link_status(file) : std::nullopt;
-        if (!status || !S_ISREG(status->st_mode)) continue;
-        if (status->st_nlink > 1)
+        const auto status = link_status(file);
+        if (!status || S_ISLNK(status->st_mode)) continue;
+        if (S_ISREG(status->st_mode) && status->st_nlink > 1)
             delete_recursively(file);
         else if ((status->st_mode & S_IWUSR) == 0)
             change_mode(file, status->st_mode | S_IWUSR);
     }
 }
 
-bool Replacement::link_into(const fs::path& staged, const std::string& path, const ListedEntry& entry) const {
-    const std::string from = child_of(destination_, path);
-    const std::string to = child_of(staged, path);
-    const EntryStatus& verified = *survey_.present[entry.number];
-    const bool linked = ::link(from.c_str(), to.c_str()) == 0;
-    if (!linked)
-        copy_file_start(from, to, verified.stamp.size, [this](const auto&) {
-            listener_.step();
-            return true;
-        });
-    if (struct stat now{};
-        ::lstat(from.c_str(), &now) != 0 || !verified.stamp.is_same_version(FileStamp::of(now)))
-        throw Error(ExitCode::kMismatch, from, "changed while the new version was put in place",
-                    "push again");
-    return linked;
-}
-
-PresentEntries Replacement::complete_staged(const fs::path& staged, const ExchangePlan& plan) {
+PresentEntries Replacement::complete_staged(const fs::path& staged, const UpdatePlan& plan) {
     // A download of all files can resume from a failed delivery, whose plan may have been another.
     const bool whole = existing_.pieces_in_place().empty();
     const auto is_needed = [&](const std::string& path) { return whole || plan.replaces(path); };
@@ -323,99 +369,127 @@ PresentEntries Replacement::complete_staged(const fs::path& staged, const Exchan
     finish_tree(part, staged, manifest::Match::kExact);
     part = {};
 
+    // A first version has inherited all that from DIR, through the staging directory.
+    if (existed_ || place_.fill) {
+        const std::vector<std::string> others = adopt_access(staged, destination_, plan.incoming);
+        for (const std::string& path : others)
+            if (const auto entry = listing_.find(path); entry != listing_.end())
+                entry->second.mode = without_group(entry->second.mode);
+        if (!others.empty())
+            listener_.warn(fmt::format(
+                "cannot set the group of {}, first {}, so it has only the permissions of other users",
+                count_of(others.size(), "path"), path_below(destination_, others.front()).string()));
+    }
+
     PresentEntries incoming(listing_.size());
     const auto complete = [&](const std::string& path, ListedEntry entry) {
-        const bool linked = existing_.is_in_place(entry) && link_into(staged, path, entry);
-        const std::string on_disk = path.empty() ? staged.native() : child_of(staged.native(), path);
+        const std::string on_disk = text_below(staged, path);
         const auto status = link_status(on_disk);
         incoming[entry.number] = status;
         if (entry.type == S_IFDIR) entry.mode |= S_IRWXU;  // so that abandoned staging can be deleted
-        if (linked || !status || !plan.replaces(path)) return;
+        if (!status || !plan.replaces(path)) return;
         apply(on_disk, *status, entry);
         incoming[entry.number] = link_status(on_disk);
     };
     std::vector<const TreeListing::value_type*> downloaded;
-    // A directory gets its time after its entries are there.
-    for (auto one = listing_.rbegin(); one != listing_.rend(); ++one) {
-        const bool in_place = existing_.is_in_place(one->second);
-        if (!in_place && one->second.type == S_IFREG) {
-            downloaded.push_back(&*one);
-        } else if (!in_place || plan.replaces(one->first)) {
-            listener_.step();
-            complete(one->first, one->second);
+    for (const auto& one : listing_) {
+        if (existing_.is_in_place(one.second)) continue;
+        if (one.second.type == S_IFREG) {
+            downloaded.push_back(&one);
+        } else {
+            step();
+            complete(one.first, one.second);
         }
     }
     for_each_index(
         downloaded.size(), [&](std::size_t at) { complete(downloaded[at]->first, downloaded[at]->second); },
-        listener_.step);
+        [this] { step(); });
     return incoming;
 }
 
-void Replacement::exchange(const WorkDirectory& work, const fs::path& staged, const ExchangePlan& plan,
-                           const PresentEntries& incoming) {
+void Replacement::move_into_place(const WorkDirectory& work, const StagingFolder& staging,
+                                  const UpdatePlan& plan, bool sync) {
+    const fs::path staged = staging.content(manifest_.name);
+    const PresentEntries incoming = complete_staged(staged, plan);
     FileSet record = record_;
     FileSet disposable = keep_old_ ? FileSet() : survey_.disposable;
     for (const auto& [path, entry] : listing_) {
         if (!incoming[entry.number]) continue;
         disposable.add(path, *incoming[entry.number]);
+        const auto& old = survey_.present[entry.number];
+        // The copy for NAME.old gets the time of its original.
+        if (!plan.replaces(path) && keep_old_ && entry.type != S_IFDIR) {
+            EntryStatus copy = *incoming[entry.number];
+            copy.stamp.modified_ns = old->stamp.modified_ns;
+            disposable.add(path, copy);
+        }
         if (!plan.replaces(path)) continue;
         record.add(path, *incoming[entry.number]);
-        if (const auto& old = survey_.present[entry.number]; old && !keep_old_) disposable.add(path, *old);
+        if (old && !keep_old_) disposable.add(path, *old);
     }
-    // The record has both versions, so it is true whether or not the exchange happens.
+    // The record has both versions, so it is true whether or not the update happens.
     if (!manifest_.single_file) work.save_record(std::exchange(record, {}));
-    exchange_trees(staged, destination_, work.begin_delivery(disposable, keep_old_), plan);
+    TreeUpdate update(work.begin_delivery(staged, std::exchange(disposable, {}), keep_old_), plan,
+                      [this] { step(); });
+    // What stays must be private before files arrive in it, or the directory above it is opened.
+    restrict_access(plan);
+    if (sync) staging.sync();
+    update.run(sync);
     for (const auto& [path, entry] : listing_) {
         if (!incoming[entry.number] || !plan.replaces(path)) continue;
         survey_.present[entry.number] = incoming[entry.number];
-        if (!existing_.is_in_place(entry)) existing_.set_right(entry, true);
+        existing_.set_right(entry, true);
     }
 }
 
-bool Replacement::deliver(const StagingFolder& staging, std::string_view manifest_bytes, bool sync) {
-    const fs::path staged = staging.content(manifest_.name);
+bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, const DeliveryOptions& options) {
+    manifest_.info_hash_v1 = manifest.info_hash_v1;
     WorkDirectory work(place_);
-    while (!work.try_lock()) listener_.wait();
+    ProgressMarker marker = work.progress_marker();
+    while (!work.try_lock()) {
+        const bool advanced = marker.was_touched();
+        if (advanced) staging.progress_marker().touch();
+        listener_.wait(advanced);
+    }
+    markers_ = {marker, staging.progress_marker()};
     finish_earlier_deliveries(work);
     PresentEntries inspected = std::move(survey_.present);
     survey(ScannedEntry(destination_));
-    const auto likely_right = [this](const ListedEntry& entry) {
-        listener_.step();
-        return !stages_everything_ && !needs_attributes(*survey_.present[entry.number], entry);
+    const auto comparing = [this](const auto&) {
+        step();
+        return true;
     };
-    if (!existing_.compare_with_staged(staged, std::exchange(inspected, {}), survey_.present, likely_right))
+    if (!existing_.compare_with_staged(staging.content(manifest_.name), std::exchange(inspected, {}),
+                                       survey_.present, comparing))
         return false;
-    require_replaceable();
-    changes_.deleted = predict().deleted;
-    const ExchangePlan plan =
-        plan_exchange(listing_, survey_, [this](const ListedEntry& entry) { return may_stay(entry); });
-    // What stays must be private before files arrive in it, or the directory above it is opened.
-    restrict_access([&](const auto& path, const auto& entry) {
-        return existing_.is_in_place(entry) || !plan.replaces(path);
-    });
-    const PresentEntries incoming = complete_staged(staged, plan);
-    if (sync) staging.sync();
-    exchange(work, staged, plan, incoming);
+    require_replaceable(true);
+    warn_about_immovable();
+    const std::uint64_t deleted = predict().deleted;
+    UpdatePlan plan = plan_replacement(listing_, survey_, find_staying());
+    plan.keeps_old = keep_old_;
+    if (std::ranges::any_of(listing_, [&](const auto& one) {
+            return existing_.is_in_place(one.second) && plan.replaces(one.first);
+        }))
+        return false;
+    move_into_place(work, staging, plan, options.sync);
+    changes_.deleted += deleted;
     if (const int reason = staging.serve_from(manifest_.name, place_.fill ? "." : place_.name))
         listener_.warn("cannot serve the content to other hosts: " + std::generic_category().message(reason));
     for (const auto& [path, entry] : listing_) {
-        if (entry.type == S_IFDIR || plan.incoming.contains(path)) refresh(path, entry);
+        if (entry.type == S_IFDIR || plan.changes_ctime_of(path)) refresh(path, entry);
         if (entry.type == S_IFDIR) apply_in_place(path, entry);
     }
     for (const std::string& path : plan.merged) require_stored_renames(path_below(destination_, path));
     require_stored_renames(place_.directory);
 
-    for (const WorkDirectory::Moved& moved : work.finish_deliveries(listener_.step)) {
-        if (keep_old_) continue;
+    for (const WorkDirectory::Moved& moved : work.finish_deliveries([this] { step(); })) {
+        if (moved.is_old_version) continue;
         changes_.moved += moved.entries;
         changes_.moved_to = moved.to;
     }
-    // With a new time, the old name of a linked file would not have been disposable.
-    for (const auto& [path, entry] : listing_) {
-        if (existing_.is_in_place(entry) && incoming[entry.number]) refresh(path, entry);
+    for (const auto& [path, entry] : listing_)
         if (entry.type != S_IFDIR) apply_in_place(path, entry);
-    }
-    update_record(work, manifest_bytes);
+    update_record(work, options.manifest_bytes);
     return true;
 }
 

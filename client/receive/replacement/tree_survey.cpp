@@ -19,6 +19,7 @@ class Surveyor {
              const FileSet& record, const std::function<void()>& step)
         : place_(place),
           root_(place.root()),
+          entries_(listing),
           listing_(listing),
           rules_(rules),
           record_(record),
@@ -59,6 +60,22 @@ class Surveyor {
                is_saved(".old.");
     }
 
+    /// Returns the directory that a cache belongs to, or nothing if the entry is no cache.
+    static std::optional<std::string_view> owner_of_cache(std::string_view path, mode_t type) {
+        constexpr std::string_view kPythonCache = "__pycache__";
+        const auto name_of = [](std::string_view entry) { return entry.substr(entry.rfind('/') + 1); };
+        const std::string_view parent = parent_of(path);
+        if (type == S_IFDIR) return name_of(path) == kPythonCache ? std::optional(parent) : std::nullopt;
+        if (type != S_IFREG) return std::nullopt;
+        if (path.ends_with(".pyc") && name_of(parent) == kPythonCache) return parent_of(parent);
+        return manifest::is_working_directory(name_of(path)) ? std::optional(parent) : std::nullopt;
+    }
+
+    /// Moving a directory needs permission to write to it.
+    static bool is_immovable(const std::filesystem::path& directory, const EntryStatus& status) {
+        return status.owner != ::geteuid() && ::access(directory.c_str(), W_OK) != 0 && errno == EACCES;
+    }
+
     Result keep(const std::string& path) {
         survey_.kept.insert(path);
         return Result::kKept;
@@ -89,6 +106,14 @@ class Surveyor {
             survey_.reusable_bytes += status.stamp.size;
         }
         if (type == S_IFDIR) {
+            // A push into a subdirectory may be using its staging directory.
+            if (can_stay && rules_.extra == ExtraFiles::kMove &&
+                manifest::is_working_directory(scanned.name()))
+                return keep(path);
+            if (can_stay && is_immovable(on_disk, status)) {
+                if (!owner_of_cache(path, type)) survey_.immovable.push_back(path);
+                return keep(path);
+            }
             const bool may_hold_kept = !rules_.selection.is_everything() || rules_.extra == ExtraFiles::kKeep;
             if (may_hold_kept && ::access(on_disk.c_str(), R_OK | X_OK) != 0 && errno != ENOENT) {
                 if (can_stay) return keep(path);
@@ -101,10 +126,14 @@ class Surveyor {
             if (can_stay && !is_selected_if_empty(path)) return keep(path);
         }
         // An empty directory that was made for the content is not worth keeping.
-        const bool disposable = replaced || record_.contains(path, status) ||
-                                rules_.extra == ExtraFiles::kDelete || (path.empty() && type == S_IFDIR);
-        if (disposable) survey_.disposable.add(path, status);
-        if (!replaced) (disposable ? survey_.deleted : survey_.moved).push_back(path);
+        const bool may_go = replaced || record_.contains(path, status) ||
+                            rules_.extra == ExtraFiles::kDelete || (path.empty() && type == S_IFDIR);
+        const auto cache_of = may_go || listed ? std::nullopt : owner_of_cache(path, type);
+        if (may_go || cache_of) survey_.disposable.add(path, status);
+        if (cache_of && can_stay && entries_.contains(*cache_of))
+            survey_.caches.push_back(path);
+        else if (!replaced)
+            (may_go || cache_of ? survey_.deleted : survey_.moved).push_back(path);
         return Result::kOutgoing;
     }
 
@@ -125,6 +154,7 @@ class Surveyor {
 
     const Place& place_;
     const std::filesystem::path root_;
+    const TreeListing& entries_;
     ListingCursor listing_;
     const ReplacementRules& rules_;
     const FileSet& record_;

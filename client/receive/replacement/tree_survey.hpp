@@ -3,7 +3,6 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +11,7 @@
 #include "client/receive/replacement/replacement_rules.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
 #include "client/receive/replacement/tree_scan.hpp"
+#include "client/receive/update/update_plan.hpp"
 
 namespace shoal::client {
 
@@ -20,14 +20,18 @@ using PresentEntries = std::vector<std::optional<EntryStatus>>;
 
 /// What is to happen to each entry of an existing tree when a new version arrives.
 struct TreeSurvey {
-    using Paths = std::set<std::string, std::less<>>;
+    using Paths = UpdatePlan::Paths;
     Paths kept;    ///< entries that are not touched, nor is anything below them
     Paths merged;  ///< the directories above those; they stay too, and receive the new entries
     PresentEntries present;
 
-    std::vector<std::string> moved;     ///< extra entries that must survive
-    std::vector<std::string> deleted;   ///< extra entries that need not
-    std::vector<std::string> reusable;  ///< extra regular files that are not kept
+    std::vector<std::string> moved;    ///< extra entries that must survive
+    std::vector<std::string> deleted;  ///< extra entries that need not
+    /// Extra entries that programs create again: compiled Python modules, and records of pushes into
+    /// subdirectories. They are disposable, but are no reason for an update.
+    std::vector<std::string> caches;
+    std::vector<std::string> immovable;  ///< extra directories that are kept because they are another user's
+    std::vector<std::string> reusable;   ///< extra regular files that are not kept
     std::uint64_t reusable_bytes = 0;
     FileSet disposable;  ///< the directories and extra entries that may be deleted once they are replaced
 };

@@ -23,11 +23,14 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kLockName = "lock";
+constexpr const char* kProgressName = "progress";
 constexpr const char* kDisposableName = "disposable";
 constexpr const char* kOldSuffix = ".old";
 
-ExchangePaths exchange_paths_in(const fs::path& delivery) {
-    return {delivery / "transit", delivery / "old"};
+UpdatePaths update_paths_in(const fs::path& delivery, const fs::path& staged, const Place& place) {
+    const fs::path second = fs::path(delivery).replace_extension(".stand-ins.extra");
+    return {staged,         place.root(),       delivery / "transit", delivery / "old", second / "transit",
+            second / "old", delivery / "update"};
 }
 
 /// NFS and FUSE give such a name to a deleted file until its last user closes it.
@@ -76,7 +79,7 @@ WorkDirectory::WorkDirectory(Place place)
 
 WorkDirectory::~WorkDirectory() {
     if (lock_.descriptor() < 0) return;
-    ::unlink((path_ / kLockName).c_str());
+    for (const char* name : {kProgressName, kLockName}) ::unlink((path_ / name).c_str());
     lock_ = FileLock();
     // FUSE learns only a moment later that a file was closed.
     for (int tries = 0; tries < 10 && ::rmdir(path_.c_str()) != 0 && errno == ENOTEMPTY; ++tries)
@@ -101,6 +104,10 @@ bool WorkDirectory::try_lock() {
     }
 }
 
+ProgressMarker WorkDirectory::progress_marker() const {
+    return ProgressMarker(path_ / kProgressName);
+}
+
 void WorkDirectory::save_record(const FileSet& record) const {
     const fs::path next = path_ / "record";
     const fs::path file = push_record_of(place_);
@@ -112,22 +119,40 @@ void WorkDirectory::save_record(const FileSet& record) const {
     if (reason != EPERM) throw file_error(file.string(), reason);
 }
 
-ExchangePaths WorkDirectory::begin_delivery(const FileSet& disposable, bool keep_old) const {
+UpdatePaths WorkDirectory::begin_delivery(const fs::path& staged, const FileSet& disposable,
+                                          bool keep_old) const {
     for (int number = 1;; ++number) {
         const fs::path delivery = path_ / fmt::format("{}{}", number, keep_old ? kOldSuffix : ".extra");
-        if (is_there(delivery)) continue;
+        UpdatePaths paths = update_paths_in(delivery, staged, place_);
+        if (is_there(delivery) || is_there(paths.aside.parent_path())) continue;
         make_directories(delivery);
         disposable.save(delivery / kDisposableName);
-        return exchange_paths_in(delivery);
+        make_directories(paths.aside.parent_path());
+        return paths;
     }
+}
+
+std::vector<Error> WorkDirectory::resume_deliveries(const std::function<void()>& step) const {
+    std::vector<Error> errors;
+    for (const std::string& name : names_in(path_)) {
+        UpdatePaths paths = update_paths_in(path_ / name, path_ / name, place_);
+        try {
+            TreeUpdate::resume(std::move(paths), step);
+        } catch (const Error& error) {
+            errors.push_back(error);
+        }
+    }
+    return errors;
 }
 
 std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::function<void()>& step) const {
     std::vector<Moved> moved;
     for (const std::string& name : names_in(path_)) {
         const fs::path delivery = path_ / name;
-        if (name == kLockName || ::unlink(delivery.c_str()) == 0) continue;  // a file is an unfinished record
-        const ExchangePaths paths = exchange_paths_in(delivery);
+        if (name == kLockName || name == kProgressName || ::unlink(delivery.c_str()) == 0)
+            continue;  // a file is an unfinished record
+        const UpdatePaths paths = update_paths_in(delivery, {}, place_);
+        delete_all(paths.scratch);
         const FileSet disposable = FileSet::load(delivery / kDisposableName);
         const FileSet nothing;
         const auto is_gone = [](const fs::path& path) { return !link_status(path) && errno == ENOENT; };
@@ -144,7 +169,7 @@ std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::fu
             const WritableDirectory writable(tree);
             moved.push_back(
                 {move_to_numbered_name(tree, (place_.directory / place_.name) += delivery.extension()),
-                 remaining});
+                 remaining, delivery.extension() == kOldSuffix});
         }
         std::error_code still_open;  // a later call removes it
         if (is_gone(paths.old) && is_gone(paths.transit)) fs::remove_all(delivery, still_open);

@@ -6,7 +6,10 @@
 #include <vector>
 
 #include "client/receive/replacement/file_set.hpp"
-#include "client/receive/replacement/tree_exchange.hpp"
+#include "client/receive/replacement/place.hpp"
+#include "client/receive/staging/progress_marker.hpp"
+#include "client/receive/update/tree_update.hpp"
+#include "common/base/error.hpp"
 #include "common/posix/file_lock.hpp"
 
 namespace shoal::client {
@@ -17,9 +20,14 @@ std::filesystem::path push_record_of(const Place& place);
 /// DIR/.shoal-push-HASH.work, which exists while DIR/NAME is being replaced:
 ///
 ///     lock                  held by the process that changes DIR/NAME or its record
+///     progress              a ProgressMarker of that process
 ///     N.extra/ or N.old/    one delivery; the suffix is that of the name to which its remaining files move
 ///         disposable        a FileSet, written before anything moves
-///         transit, old      see ExchangePaths
+///         transit, old      see UpdatePaths
+///         update/           the scratch directory of the TreeUpdate
+///     N.stand-ins.extra/    its stand-ins as `transit`, and the directories that are aside as `old`. Version
+///     0.3.0 takes
+///                           this for a delivery, and so deletes none of their files.
 ///
 /// Only the entries in `disposable` are ever deleted. So a file survives even if it was written during the
 /// delivery, and the same steps finish both a normal delivery and one that was killed. The functions throw
@@ -29,6 +37,7 @@ class WorkDirectory {
     struct Moved {
         std::filesystem::path to;
         std::uint64_t entries = 0;
+        bool is_old_version = false;  ///< it is NAME.old
     };
 
     explicit WorkDirectory(Place place);
@@ -40,12 +49,18 @@ class WorkDirectory {
     [[nodiscard]] bool exists() const;
     /// Creates the directory. Returns false if another process is using it.
     bool try_lock();
+    /// For the holder of the lock to touch, and for others to watch.
+    [[nodiscard]] ProgressMarker progress_marker() const;
 
     void save_record(const FileSet& record) const;
     /// @param keep_old  nothing is deleted from `old`, which becomes NAME.old
-    [[nodiscard]] ExchangePaths begin_delivery(const FileSet& disposable, bool keep_old) const;
-    /// Deletes what is disposable from all deliveries, and moves the rest beside the destination.
+    [[nodiscard]] UpdatePaths begin_delivery(const std::filesystem::path& staged, const FileSet& disposable,
+                                             bool keep_old) const;
+    /// Finishes the renames of deliveries that were killed. Returns the errors of those that cannot be
+    /// finished.
     /// @param step  called for each entry
+    [[nodiscard]] std::vector<Error> resume_deliveries(const std::function<void()>& step) const;
+    /// Deletes what is disposable from all deliveries, and moves the rest beside the destination.
     std::vector<Moved> finish_deliveries(const std::function<void()>& step) const;
 
   private:

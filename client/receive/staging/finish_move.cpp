@@ -2,12 +2,11 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
-#include <fstream>
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
+#include "client/receive/update/tree_comparison.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/empty_folders.hpp"
 #include "common/posix/file_io.hpp"
@@ -23,20 +22,7 @@ bool is_copy(const fs::path& one, const fs::path& other) {
     std::error_code error;
     if (fs::is_symlink(one, error) || fs::is_symlink(other, error))
         return fs::read_symlink(one, error) == fs::read_symlink(other, error) && !error;
-    if (fs::file_size(one, error) != fs::file_size(other, error) || error) return false;
-    std::ifstream here(one, std::ios::binary);
-    std::ifstream there(other, std::ios::binary);
-    constexpr std::streamsize kBytesAtOnce = 1 << 20;
-    std::vector<char> of_one(kBytesAtOnce);
-    std::vector<char> of_other(kBytesAtOnce);
-    while (here && there) {
-        here.read(of_one.data(), kBytesAtOnce);
-        there.read(of_other.data(), kBytesAtOnce);
-        if (here.gcount() != there.gcount() ||
-            !std::equal(of_one.begin(), of_one.begin() + here.gcount(), of_other.begin()))
-            return false;
-    }
-    return here.eof() && there.eof();
+    return have_equal_bytes(one, other, nullptr);
 }
 
 /// @return 0 or errno

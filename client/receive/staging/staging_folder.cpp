@@ -19,9 +19,10 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/hard_links.hpp"
 #include "client/content/private_directory.hpp"
+#include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
+#include "client/receive/update/tree_update.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/lost_writes.hpp"
@@ -39,8 +40,9 @@ constexpr const char* kDelivered = "..";  // where the session's folder leads th
 constexpr const char* kDelivery = "delivery";
 constexpr const char* kLock = "lock";
 constexpr const char* kNextLink = "at.next";
-constexpr const char* kReplaced = "replaced";  // by a delivery that could not swap
-constexpr std::size_t kHashDigits = 16;        // 64 bits: two torrents of one folder do not meet by chance
+constexpr const char* kReplaced = "replaced";  // by an update, or a delivery that could not swap
+constexpr const char* kUpdate = "update";
+constexpr std::size_t kHashDigits = 16;  // 64 bits: two torrents of one folder do not meet by chance
 
 bool is_folder(const fs::path& path) {
     struct stat info {};
@@ -172,14 +174,50 @@ void StagingFolder::deliver(const std::string& name, OldContent old, Durable dur
     if (durable == Durable::kNow) require_stored_renames(target_);
 }
 
+UpdatePaths StagingFolder::update_paths(const std::string& name) const {
+    const fs::path scratch = folder_ / kUpdate;
+    return {content(name),         target_ / name,    content(name), folder_ / kReplaced,
+            scratch / "stand-ins", scratch / "aside", scratch};
+}
+
+void StagingFolder::update(const std::string& name, const UpdatePlan& plan) {
+    const OldContent old = plan.keeps_old ? OldContent::kKeep : OldContent::kRemove;
+    const UpdatePaths paths = update_paths(name);
+    // An earlier update may have been neither finished nor undone.
+    for (const fs::path& left : {paths.old, paths.aside})
+        if (plan.keeps_old && is_there(left)) keep(left, paths.live);
+    for (const fs::path& left : {paths.old, paths.scratch}) delete_all(left);
+    note_delivery(name, {}, old);
+    TreeUpdate(paths, plan, [] {}).run(true);
+    point_session_folder(kDelivered);
+    for (const std::string& path : plan.merged) require_stored_renames(path_below(paths.live, path));
+    require_stored_renames(target_);
+    finish_update(name, old);
+}
+
+void StagingFolder::finish_update(const std::string& name, OldContent old) {
+    // Once the note has the final inode, this directory would be taken for the old version.
+    if (old == OldContent::kKeep) delete_all(content(name));
+    note_delivery(name, {}, old, Durable::kNow, {""});
+    if (old != OldContent::kKeep || !is_there(folder_ / kReplaced)) return;
+    const WritableDirectory writable(folder_ / kReplaced);
+    keep(folder_ / kReplaced, target_ / name);
+    require_stored_renames(target_);
+}
+
 void StagingFolder::deliver_files(const std::string& name, const std::vector<std::string>& files,
-                                  OldContent old) {
+                                  OldContent old, const UnchangedFiles& unchanged) {
     const fs::path from = content(name);
     const fs::path to = target_ / name;
-    note_delivery(name, files, old);
+    UpdatePlan::Paths staying;
+    for (const std::string& file : files)
+        if (unchanged.contains(file) && can_stay(from, to, file, unchanged)) staying.insert(file);
+    note_delivery(name, files, old, Durable::kNow, staying);
     if (is_folder(to)) {
         for (const std::string& file : files) {
+            if (staying.contains(file)) continue;
             make_folders_below(to, fs::path(file).parent_path());
+            adopt_access(from, to, {file});
             rename_into_place(from / file, to / file, old);
         }
     } else {
@@ -227,11 +265,13 @@ struct StagingFolder::Note {
 };
 
 void StagingFolder::note_delivery(const std::string& name, const std::vector<std::string>& files,
-                                  OldContent old, Durable durable) {
+                                  OldContent old, Durable durable, const UpdatePlan::Paths& staying) {
     plain_ = false;
-    std::string note = fmt::format("{} {}", inode_of(content(name)), static_cast<int>(old));
-    for (const std::string& file : files)
-        note += fmt::format("\n{} {}", inode_of(content(name) / file), file);
+    const auto final_inode = [&](const std::string& path) {
+        return inode_of(text_below(staying.contains(path) ? target_ / name : content(name), path));
+    };
+    std::string note = fmt::format("{} {}", final_inode(""), static_cast<int>(old));
+    for (const std::string& file : files) note += fmt::format("\n{} {}", final_inode(file), file);
     if (durable == Durable::kNow) return write_file_atomically(folder_ / kDelivery, note, Overwrite::kYes);
     const fs::path next = folder_ / "delivery.next";
     std::ofstream file(next);
@@ -281,7 +321,16 @@ StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) 
         }
         return Delivery::kOver;
     }
-    return note->files.empty() ? Delivery::kBegun : finish_files(name, *note);
+    if (!note->files.empty()) return finish_files(name, *note);
+    try {
+        if (!is_there(folder_ / kUpdate) || !try_lock() || !TreeUpdate::resume(update_paths(name), [] {}))
+            return Delivery::kBegun;
+        finish_update(name, note->old);
+    } catch (const Error& error) {
+        log::warning("cannot finish an interrupted update", {{"why", error.what()}});
+        return Delivery::kBegun;
+    }
+    return Delivery::kOver;
 }
 
 StagingFolder::Delivery StagingFolder::finish_files(const std::string& name, const Note& note) {
@@ -302,6 +351,7 @@ StagingFolder::Delivery StagingFolder::finish_files(const std::string& name, con
             if (!delivered(file)) {
                 if (file.first == 0 || inode_of(from) != file.first) return Delivery::kBegun;
                 make_folders_below(to, fs::path(file.second).parent_path());
+                adopt_access(link, to, {file.second});
                 rename_into_place(from, place, note.old);
             } else if (note.old == OldContent::kKeep) {
                 for (const fs::path& replaced : {from, folder_ / kReplaced})
@@ -337,7 +387,7 @@ void StagingFolder::remove() {
     // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
     // calls.
     if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
-        unlink_files(folder_ / kContent);
+        for (const char* tree : {kContent, kReplaced, kUpdate}) delete_all(folder_ / tree);
         for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
              entry.increment(error)) {
             std::error_code ignored;  // told below

@@ -6,10 +6,14 @@
 #include <string_view>
 #include <vector>
 
+#include "client/receive/staging/progress_marker.hpp"
+#include "client/receive/update/tree_comparison.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
 
 namespace shoal::client {
+
+struct UpdatePaths;
 
 /// What becomes of other content that has the name already.
 enum class OldContent {
@@ -33,6 +37,8 @@ enum class Durable {
 ///     resume         a ResumeRecord
 ///     lock           held by the process that downloads
 ///     delivery       written before anything can be replaced: which inodes are on their way
+///     update/        the scratch directory and stand-ins of a TreeUpdate
+///     replaced       the old version, unless that was exchanged with content/NAME
 ///     at             a link to where NAME is: to content/, and after delivery to TARGET
 ///     at.next        what becomes that link next
 ///
@@ -65,6 +71,8 @@ class StagingFolder {
     [[nodiscard]] std::filesystem::path content_folder() const { return folder_.filename() / "content"; }
     [[nodiscard]] std::filesystem::path content(const std::string& name) const;
 
+    [[nodiscard]] ProgressMarker progress_marker() const { return ProgressMarker(folder_ / "progress"); }
+
     void save_manifest(std::string_view bytes);
     [[nodiscard]] std::optional<std::string> load_manifest() const;
     void save_resume(std::string_view bytes);
@@ -74,8 +82,11 @@ class StagingFolder {
     /// new one, and never a mixture or nothing (where two names cannot be exchanged there is a moment with
     /// neither). Throws Error (kFileSystem), also where there is something and `old` is kRefuse.
     void deliver(const std::string& name, OldContent old, Durable durable = Durable::kNow);
-    /// How far a deliver() or deliver_files() came whose process was killed. What is left to do of it is done
-    /// where that can be (kOver).
+    /// The same for a directory NAME that stays; see TreeUpdate. With `plan.keeps_old`, its old version
+    /// becomes NAME.old.
+    void update(const std::string& name, const UpdatePlan& plan);
+    /// How far a deliver(), update() or deliver_files() came whose process was killed. What is left to do of
+    /// it is done where that can be (kOver).
     enum class Delivery { kNone, kBegun, kOver };
     Delivery finish_delivery(const std::string& name);
     /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
@@ -85,7 +96,9 @@ class StagingFolder {
     /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
     /// throws Error (kFileSystem) also where a link in it would lead them elsewhere.
-    void deliver_files(const std::string& name, const std::vector<std::string>& files, OldContent old);
+    /// @param unchanged  existing files that need not be replaced
+    void deliver_files(const std::string& name, const std::vector<std::string>& files, OldContent old,
+                       const UnchangedFiles& unchanged = {});
     /// Lets the session find content/NAME after it has moved to TARGET/`final_name`. Returns 0 or errno.
     [[nodiscard]] int serve_from(const std::string& name, const std::string& final_name) const;
     /// After a delivery whose process was killed: moves what the session keeps beside NAME into the target,
@@ -109,8 +122,11 @@ class StagingFolder {
     struct Note;
     [[nodiscard]] std::optional<Note> read_note() const;
     void note_delivery(const std::string& name, const std::vector<std::string>& files, OldContent old,
-                       Durable durable = Durable::kNow);
+                       Durable durable = Durable::kNow, const UpdatePlan::Paths& staying = {});
     Delivery finish_files(const std::string& name, const Note& note);
+    [[nodiscard]] UpdatePaths update_paths(const std::string& name) const;
+    /// Records that the renames of an update are over, and keeps the old version if `old` says so.
+    void finish_update(const std::string& name, OldContent old);
     void point_session_folder(const char* to);
     [[nodiscard]] bool leads_to_target() const;
 

@@ -1,12 +1,14 @@
 #include "client/receive/update/directories.hpp"
 
 #include <dirent.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <functional>
 #include <memory>
 
 #include "client/content/hard_links.hpp"
+#include "client/content/private_directory.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client {
@@ -50,6 +52,10 @@ std::vector<std::string> names_in(const fs::path& directory) {
             names.emplace_back(name);
     std::ranges::sort(names);
     return names;
+}
+
+bool may_keep_directory(const std::string& path) {
+    return ::access(path.c_str(), R_OK | X_OK) == 0 && !is_untrusted(path);
 }
 
 void delete_all(const fs::path& path) {

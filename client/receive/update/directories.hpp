@@ -42,6 +42,10 @@ std::uint64_t inode_of(const std::string& path);
 /// Returns the names in order. A directory that cannot be read has none.
 std::vector<std::string> names_in(const std::filesystem::path& directory);
 
+/// Returns whether an update may leave an existing directory in place: this user can list it, and it is not
+/// another user's in a directory such as /tmp.
+bool may_keep_directory(const std::string& path);
+
 /// Deletes a file or a directory with all that is below it, also if that is read-only. Throws Error
 /// (kFileSystem).
 void delete_all(const std::filesystem::path& path);

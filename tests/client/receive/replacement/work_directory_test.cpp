@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "client/receive/replacement/replacement_plan.hpp"
 #include "client/receive/update/directories.hpp"
 #include "common/posix/file_io.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -33,13 +34,14 @@ class WorkDirectoryTest : public testing::Test {
         FileSet disposable = surveyed.disposable;
         for (const auto& [path, entry] : listing)
             if (const auto& status = surveyed.present[entry.number]) disposable.add(path, *status);
-        exchange_trees(folder / "staged", folder / "live", work.begin_delivery(disposable, false),
-                       plan_exchange(listing, surveyed, [](const ListedEntry&) { return false; }));
+        const UpdatePlan plan = plan_replacement(listing, surveyed, staying);
+        TreeUpdate(work.begin_delivery(folder / "staged", disposable, false), plan, [] {}).run(false);
     }
 
     test::TemporaryFolder folder;
     WorkDirectory work{place("live")};
     TreeListing listing{{"", {S_IFDIR}}, {"a", {S_IFREG, 0, 0, 1}}, {"b", {S_IFREG, 0, 0, 2}}};
+    std::vector<bool> staying{true, false, false, false};
     ReplacementRules rules;
 };
 
@@ -48,7 +50,8 @@ TEST_F(WorkDirectoryTest, KeepsWhatWasWrittenAfterTheSurvey) {
     append("live/b");
     append("live/late");
     exchange(surveyed);
-    EXPECT_THAT(work.finish_deliveries([] {}), ElementsAre(testing::FieldsAre(folder / "live.extra", 2U)));
+    EXPECT_THAT(work.finish_deliveries([] {}),
+                ElementsAre(testing::FieldsAre(folder / "live.extra", 2U, false)));
     EXPECT_THAT(names_in(folder / "live.extra"), ElementsAre("b", "late"));
     EXPECT_EQ(text("live/b"), "staged/b");
 }

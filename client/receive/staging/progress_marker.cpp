@@ -1,4 +1,4 @@
-#include "client/receive/download/progress_marker.hpp"
+#include "client/receive/staging/progress_marker.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
