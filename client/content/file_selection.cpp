@@ -125,7 +125,7 @@ FileSelection select_places(const manifest::Manifest& manifest,
         for (std::uint32_t place = range.first; place <= range.last; ++place) wanted[place] = true;
     }
     FileSelection selection = selection_of(manifest, std::move(wanted));
-    if (selection.files == 0)
+    if (selection.files == 0 && !places.empty())
         throw Error(ExitCode::kBadTorrent, manifest.name, "so= of the magnet link names nothing but padding");
     return selection;
 }

@@ -51,8 +51,9 @@ TEST_F(WorkDirectoryTest, KeepsWhatWasWrittenAfterTheSurvey) {
     append("live/late");
     exchange(surveyed);
     EXPECT_THAT(work.finish_deliveries([] {}),
-                ElementsAre(testing::FieldsAre(folder / "live.extra", 2U, false)));
-    EXPECT_THAT(names_in(folder / "live.extra"), ElementsAre("b", "late"));
+                ElementsAre(testing::FieldsAre(folder / "live.extra", 1U, false)));
+    EXPECT_THAT(names_in(folder / "live.extra"), ElementsAre("b"));
+    EXPECT_EQ(text("live/late"), "live/late");
     EXPECT_EQ(text("live/b"), "staged/b");
 }
 
