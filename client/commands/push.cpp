@@ -11,6 +11,7 @@
 #include "client/commands/remote_sources.hpp"
 #include "client/push/agent.hpp"
 #include "client/push/source_tree.hpp"
+#include "client/push/stall_guard.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "manifest/path_rules.hpp"
@@ -74,7 +75,7 @@ void name_after_url(const PushArguments& command, const std::string& url, manife
 
 /// Checks all sources before any host is started.
 std::vector<manifest::CreateOptions> choose_sources(const PushArguments& command,
-                                                    const manifest::CreateOptions& common) {
+                                                    const manifest::CreateOptions& common, const Job& job) {
     const char* const single = command.fill                      ? "--fill"
                                : !common.name.empty()            ? "--name"
                                : !command.tree.from_list.empty() ? "--from-list"
@@ -86,6 +87,7 @@ std::vector<manifest::CreateOptions> choose_sources(const PushArguments& command
     for (const std::string& typed : command.sources) {
         const bool remote = sources::is_remote(typed);
         const std::string shown = printable(remote ? sources::without_query(typed) : typed);
+        const push::StallGuard guard(shown, job);
         if (command.hf_cache && !typed.starts_with("hf://"))
             throw Error(ExitCode::kUsage, "--hf-cache", shown + " is not an hf:// URL",
                         "push it without that option");
@@ -156,8 +158,9 @@ void open_copy(const PushArguments& command, push::PushOptions& options, Job& jo
     if (command.hf_cache) fill_hub_cache(options);
 }
 
-void push_group(const PushArguments& command, push::PushOptions options,
-                const std::vector<manifest::CreateOptions>& group, Job& job) {
+/// Completes the options for a group of sources.
+void open_group(const PushArguments& command, const std::vector<manifest::CreateOptions>& group,
+                push::PushOptions& options, Job& job) {
     manifest::CreateOptions& create = options.create = group.front();
     if (group.size() > 1) {
         options.fill = push::Fill::kNamedFiles;
@@ -170,10 +173,29 @@ void push_group(const PushArguments& command, push::PushOptions options,
     job.facts = {};
     if (is_on_server(create)) open_copy(command, options, job);
     job.facts.name = create.name;
+    const push::StallGuard guard(create.content, job);
+    options.source = push::identify_source(create.content);
     if (group.size() == 1)
         for (const std::string& file : push::exclude_own_output(create))
             job.warn()(printable(file) + " is left out, because it receives the output of this push");
-    push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job);
+}
+
+void push_group(const PushArguments& command, const push::PushOptions& common,
+                const std::vector<manifest::CreateOptions>& group, push::Logins& logins, bool is_last,
+                Job& job) {
+    const auto run = [&](bool checksum) {
+        push::PushOptions options = common;
+        options.checksum = checksum;
+        open_group(command, group, options, job);
+        push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job, logins,
+                       is_last);
+    };
+    try {
+        run(common.checksum);
+    } catch (const push::StaleHashes& stale) {
+        job.warn()(std::string(stale.what()) + "; the push starts again and reads everything");
+        run(true);
+    }
 }
 
 void run_push_command(const PushArguments& command) {
@@ -194,9 +216,11 @@ void run_push_command(const PushArguments& command) {
         manifest::choose_piece_size(options.create);  // rejects a bad size before any host is started
         // A host that fails must not keep the remaining sources from the others.
         std::optional<Error> failure;
-        for (const auto& group : group_sources(choose_sources(command, options.create), options.keep_old)) {
+        const auto groups = group_sources(choose_sources(command, options.create, job), options.keep_old);
+        push::Logins logins(options.launcher, options.hosts.size(), job.stop);
+        for (const auto& group : groups) {
             try {
-                push_group(command, options, group, job);
+                push_group(command, options, group, logins, &group == &groups.back(), job);
             } catch (const Error& error) {
                 if (error.code() == ExitCode::kInterrupted || command.sources.size() == 1) throw;
                 if (failure) job.warn()(failure->what());
@@ -227,14 +251,15 @@ void setup_push(CLI::App& app) {
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
-    command.add_flag("--delete", options.delete_extra,
-                     "Delete the hosts' own files in DIR/NAME; by default they move to NAME.extra; excluded "
-                     "files always stay");
+    command.add_flag(
+        "--delete", options.delete_extra,
+        "Also delete the hosts' own files in DIR/NAME, which otherwise move to NAME.extra; files that an "
+        "earlier push created and SOURCE no longer has are deleted even without it");
     command.add_flag("--fill", options.fill,
                      "Put the entries of SOURCE into DIR itself, which may be a mount point; its other files "
                      "stay unless --delete is given");
     command.add_flag("--keep-extra", options.keep_extra,
-                     "Leave files that SOURCE does not have where they are");
+                     "Delete and move nothing: leave files that SOURCE does not have where they are");
     add_value(command, "--chmod", options.chmod, "RULES",
               "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
               "of SOURCE")

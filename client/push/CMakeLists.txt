@@ -15,6 +15,8 @@ add_library(shoal_push STATIC
   launcher.cpp
   launcher_process.cpp
   launches.cpp
+  logins.cpp
+  mount_record.cpp
   network_settings.cpp
   node_connection.cpp
   old_agent.cpp
@@ -29,7 +31,9 @@ add_library(shoal_push STATIC
   slurm.cpp
   source_content.cpp
   source_identity.cpp
+  source_server.cpp
   source_tree.cpp
+  stall_guard.cpp
   tls_choice.cpp
   tunnel_end.cpp
   tunnels.cpp)

@@ -4,10 +4,12 @@
 #include <unistd.h>
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <cstdlib>
 #include <exception>
 #include <future>
 #include <memory>
+#include <system_error>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
@@ -87,18 +89,21 @@ class Agent final : public DownloadListener {
           place_(place_of(setup_, destination_)) {}
 
     void run() {
-        if (is_the_source(setup_.source, destination_, setup_.rules.named_files))
-            return send_done({Outcome::kSource, {}, 0, {}});
+        const Sameness source =
+            compare_with_source(setup_.source, destination_, setup_.rules.named_files, origin_sees());
+        if (source == Sameness::kSame) return send_done({Outcome::kSource, {}, 0, {}});
+        if (stop_.requested()) return;
         // The session starts while the origin is still hashing.
-        if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
+        if (!setup_.dry_run) open_session();
         std::optional<Content> content = await_content();
         if (!content || (content->draft && !accept_draft(*content))) return;
         origin_reports_changes_ = !content->attributes.empty();
         replacement_.emplace(
             place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
-        if (!setup_.dry_run) clean_up(content->manifest);
+        if (!setup_.dry_run && source == Sameness::kDifferent) clean_up(content->manifest);
         compare(content->manifest);
+        if (source == Sameness::kUnproven) return accept_as_source();
         if (setup_.dry_run) return send_done(predict_outcome(*replacement_));
         if (!content->draft && is_index_worthwhile(*replacement_, content->manifest.size())) {
             link_.send(NeedsIndex{});
@@ -110,8 +115,7 @@ class Agent final : public DownloadListener {
             update_without_data(content->manifest);
         else
             download(std::move(content->manifest), kUntilStopped);
-        swarm_.reset();
-        link_.await<Setup>();  // none comes, but its relay serves other hosts until the push ends
+        if (!stop_.requested()) swarm_.reset();  // it frees the port
     }
 
     void on_metadata(const ContentFacts&) override {}
@@ -160,6 +164,47 @@ class Agent final : public DownloadListener {
     }
 
   private:
+    /// Two agents on one machine can bind the same free port at once. The second then fails in listen(2),
+    /// where libtorrent does not try the next port.
+    void open_session() {
+        constexpr int kMaxTries = 5;
+        const auto lost_port = [](const Event& event) {
+            const auto* failed = std::get_if<ListenFailed>(&event);
+            return failed != nullptr &&
+                   failed->why.find(std::generic_category().message(EADDRINUSE)) != std::string::npos;
+        };
+        for (int tries = 1;; ++tries) {
+            swarm_.reset();
+            swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
+            std::vector<Event> events;
+            for (const auto deadline = Clock::now() + std::chrono::seconds(1);
+                 events.empty() && Clock::now() < deadline;)
+                events = swarm_->wait(std::chrono::milliseconds(100));
+            if (setup_.network.port == 0 && tries < kMaxTries && std::ranges::any_of(events, lost_port))
+                continue;
+            for (const Event& event : events) handle(event);
+            return;
+        }
+    }
+
+    std::function<bool(const Probe&)> origin_sees() {
+        if (!setup_.answers_probes) return nullptr;
+        return [this](const Probe& probe) {
+            link_.send(probe);
+            return link_.await<ProbeResult>().value_or(ProbeResult()).found;
+        };
+    }
+
+    /// What may be the source is verified, but never changed.
+    void accept_as_source() {
+        if (!replacement_->is_up_to_date())
+            throw Error(ExitCode::kFileSystem, destination_.string(),
+                        "differs from the source, but has its inode number on a network file system",
+                        setup_.answers_probes ? "make it writable, or choose another directory with --to"
+                                              : "upgrade shoal on the origin");
+        send_done({Outcome::kSource, {}, 0, {}});
+    }
+
     /// Meanwhile reads the tree that an earlier push delivered, as the origin reads the source.
     std::optional<Content> await_content() {
         const Selection& selection = setup_.rules.selection;
@@ -293,6 +338,7 @@ class Agent final : public DownloadListener {
         if (const auto* listening = std::get_if<Listening>(&event)) listening_.push_back(listening->endpoint);
         if (const auto* failed = std::get_if<ListenFailed>(&event); failed && listen_failure_.empty())
             listen_failure_ = failed->address + ": " + failed->why;
+        if (const auto* rejected = std::get_if<PieceRejected>(&event)) link_.send(Rejected{rejected->piece});
         if (std::holds_alternative<Finished>(event)) verified_bytes_ = replacement_->manifest().total_size;
         const auto* checked = std::get_if<ContentChecked>(&event);
         if (checked == nullptr) return;
@@ -341,26 +387,33 @@ class Agent final : public DownloadListener {
     std::uint64_t downloaded_ = 0;
 };
 
-}  // namespace
-
-void run_agent() {
+/// Returns whether the origin has another push.
+bool serve_one_push() {
     StopSignal stop;
-    allow_many_open_files(kManyOpenFiles);
     AgentLink link(stop);
     link.send(Hello{
         .revision = kAgentRevision, .supports_tls = true, .is_public = has_public_address(ssh_address(0))});
     try {
         std::optional<Setup> setup = link.await<Setup>();
-        if (!setup) return;
+        if (!setup) return link.restarts();
         Agent agent(link, stop, std::move(*setup));
         agent.run();
+        link.await<Setup>();  // none comes, but its relay serves other hosts until the push ends
         // Nothing is left to store, and the origin would wait while the sessions and lists are taken apart.
-        std::_Exit(EXIT_SUCCESS);
+        if (!link.restarts()) std::_Exit(EXIT_SUCCESS);
     } catch (const Error& error) {
         link.send(failure_for_origin(error));
     } catch (const std::exception& failure) {
         link.send(Failed{ExitCode::kFailed, failure.what()});
     }
+    return link.restarts();
+}
+
+}  // namespace
+
+void run_agent() {
+    allow_many_open_files(kManyOpenFiles);
+    while (serve_one_push()) continue;
 }
 
 }  // namespace shoal::client::push

@@ -41,14 +41,16 @@ void AgentLink::send_line(const std::string& line) {
     if (write_all(STDOUT_FILENO, line) != 0) stop_.request();
 }
 
-std::optional<Request> AgentLink::receive() {
+std::optional<Request> AgentLink::take(std::optional<std::size_t> type) {
     const Lock lock(mutex_);
-    if (requests_.empty()) {
+    const auto found = type ? std::ranges::find(requests_, *type, &Request::index) : requests_.begin();
+    if (found == requests_.end()) {
         arrived_.take();
         return std::nullopt;
     }
-    Request request = std::move(requests_.front());
-    requests_.pop_front();
+    Request request = std::move(*found);
+    requests_.erase(found);
+    if (!requests_.empty()) arrived_.signal();
     return request;
 }
 
@@ -96,6 +98,7 @@ void AgentLink::read_requests() {
         if (count <= 0) return;
         for (Frame& frame : frames.add({buffer.data(), static_cast<std::size_t>(count)}))
             handle(std::move(frame));
+        if (restarts_) return;
         heard = Clock::now();
     }
     throw Error(ExitCode::kFailed, "the host gave up",
@@ -130,6 +133,10 @@ void AgentLink::handle(Frame frame) {
 void AgentLink::handle_line(std::string_view line) {
     std::optional<Request> request = decode_request(line);
     if (!request || std::holds_alternative<Heartbeat>(*request)) return;
+    if (std::holds_alternative<Restart>(*request)) {
+        restarts_ = true;
+        return;
+    }
     if (const auto* open = std::get_if<OpenTunnel>(&*request)) {
         // If the source port is taken here, the tunnel closes, and the origin opens another.
         FileDescriptor socket = start_connection({"127.0.0.1", open->port},

@@ -19,8 +19,8 @@ namespace shoal::client::push {
 /// sends heartbeats, so that slow disk operations do not look like a dead host. That thread also runs the
 /// host's end of a tunnel, and the Relay through which large requests arrive.
 ///
-/// When the input ends or the origin is silent for the timeout, the link requests a stop. If the agent then
-/// stays blocked for another timeout, the link ends the process.
+/// When the input ends, a Restart arrives or the origin is silent for the timeout, the link requests a stop.
+/// If the agent then stays blocked for another timeout, the link ends the process.
 class AgentLink {
   public:
     explicit AgentLink(StopSignal& stop);
@@ -30,23 +30,25 @@ class AgentLink {
 
     void send(const Reply& reply);
     /// Does not wait.
-    std::optional<Request> receive();
-    /// Waits for the next request of this type, and drops others. Returns nothing after a stop.
+    std::optional<Request> receive() { return take(std::nullopt); }
+    /// Waits for the next request of this type, and leaves the others queued. Returns nothing after a stop.
     template <typename Wanted>
     std::optional<Wanted> await() {
         while (!stop_.requested()) {
-            std::optional<Request> request = receive();
-            if (!request)
-                arrived_.wait_for(std::chrono::seconds(1), stop_.file_descriptor());
-            else if (auto* wanted = std::get_if<Wanted>(&*request))
-                return std::move(*wanted);
+            if (std::optional<Request> request = take(Request(Wanted{}).index()))
+                return std::get<Wanted>(std::move(*request));
+            arrived_.wait_for(std::chrono::seconds(1), stop_.file_descriptor());
         }
         return std::nullopt;
     }
+    /// The stop was a Restart.
+    [[nodiscard]] bool restarts() const { return restarts_; }
     /// Readable when a request has arrived or the link has ended.
     [[nodiscard]] int file_descriptor() const { return arrived_.file_descriptor(); }
 
   private:
+    /// @param type  an index of Request; none: any
+    std::optional<Request> take(std::optional<std::size_t> type);
     void run();
     /// Returns when the connection or the agent ends.
     void read_requests();
@@ -65,6 +67,7 @@ class AgentLink {
     std::optional<TunnelEnd> tunnel_;
     std::optional<Relay> relay_;
     std::atomic<Clock::time_point> next_heartbeat_{};
+    std::atomic<bool> restarts_ = false;
     Mutex output_mutex_;
     Mutex mutex_;
     std::deque<Request> requests_ SHOAL_GUARDED_BY(mutex_);

@@ -20,6 +20,7 @@ struct Setup {
     bool sync = false;
     ReplacementRules rules{};
     std::uint64_t hosts = 0;  ///< in this push; 0: the origin expects a report every second
+    bool answers_probes = false;
 };
 
 struct Content {
@@ -38,6 +39,16 @@ struct NeedsHashes {};
 
 /// The host has an older version, and asks for the Content again, with a chunk index.
 struct NeedsIndex {};
+
+/// A piece did not match its hash. The origin checks whether its source still does.
+struct Rejected {
+    std::uint32_t piece = 0;
+};
+
+/// The answer to a Probe.
+struct ProbeResult {
+    bool found = false;
+};
 
 /// What happened to DIR/NAME, or in a dry run what would happen.
 enum class Outcome { kCreated, kReplaced, kUnchanged, kSource, kNotInstalled };
@@ -65,6 +76,22 @@ void for_each_field(SourceIdentity& m, const Field& field) {
     field("boot", m.boot);
     field("root", m.root);
     field("ancestors", m.ancestors);
+}
+
+template <typename Field>
+void for_each_field(Probe& m, const Field& field) {
+    field("level", m.level);
+    field("name", m.name);
+}
+
+template <typename Field>
+void for_each_field(ProbeResult& m, const Field& field) {
+    field("found", m.found);
+}
+
+template <typename Field>
+void for_each_field(Rejected& m, const Field& field) {
+    field("piece", m.piece);
 }
 
 template <typename Field>
@@ -104,6 +131,7 @@ void for_each_field(Setup& m, const Field& field) {
     field("sync", m.sync);
     field("rules", m.rules, Presence::kAdded);
     field("hosts", m.hosts, Presence::kAdded);
+    field("answers_probes", m.answers_probes, Presence::kAdded);
 }
 
 template <typename Field>

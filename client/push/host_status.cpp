@@ -32,7 +32,8 @@ void HostStatus::update(Progress next, Clock::time_point now) {
     if (reported != state || next.bytes_done != progress.bytes_done) enter(reported, now);
     if (next.delivering > 0) next.downloaded = progress.downloaded;
     constexpr std::chrono::seconds kTimeToConnect{2};
-    if (reported == HostState::kDownloading) had_time_to_share = now - ready >= kTimeToConnect;
+    waited = waited || reported == HostState::kWaiting;
+    if (reported == HostState::kDownloading) had_time_to_share = !waited && now - ready >= kTimeToConnect;
     if (reported == HostState::kDownloading && next.downloaded > 0)
         rate.add(now, next.bytes_done);
     else

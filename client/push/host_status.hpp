@@ -48,6 +48,8 @@ struct HostStatus {
     Clock::time_point ready{};          ///< since when it accepts them
     bool in_second_round = false;       ///< it waits for that round; see TlsChoice
     bool had_time_to_share = false;     ///< it has downloaded for long enough to meet other hosts
+    bool waited = false;                ///< for another download, so the others had nothing to share with it
+    int revision = 0;                   ///< of its agent, once that has started
     bool tunnelled = false;             ///< it has answered through a tunnel
     /// When other hosts last made progress while it had to wait for its turn at the origin.
     Clock::time_point passed_over{};
@@ -57,6 +59,10 @@ struct HostStatus {
         return state == HostState::kConnecting || state == HostState::kInstalling;
     }
     [[nodiscard]] bool finished() const { return state >= HostState::kDone; }
+
+    [[nodiscard]] bool is_responsive(Clock::time_point now) const {
+        return state != HostState::kConnecting && now - heard < kSilentAfter;
+    }
 
     void enter(HostState next, Clock::time_point now);
     void update(Progress next, Clock::time_point now);

@@ -20,6 +20,8 @@ class LaunchQueue {
     std::vector<std::size_t> take(std::size_t in_progress, Clock::time_point now);
     [[nodiscard]] bool empty() const { return due_.empty(); }
     void add(std::size_t host, Clock::time_point due) { due_.emplace(due, host); }
+    /// For a host that is still due from the start.
+    void remove(std::size_t host) { due_.erase({{}, host}); }
     /// Queues a host whose login was dropped, after a growing delay. Returns false after kMaxRetries.
     bool retry(std::size_t host, Clock::time_point now);
 

@@ -21,6 +21,11 @@ class Launches {
     Launches(const PushOptions& options, std::vector<HostStatus>& hosts, HostConnections& connections,
              Poller& poller, SharedSteps& steps, OnFailure fail);
 
+    /// For a host that has a connection already, or has failed.
+    void skip(std::size_t host) {
+        queue_.remove(host);
+        launched_any_ = true;
+    }
     /// Throws Error if the first launcher cannot be started.
     void launch_more();
     /// Takes the connections that the nodes of shared steps have made.

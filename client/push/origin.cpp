@@ -1,10 +1,12 @@
 #include "client/push/origin.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
-#include "client/push/introductions.hpp"
 #include "client/push/source_tree.hpp"
+#include "client/push/stall_guard.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -20,9 +22,14 @@ std::vector<IpNetwork> addresses_to_exempt(const std::vector<InterfaceAddress>& 
     return exempt;
 }
 
-SessionProfile origin_profile(const PushOptions& options, const Setup& setup, bool exempt) {
-    SessionProfile profile = closed_profile(options.network, setup.key);
-    profile.membership = [&setup] { return push_membership(setup.network, setup.key); };
+SessionProfile origin_profile(const PushOptions& options, const std::string& key,
+                              const std::atomic<bool>& tls, bool exempt) {
+    SessionProfile profile = closed_profile(options.network, key);
+    profile.membership = [key, &tls] {
+        NetworkSettings settings;
+        settings.tls = tls;
+        return push_membership(settings, key);
+    };
     profile.origin = true;
     if (exempt) profile.peers_from.clear();  // the hosts' addresses in other networks are unknown
     // This machine may be one of the hosts, which needs the port of --port.
@@ -30,8 +37,6 @@ SessionProfile origin_profile(const PushOptions& options, const Setup& setup, bo
     if (!options.listen.empty()) profile.listen = options.listen;
     return profile;
 }
-
-constexpr int kMaxRechecks = 2;
 
 }  // namespace
 
@@ -42,7 +47,7 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
       setup_{options.directory,
              options.create.name,
              random_key(),
-             identify_source(options.create.content),
+             options.source,
              options.network,
              {},
              options.timeout.count(),
@@ -50,9 +55,11 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
              options.keep_old,
              options.sync,
              replacement_rules(options),
-             options.hosts.size()},
-      profile_(origin_profile(options, setup_, !exempt_.empty())),
-      seeder_({.profile = profile_, .max_rechecks = kMaxRechecks}, *this),
+             options.hosts.size(),
+             true},
+      tls_(options.network.tls),
+      server_(options.create.content, origin_profile(options, setup_.key, tls_, !exempt_.empty()),
+              !options.listen.empty(), wake),
       content_(options, job.facts, wake) {
     for (const InterfaceAddress& own : interfaces_) setup_.origin_addresses.push_back(own.address);
     setup_.network.peers_from.insert(setup_.network.peers_from.end(), exempt_.begin(), exempt_.end());
@@ -71,65 +78,66 @@ const SharedBytes& Origin::content_without_draft() {
     return without_draft_;
 }
 
-std::vector<std::string> Origin::step(std::chrono::milliseconds timeout, int wake_fd) {
+SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) {
     // These two act only the first time, while the first hosts log in.
-    if (!options_.dry_run) seeder_.swarm();
+    server_.start(!options_.dry_run);
     content_.start();
-    seeder_.step(timeout, wake_fd);
+    wake_.wait_for(timeout, wake_fd);
     wake_.take();
+    SourceServer::News news = server_.take_news();
+    throw_failure(news);
     SourceContent::Results results = content_.take_results();
     serve(results.draft);
     if (results.seed && !options_.dry_run && results.seed->facts.bytes > 0) {
         unserved_ = std::move(results.seed);
         if (content_.has_draft())
-            seeder_.resolve_draft(torrents_.front(), unserved_->manifest);
+            server_.resolve_draft(unserved_->manifest);
         else if (content_.has_changes())
             serve(unserved_);
     }
-    warnings_.insert(warnings_.end(), results.warnings.begin(), results.warnings.end());
-    return std::exchange(warnings_, {});
+    news.warnings.insert(news.warnings.end(), results.warnings.begin(), results.warnings.end());
+
+    const auto limit = std::min<std::chrono::milliseconds>(options_.timeout * 2 / 3, kStalledAfter);
+    const auto now = Clock::now();
+    // The download of a remote source has timeouts of its own.
+    const bool stalled =
+        !options_.copy && std::max(content_.stalled_for(now), server_.stalled_for(now)) >= limit;
+    if (!std::exchange(stalled_, stalled) && stalled)
+        news.warnings.push_back(stall_warning(options_.create.content, limit));
+    return news;
+}
+
+void Origin::throw_failure(const SourceServer::News& news) const {
+    if (news.change) throw content_.source_changed(*news.change);
+    if (news.failure) std::rethrow_exception(news.failure);
+    if (!news.wrong_piece) return;
+    if (content_.is_hashed() && content_.used_cached_hashes()) throw StaleHashes(options_.create.name);
+    throw content_.source_changed(fmt::format("piece {} no longer matches its hash", *news.wrong_piece));
 }
 
 void Origin::serve(std::optional<Seed>& seed) {
     if (!seed) return;
-    torrents_.push_back(seeder_.add(*std::exchange(seed, std::nullopt)));
-    // A session opens a third of its connections itself.
-    seeder_.swarm().limit_peers(torrents_.back(), 3 * Introductions::kOriginNeighbours);
-}
-
-void Origin::on_event(const Event& event) {
-    if (!options_.listen.empty()) require_listeners(event, profile_);
-    if (const auto* listening = std::get_if<Listening>(&event)) {
-        // use_tls() reopens the ports, whose numbers may change.
-        std::erase_if(listening_,
-                      [&](const Endpoint& old) { return old.address == listening->endpoint.address; });
-        listening_.push_back(listening->endpoint);
-    }
-    if (std::holds_alternative<ContentChecked>(event)) ++checked_torrents_;
-}
-
-void Origin::on_rechecked(const Seed&, const std::string& change) {
-    resumed_ = true;
-    warnings_.push_back(change + ": the source was rechecked, and its content is the same");
+    serves_ = true;
+    server_.serve(*std::exchange(seed, std::nullopt));
 }
 
 void Origin::use_tls(bool tls) {
-    if (std::exchange(setup_.network.tls, tls) != tls) setup_message_ = shared_bytes(encode_request(setup_));
+    if (std::exchange(setup_.network.tls, tls) == tls) return;
+    setup_message_ = shared_bytes(encode_request(setup_));
+    tls_ = tls;
+    server_.reload_membership();
 }
 
 void Origin::dial(const std::vector<Endpoint>& peers) {
-    if (rechecking()) return;
-    undialled_.insert(undialled_.end(), peers.begin(), peers.end());
-    if (undialled_.empty() || checked_torrents_ < torrents_.size()) return;
-    for (const TorrentId torrent : torrents_) seeder_.swarm().dial(torrent, undialled_);
-    undialled_.clear();
+    if (!peers.empty()) server_.dial(peers);
 }
 
 std::vector<Endpoint> Origin::addresses_for(const Ready& host) {
-    if (torrents_.empty()) serve(unserved_);
-    AddressHints hints{host.ssh_client, {}, profile_.peers_from};
+    if (!serves_) serve(unserved_);
+    AddressHints hints{
+        host.ssh_client, {}, exempt_.empty() ? options_.network.peers_from : std::vector<IpNetwork>()};
     for (const Endpoint& endpoint : host.addresses) hints.remote.push_back(endpoint.address);
-    return rank_addresses(listening_, interfaces_, hints);
+    return rank_addresses(server_.listening(), interfaces_, hints);
 }
 
 }  // namespace shoal::client::push

@@ -16,11 +16,11 @@ using nlohmann::json;
 
 // In the order of the variants.
 constexpr std::array<std::string_view, std::variant_size_v<Request>> kRequestTypes{
-    "heartbeat", "setup", "content", "hashes", "peers", "open_tunnel", "tunnel"};
+    "heartbeat", "setup", "content", "hashes", "peers", "open_tunnel", "tunnel", "probe_result", "restart"};
 constexpr std::array<std::string_view, std::variant_size_v<Reply>> kReplyTypes{
-    "heartbeat",    "needs_program", "needs_archive",  "hello",        "needs_index",
-    "needs_hashes", "ready",         "progress",       "warning",      "done",
-    "failed",       "relay_ready",   "relay_progress", "relay_result", "tunnel"};
+    "heartbeat",      "needs_program", "needs_archive", "hello", "needs_index", "needs_hashes",
+    "ready",          "progress",      "warning",       "done",  "failed",      "relay_ready",
+    "relay_progress", "relay_result",  "tunnel",        "probe", "rejected"};
 
 Error damaged_message(std::string_view why) {
     return {ExitCode::kFailed, "a message between push and its agent is damaged", why,

@@ -22,9 +22,11 @@ using Clock = std::chrono::steady_clock;
 
 /// The agent's only argument. It changes when old and new programs would misunderstand each other.
 inline constexpr int kProtocolVersion = 1;
-/// What an agent can do within that version; revision 2 has ReplacementRules, attributes, tunnels and frames.
-/// An agent also accepts its revision as its argument, which is how the installation script asks for one.
-inline constexpr int kAgentRevision = 2;
+/// What an agent can do within that version. Revision 2 (0.3.0) has ReplacementRules, attributes, tunnels and
+/// frames. Revision 3 keeps directories in an update, and has Restart, Probe and Rejected. An agent also
+/// accepts its revision as its argument, which is how the installation script asks for one.
+inline constexpr int kAgentRevision = 3;
+inline constexpr int kRevisionWithRules = 2;
 inline constexpr std::string_view kMarker = "@shoal ";
 
 /// Both sides send it regularly.
@@ -51,7 +53,12 @@ struct OpenTunnel {
     std::uint16_t port = 0;  ///< that of Ready
 };
 
-using Request = std::variant<Heartbeat, Setup, Content, Hashes, Peers, OpenTunnel, TunnelData>;
+/// The agent ends this push as if its input had ended, and says Hello again. The origin sends nothing until
+/// then.
+struct Restart {};
+
+using Request =
+    std::variant<Heartbeat, Setup, Content, Hashes, Peers, OpenTunnel, TunnelData, ProbeResult, Restart>;
 
 // From a host to the origin.
 
@@ -92,7 +99,7 @@ struct Ready {
 struct Progress {
     enum class Step { kChecking, kWaiting, kDownloading };
     Step step = Step::kChecking;
-    std::uint64_t bytes_done = 0;
+    std::uint64_t bytes_done = 0;  ///< except with kDownloading, any number that changes with progress
     std::uint64_t downloaded = 0;
     int peers = 0;
     int seeds = 0;
@@ -112,7 +119,7 @@ struct Failed {
 
 using Reply =
     std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, NeedsHashes, Ready, Progress,
-                 Warning, Done, Failed, RelayReady, RelayProgress, RelayResult, TunnelData>;
+                 Warning, Done, Failed, RelayReady, RelayProgress, RelayResult, TunnelData, Probe, Rejected>;
 
 template <typename Field>
 void for_each_field(TunnelData& m, const Field& field) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 #include <map>
 #include <memory>
 #include <random>
@@ -16,6 +15,7 @@
 #include "client/push/launches.hpp"
 #include "client/push/old_agent.hpp"
 #include "client/push/origin.hpp"
+#include "client/push/stall_guard.hpp"
 #include "client/push/tls_choice.hpp"
 #include "client/push/tunnels.hpp"
 #include "common/net/host_list.hpp"
@@ -26,13 +26,10 @@ namespace shoal::client::push {
 namespace {
 
 constexpr std::chrono::milliseconds kTick{200};
-/// For an agent to save its state and exit.
-constexpr std::chrono::seconds kStopGrace{10};
 /// A host without data and without a seed has by then tried direct connections in both directions.
 constexpr std::chrono::seconds kTunnelAfter{2};
 /// An agent that has no Setup yet gives up after a minute.
 constexpr std::chrono::seconds kMaxHeartbeatGap{15};
-constexpr std::size_t kNoHost = std::numeric_limits<std::size_t>::max();
 
 void require_open_files(std::size_t hosts) {
     constexpr std::size_t kOwn = 256;  // for peers, tunnels and the source
@@ -45,32 +42,49 @@ void require_open_files(std::size_t hosts) {
             "raise the hard limit (ulimit -Hn), or push to fewer hosts at a time");
 }
 
+void throw_failures(const std::vector<HostStatus>& hosts) {
+    std::vector<std::string> names;
+    std::set<ExitCode> codes;
+    for (const HostStatus& host : hosts) {
+        if (host.state != HostState::kFailed) continue;
+        names.push_back(host.name);
+        codes.insert(host.failure.code);
+    }
+    if (names.empty()) return;
+    throw Error(codes.size() == 1 ? *codes.begin() : ExitCode::kFailed,
+                fmt::format("{} of {} failed", names.size(), count_of(hosts.size(), "host")),
+                compress_hosts(names), "correct the errors above, then run the same command again");
+}
+
 /// The event loop of the origin. A host is its index in `hosts_` and `connections_`.
 class Push {
   public:
-    Push(const PushOptions& options, PushReport::Style style, Job& job)
+    Push(const PushOptions& options, PushReport::Style style, Job& job, Logins& logins)
         : options_(options),
           job_(job),
+          logins_(logins),
           report_(style, job.facts, Clock::now()),
-          origin_(options, job, wake_),
-          connections_(options.hosts.size()) {
+          origin_(options, job, wake_) {
         for (const Host& host : options.hosts) hosts_.push_back({.name = host.name, .address = host.address});
-        poller_.add(wake_.file_descriptor(), kNoHost);
-        poller_.add(job.stop.file_descriptor(), kNoHost, Poller::Trigger::kChange);
     }
 
-    void run() {
+    void run(bool is_last) {
         try {
+            take_over_logins();
             while (!std::ranges::all_of(hosts_, &HostStatus::finished) || waits_for_source()) step();
+        } catch (const StaleHashes&) {
+            end_early(true);
+            throw;
         } catch (...) {
-            end_agents(kStopGrace);
+            end_early(!is_last && !job_.stop.requested());
             throw;
         }
-        end_agents(options_.timeout);  // they remove their staging directories before they exit
-        warn_about_old_agents();
+        end_agents(options_.timeout, !is_last);  // they remove their staging directories
+        for (const std::string& warning : old_agent_warnings(hosts_, old_agents_, job_.facts.name))
+            report_.warning(warning);
         if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
-        report_.summary(hosts_, origin_.uploaded(), Clock::now());
-        throw_failures();
+        report_.summary(hosts_, origin_.server().uploaded(), Clock::now());
+        throw_failures(hosts_);
     }
 
   private:
@@ -84,10 +98,23 @@ class Push {
         return !content_.is_listed() || std::ranges::count(hosts_, HostState::kDone, &HostStatus::state) > 0;
     }
 
+    void take_over_logins() {
+        for (const auto& [host, failure] : logins_.unreachable()) {
+            launches_.skip(host);
+            fail(host, failure, {});
+        }
+        for (const auto& [host, hello] : logins_.take_idle()) {
+            launches_.skip(host);
+            handle(host, hello);
+        }
+    }
+
     void step() {
         launches_.launch_more();
-        for (const std::string& warning : origin_.step(kTick, poller_.file_descriptor()))
-            report_.warning(warning);
+        const SourceServer::News news = origin_.step(kTick, poller_.file_descriptor());
+        for (const std::string& warning : news.warnings) report_.warning(warning);
+        for (const auto& [host, result] : news.probes)
+            if (!hosts_[host].finished()) connections_[host]->send(shared_bytes(encode_request(result)));
         if (job_.stop.requested())
             throw Error(ExitCode::kInterrupted, job_.facts.name, "interrupted",
                         "run the same command again to resume");
@@ -100,7 +127,7 @@ class Push {
         if (content_.is_hashed()) report_.source_hashed(Clock::now());
         broadcasts_.step(Clock::now());
         tunnels_.step();
-        if (origin_.take_resumed()) introductions_.origin_restarted();
+        if (news.resumed) introductions_.origin_restarted();
         origin_.dial(introductions_.next_for_origin());
         for (auto& [host, lookup] : ssh_addresses_)
             if (const auto addresses = lookup.take())
@@ -174,7 +201,8 @@ class Push {
             if (beat && status.state >= HostState::kConnected) connection.send(heartbeat_);
             if (status.state == HostState::kInstalling)
                 status.heard = std::max(status.heard, connection.last_write());
-            if (origin_.rechecking()) status.progressed = any_progressed_ = now;
+            if (origin_.server().rechecking() || origin_.is_stalled())
+                status.progressed = any_progressed_ = now;
             if (!connection.exit_wakes_poller() || timed_out(status, now)) exchange(host);
             if (const auto failure = timed_out(status, now)) fail_by_timeout(host, *failure, now);
             connection.enforce_deadline(now);
@@ -197,11 +225,9 @@ class Push {
     void fail_by_timeout(std::size_t host, Failed failure, Clock::time_point now) {
         if (const std::string errors = connections_[host]->last_errors(); !errors.empty())
             failure.message += " (" + errors + ")";
-        fail(host, std::move(failure), is_responsive(hosts_[host], now) ? kStopGrace : Clock::duration());
-    }
-
-    static bool is_responsive(const HostStatus& host, Clock::time_point now) {
-        return host.state != HostState::kConnecting && now - host.heard < kSilentAfter;
+        const bool responsive = hosts_[host].is_responsive(now);
+        if (!responsive) logins_.give_up(host, failure);
+        fail(host, std::move(failure), responsive ? kStopGrace : Clock::duration());
     }
 
     void forget(std::size_t host) {
@@ -217,6 +243,7 @@ class Push {
         if (status.state == HostState::kDone)
             report_.warning(status.name + " stopped serving: " + failure.message);
         if (status.finished()) return;
+        if (status.launching()) logins_.give_up(host, failure);
         status.failure = std::move(failure);
         status.state = HostState::kFailed;
         report_.host_finished(status, Clock::now());
@@ -243,6 +270,8 @@ class Push {
     }
 
     void handle(std::size_t, const Heartbeat&) {}
+    void handle(std::size_t, const Rejected& rejected) { origin_.server().check_piece(rejected.piece); }
+    void handle(std::size_t host, const Probe& probe) { origin_.server().look_for(host, probe); }
 
     void handle(std::size_t host, const NeedsProgram& needs) {
         if (const auto refusal = installer_.refusal(needs.system))
@@ -281,7 +310,8 @@ class Push {
         connections_[host]->forget_errors();  // those of the login do not explain a later failure
         if (const auto refusal = tls_.add(host, hello.supports_tls, hello.is_public))
             return fail(host, *refusal, kStopGrace);
-        if (hello.revision < kAgentRevision) old_agents_.try_emplace(host);
+        hosts_[host].revision = hello.revision;
+        if (hello.revision < kRevisionWithRules) old_agents_.try_emplace(host);
         hosts_[host].in_second_round = tls_.waits(host);
         if (!tls_.waits(host)) send_setup(host);
     }
@@ -328,9 +358,9 @@ class Push {
         if (ready.addresses.empty()) return;
         HostStatus& status = hosts_[host];
         const auto now = Clock::now();
-        if (!status.finished()) status.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
         status.port = ready.addresses.front().port;
         status.ready = now;
+        if (!status.finished()) status.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
         introductions_.left(host);  // in case it has started over
         ssh_addresses_.erase(host);
         if (!old_agents_.contains(host)) tunnels_.join(host, status.port);
@@ -388,88 +418,45 @@ class Push {
         if (!peers.empty()) connections_[host]->send(shared_bytes(encode_request(Peers{std::move(peers)})));
     }
 
-    /// Returns when all launchers have exited.
-    void end_agents(Clock::duration grace) {
+    void end_agents(Clock::duration grace, bool keep) {
         report_.flush();
         content_.cancel();
-        steps_.close();
         tunnels_.close();
-        std::set<std::size_t> running;
-        for (std::size_t host = 0; host < hosts_.size(); ++host) {
-            if (!connections_[host] || connections_[host]->exit_code()) continue;
-            const auto now = Clock::now();
-            connections_[host]->end(is_responsive(hosts_[host], now) ? now + grace : now);
-            running.insert(host);
-        }
-        for (;;) {
-            const std::vector<std::size_t> ready = poller_.ready();
-            std::erase_if(running, [&](std::size_t host) {
-                HostConnection& connection = *connections_[host];
-                const bool has_work = !connection.exit_wakes_poller() || std::ranges::count(ready, host) > 0;
-                if (has_work && hosts_[host].finished())
-                    exchange(host);  // it may warn that it cannot remove its staging directory
-                else if (has_work)
-                    connection.exchange();
-                connection.enforce_deadline(Clock::now());
-                return connection.exit_code().has_value();
-            });
-            if (running.empty()) steps_.end(Clock::now() + std::chrono::seconds(2));
-            steps_.poll(Clock::now());
-            if (running.empty() && !steps_.running()) return;
-            wake_.take();
-            wake_.wait_for(kTick, poller_.file_descriptor());
-        }
+        logins_.end(hosts_, grace, keep, [this](std::size_t host, const Reply& reply) {
+            const HostState state = hosts_[host].state;
+            if (state == HostState::kFailed) return;
+            // A host finishes a delivery that it has begun, and may be unable to remove its staging
+            // directory.
+            if (const auto* done = std::get_if<Done>(&reply)) handle(host, *done);
+            if (const auto* warning = std::get_if<Warning>(&reply)) handle(host, *warning);
+            if (const auto* failed = std::get_if<Failed>(&reply); failed && state == HostState::kDone)
+                handle(host, *failed);
+        });
     }
 
-    void warn_about_old_agents() {
-        std::vector<std::string> all;
-        std::vector<std::string> keeping;
-        for (const auto& [host, agent] : old_agents_) {
-            if (hosts_[host].state != HostState::kDone) continue;
-            all.push_back(hosts_[host].name);
-            if (agent.keeps_old()) keeping.push_back(hosts_[host].name);
-        }
-        if (!all.empty())
-            report_.warning(compress_hosts(all) +
-                            ": shoal is too old to set permissions and times, or to leave files in place: "
-                            "upgrade it, or add --install");
-        if (!keeping.empty())
-            report_.warning(
-                fmt::format("{}: the old version may hold files of the host, so it was kept as {}.old",
-                            compress_hosts(keeping), job_.facts.name));
-    }
-
-    void throw_failures() const {
-        std::vector<std::string> names;
-        std::set<ExitCode> codes;
-        for (const HostStatus& host : hosts_) {
-            if (host.state != HostState::kFailed) continue;
-            names.push_back(host.name);
-            codes.insert(host.failure.code);
-        }
-        if (names.empty()) return;
-        throw Error(codes.size() == 1 ? *codes.begin() : ExitCode::kFailed,
-                    fmt::format("{} of {} failed", names.size(), count_of(hosts_.size(), "host")),
-                    compress_hosts(names), "correct the errors above, then run the same command again");
+    void end_early(bool keep) {
+        end_agents(kStopGrace, keep);
+        report_.partial_summary(hosts_);
     }
 
     const PushOptions& options_;
     Job& job_;
+    Logins& logins_;
     PushReport report_;
     WakeEvent wake_;
-    Poller poller_;
+    Poller& poller_ = logins_.poller();
     Origin origin_;
     SourceContent& content_ = origin_.content();
     Introductions introductions_{std::random_device()()};
     std::vector<HostStatus> hosts_;
-    HostConnections connections_;
+    HostConnections& connections_ = logins_.connections();
     Broadcasts broadcasts_{connections_, options_.network.peers_from, wake_};
     Tunnels tunnels_{connections_, poller_, kNoHost};
     bool has_tunnel_ = false;
-    SharedSteps steps_{options_.launcher, poller_, kNoHost};
     Launches launches_{
-        options_, hosts_, connections_,
-        poller_,  steps_, [this](std::size_t host, Failed failure) { fail(host, std::move(failure), {}); }};
+        options_,        hosts_,
+        connections_,    poller_,
+        logins_.steps(), [this](std::size_t host, Failed failure) { fail(host, std::move(failure), {}); }};
     std::map<std::size_t, BackgroundTask<std::vector<IpAddress>>> ssh_addresses_;
     std::map<std::size_t, OldAgent> old_agents_;
     TlsChoice tls_{options_.network, has_public_address()};
@@ -485,11 +472,20 @@ class Push {
 
 }  // namespace
 
-void run_push(const PushOptions& options, PushReport::Style style, Job& job) {
+void run_push(const PushOptions& options, PushReport::Style style, Job& job, Logins& logins, bool is_last) {
     require_open_files(options.hosts.size());
     PushOptions with_tunnels = options;
     if (!options.network.peers_from.empty()) with_tunnels.network.peers_from.push_back(Tunnels::network());
-    Push(with_tunnels, style, job).run();
+    std::optional<StallGuard> guard;  // it outlives the push, whose destructor waits for reads of the source
+    Push push(with_tunnels, style, job, logins);
+    std::exception_ptr failure;
+    try {
+        push.run(is_last);
+    } catch (...) {
+        failure = std::current_exception();
+    }
+    guard.emplace(options.create.content, job);
+    if (failure) std::rethrow_exception(failure);
 }
 
 }  // namespace shoal::client::push

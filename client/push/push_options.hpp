@@ -25,9 +25,17 @@ enum class Fill {
     kNamedFiles,  ///< the source is the directory of several files that the user named
 };
 
+/// The source differs from its cached hashes. A push with `checksum` reads it again.
+struct StaleHashes : Error {
+    explicit StaleHashes(std::string_view name)
+        : Error(ExitCode::kMismatch, name,
+                "a file has changed although its times have not, so the cached hashes are wrong") {}
+};
+
 struct PushOptions {
     manifest::CreateOptions create;   ///< with a name, and a canonical path as its content
     std::shared_ptr<LocalCopy> copy;  ///< holds the content if the source is a URL; otherwise null
+    SourceIdentity source;
     std::string directory;
     std::vector<Host> hosts;
     Launcher launcher;

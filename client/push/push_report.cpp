@@ -98,6 +98,19 @@ std::string common_text(const HostStatus& host) {
     return fmt::format("{}", fmt::join(words, " "));
 }
 
+/// Returns them as ranges.
+std::string names_of(const std::vector<HostStatus>& hosts, bool (*chosen)(const HostStatus&)) {
+    std::vector<std::string> names;
+    for (const HostStatus& host : hosts)
+        if (chosen(host)) names.push_back(host.name);
+    return compress_hosts(names);
+}
+
+std::string shortened(const std::string& names) {
+    constexpr std::size_t kMaxBytes = 40;
+    return names.size() <= kMaxBytes ? names : names.substr(0, kMaxBytes - 3) + "...";
+}
+
 struct Totals {
     std::size_t connected = 0;
     std::size_t done = 0;
@@ -186,7 +199,12 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
         headline += fmt::format("{}  {} left  ", format_rate(rate_.rate()), format_duration(*left));
     headline += fmt::format("{} of {} {}", hashing ? totals.connected : totals.done,
                             count_of(hosts.size(), "host"), hashing ? "connected" : "done");
-    if (totals.failed > 0) headline += fmt::format(", {} failed", totals.failed);
+    // The reason is printed later, together with those of similar failures.
+    if (totals.failed > 0)
+        headline += fmt::format(", {} failed ({})", totals.failed,
+                                shortened(names_of(hosts, [](const HostStatus& host) {
+                                    return host.state == HostState::kFailed;
+                                })));
     if (!lines_.enabled()) {
         if (!totals.slowest.empty())
             headline +=
@@ -267,6 +285,26 @@ void PushReport::warn_about_isolation(const std::vector<HostStatus>& hosts, std:
                     compress_hosts(names), fmt::join(ports, ", ")));
 }
 
+void PushReport::print_results(const std::vector<HostStatus>& hosts) const {
+    std::map<std::string, std::vector<std::string>> by_result;
+    // Even a quiet push says where the host's own files went.
+    for (const HostStatus& host : hosts)
+        if (host.state == HostState::kDone && (!style_.quiet || !host.done.changes.moved_to.empty()))
+            by_result[describe_result(host.done, style_.dry_run)].push_back(host.name);
+    for (const auto& [result, names] : by_result) {
+        const std::string line = printable(compress_hosts(names) + ": " + result);
+        style_.quiet ? print_warning(line) : print_line(line);
+    }
+}
+
+void PushReport::partial_summary(const std::vector<HostStatus>& hosts) {
+    flush();
+    if (style_.json || add_up(hosts, 0).done == 0) return;
+    print_results(hosts);
+    const std::string unfinished = names_of(hosts, [](const HostStatus& host) { return !host.finished(); });
+    if (!style_.quiet && !unfinished.empty()) print_line(printable(unfinished + ": not finished"));
+}
+
 void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
                          Clock::time_point now) {
     flush();
@@ -287,21 +325,10 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t upl
         print_line(fmt::format("the origin sent {:.2f} copies ({})",
                                static_cast<double>(uploaded) / static_cast<double>(content_.bytes),
                                format_size(uploaded)));
-    std::vector<std::string> tunnelled;
-    for (const HostStatus& host : hosts)
-        if (host.tunnelled) tunnelled.push_back(host.name);
+    const std::string tunnelled = names_of(hosts, [](const HostStatus& host) { return host.tunnelled; });
     if (!style_.quiet && !tunnelled.empty())
-        print_line(printable("the origin had no direct connection to " + compress_hosts(tunnelled) +
-                             ", and used a tunnel"));
-    std::map<std::string, std::vector<std::string>> by_result;
-    // Even a quiet push says where the host's own files went.
-    for (const HostStatus& host : hosts)
-        if (host.state == HostState::kDone && (!style_.quiet || !host.done.changes.moved_to.empty()))
-            by_result[describe_result(host.done, style_.dry_run)].push_back(host.name);
-    for (const auto& [result, names] : by_result) {
-        const std::string line = printable(compress_hosts(names) + ": " + result);
-        style_.quiet ? print_warning(line) : print_line(line);
-    }
+        print_line(printable("the origin had no direct connection to " + tunnelled + ", and used a tunnel"));
+    print_results(hosts);
     if (style_.quiet || totals.done == 0) return;
     const std::string size = fmt::format("{}: {}", printable(content_.name), format_size(content_.bytes));
     if (style_.dry_run) return print_line(size + "; this was a dry run, and nothing was changed");

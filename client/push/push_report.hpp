@@ -37,10 +37,13 @@ class PushReport {
     void warning(const std::string& message);
     /// @param uploaded  by the origin
     void summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded, Clock::time_point now);
+    /// For a push that has ended early: says which hosts have finished, and what happened there.
+    void partial_summary(const std::vector<HostStatus>& hosts);
     /// Erases the progress display, and prints the failures that wait.
     void flush();
 
   private:
+    void print_results(const std::vector<HostStatus>& hosts) const;
     void warn_about_isolation(const std::vector<HostStatus>& hosts, std::uint64_t uploaded);
     [[nodiscard]] double seconds_at(Clock::time_point now) const;
 

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "client/push/mount_record.hpp"
 #include "client/push/source_tree.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
@@ -67,11 +68,24 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
             draft_ = std::move(draft);
             wake_.signal();
         };
+    prepare.on_listed = [this](const manifest::Walk& walk) {
+        check_mounts(walk);
+        reading_ = true;
+    };
+    reading_ = with_index && !options_.copy;
     // Only this process writes to the copy of a remote source, so listing that again is harmless.
     Prepared prepared =
         with_index && !options_.copy ? prepare_listed(walk_, prepare) : prepare_content(source, prepare);
+    reading_ = false;
     if (!options_.dry_run) cache_->save();
     return prepared;
+}
+
+void SourceContent::check_mounts(const manifest::Walk& walk) const {
+    if (options_.create.only) return;
+    const MountRecord mounts(options_.create.content, manifest::walk_options(options_.create).filter);
+    if (replacement_rules(options_).extra != ExtraFiles::kDelete) mounts.require_present();
+    if (!options_.dry_run) mounts.save(walk);
 }
 
 SourceContent::Hashed SourceContent::hash_source() {
@@ -118,6 +132,18 @@ SharedBytes SourceContent::index_source() {
         throw source_changed("its content differs");
     }
     return shared_bytes(encode_request(Content{std::move(indexed.manifest)}));
+}
+
+Clock::duration SourceContent::stalled_for(Clock::time_point now) {
+    const std::uint64_t hashed = bytes_hashed_;
+    if (std::exchange(last_bytes_hashed_, hashed) != hashed || !reading_ ||
+        (reader_ && !is_hashed() && reader_->waits_for_peers()) || advanced_ == Clock::time_point())
+        advanced_ = now;
+    return now - advanced_;
+}
+
+bool SourceContent::used_cached_hashes() const {
+    return std::ranges::any_of(walk_.files, &manifest::WalkedFile::cached);
 }
 
 Error SourceContent::source_changed(const std::string& how) const {

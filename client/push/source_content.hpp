@@ -54,7 +54,12 @@ class SourceContent {
     [[nodiscard]] double fraction_hashed() const {
         return static_cast<double>(bytes_hashed_) / static_cast<double>(std::max<std::uint64_t>(bytes_, 1));
     }
+    /// Returns how long hashing or indexing a local source has read nothing. Call it regularly.
+    Clock::duration stalled_for(Clock::time_point now);
     [[nodiscard]] Error source_changed(const std::string& how) const;
+
+    /// Call it only once it is_hashed().
+    [[nodiscard]] bool used_cached_hashes() const;
 
     // Call these two only once there is a message().
     /// A path that not everyone may read on the hosts.
@@ -69,6 +74,7 @@ class SourceContent {
         std::vector<std::string> warnings;
     };
     Prepared hash(bool with_index, std::vector<std::string>& warnings);
+    void check_mounts(const manifest::Walk& walk) const;
     Hashed describe(Seed seed, manifest::Manifest parsed, const manifest::Walk& walk);
     Hashed hash_source();
     SharedBytes index_source();
@@ -91,6 +97,9 @@ class SourceContent {
     std::atomic<bool> cancelled_ = false;
     std::atomic<std::uint64_t> bytes_hashed_ = 0;
     std::atomic<std::uint64_t> bytes_ = 0;
+    std::atomic<bool> reading_ = false;
+    std::uint64_t last_bytes_hashed_ = 0;
+    Clock::time_point advanced_{};
     BackgroundTask<Hashed> hashing_;
     BackgroundTask<SharedBytes> indexing_;
 };

@@ -120,6 +120,7 @@ Prepared prepare_content(sources::ContentSource& source, PrepareOptions options)
         manifest::mark_cached(create, walk, options.record->hashes());
     }
     SourceCheck(options.secrets).run(walk, options.warn);
+    if (options.on_listed) options.on_listed(walk);
     return prepare_listed(std::move(walk), options);
 }
 

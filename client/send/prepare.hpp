@@ -24,6 +24,8 @@ struct PrepareOptions {
     /// Gets a draft (manifest/draft.hpp) before large content is hashed, if `record` has none of it. Hashing
     /// may then wait until the draft is served, or until its reader is told to finish.
     std::function<void(Seed, manifest::Manifest, const manifest::Walk&)> on_draft{};
+    /// Gets the walk of a local source before any of it is hashed.
+    std::function<void(const manifest::Walk&)> on_listed{};
     /// With a record and without a snapshot or secrets: a cached file costs only the walk's stat(2). It is
     /// not searched for keys again, and a write after the walk is left to the seed's watch.
     bool single_walk = false;

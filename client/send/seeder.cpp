@@ -8,6 +8,8 @@
 #include <utility>
 #include "client/content/existing_content.hpp"
 #include "client/metainfo/resolve.hpp"
+#include "common/text/hex.hpp"
+#include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
 
@@ -61,6 +63,25 @@ bool Seeder::has_leechers(const std::string& info_hash) const {
     return std::ranges::any_of(served_, [&](const auto& one) {
         return one.second.seed.facts.info_hash == info_hash && swarm_->status(one.first).leechers > 0;
     });
+}
+
+bool Seeder::is_intact(TorrentId torrent, std::uint32_t piece) const {
+    const Seed& seed = served_.at(torrent).seed;
+    if (seed.reader || piece >= seed.facts.pieces) return true;
+    const manifest::Manifest parsed = manifest::parse_manifest(seed.manifest, seed.facts.name);
+    std::vector<hashing::ContentFile> files;
+    for (const manifest::FileEntry& file : parsed.files)
+        files.push_back({file_path_text(parsed, file, seed.content), file.size, file.pad});
+    const hashing::Content content(std::move(files));
+    const std::uint64_t offset = std::uint64_t{piece} * parsed.piece_size;
+    std::string bytes(std::min<std::uint64_t>(parsed.piece_size, content.size() - offset), '\0');
+    hashing::ReadPolicy policy;
+    hashing::ContentReader reader(content, policy);
+    reader.seek(offset);
+    reader.read(reinterpret_cast<std::byte*>(bytes.data()), bytes.size());
+    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
+    return hashing::hex_digest(hashing::Algorithm::kSha1, bytes) ==
+           hex(manifest::v1_hashes_of(seed.manifest).substr(piece * kHash, kHash));
 }
 
 Seed Seeder::withdraw(TorrentId torrent) {
@@ -194,6 +215,7 @@ TorrentStatus Seeder::status() const {
         sum.bytes_have = sum.bytes += served.seed.facts.bytes;
         sum.uploaded += one.uploaded;
         sum.peers += one.peers;
+        sum.sending_waits_for_disk += one.sending_waits_for_disk;
         sum.seeds += one.seeds;
         sum.leechers += one.leechers;
     }

@@ -61,6 +61,9 @@ class Seeder {
 
     [[nodiscard]] std::size_t size() const { return served_.size(); }
     [[nodiscard]] bool has_leechers(const std::string& info_hash) const;
+    /// Reads a piece of a v1 torrent again. Returns false if it differs from its hash, as after a write
+    /// through a mapping.
+    [[nodiscard]] bool is_intact(TorrentId torrent, std::uint32_t piece) const;
     [[nodiscard]] bool rechecking() const { return !rechecks_.empty(); }
     [[nodiscard]] std::uint64_t bytes_rechecked() const { return bytes_rechecked_; }
     /// The sum of the served torrents. Its upload also counts those that were removed.

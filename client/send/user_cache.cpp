@@ -10,18 +10,14 @@
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
-namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns an empty path if there is no suitable directory.
-fs::path user_cache_file(const fs::path& source) {
-    const fs::path directory = user_cache_directory("hashes");
+fs::path user_cache_file(const char* name, const fs::path& source) {
+    const fs::path directory = user_cache_directory(name);
     if (directory.empty() || (directory / "").string().starts_with((source / "").string())) return {};
     return directory / hashing::hex_digest(hashing::Algorithm::kSha256, source.string());
 }
-
-}  // namespace
 
 fs::path user_cache_directory(const char* name) {
     const char* const cache = std::getenv("XDG_CACHE_HOME");
@@ -39,7 +35,7 @@ fs::path user_cache_directory(const char* name) {
 }
 
 UserCache::UserCache(const fs::path& source)
-    : source_(source), file_(user_cache_file(source)), record_(file_) {}
+    : source_(source), file_(user_cache_file("hashes", source)), record_(file_) {}
 
 void UserCache::save() const {
     if (file_.empty() || !record_.worth_saving()) return;

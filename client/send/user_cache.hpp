@@ -7,6 +7,9 @@ namespace shoal::client {
 /// Returns ~/.cache/shoal/NAME, which may not exist yet, or an empty path if it would be another user's.
 std::filesystem::path user_cache_directory(const char* name);
 
+/// Returns the file for a source in that directory, or an empty path if the directory is inside the source.
+std::filesystem::path user_cache_file(const char* name, const std::filesystem::path& source);
+
 /// A source's record in ~/.cache/shoal/hashes, or below XDG_CACHE_HOME. It exists only in memory if that
 /// directory is unusable, belongs to another user, or is inside the source.
 class UserCache {
