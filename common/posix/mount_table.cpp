@@ -1,22 +1,38 @@
 #include "common/posix/mount_table.hpp"
 
-#include <mntent.h>
+#include <algorithm>
+#include <fstream>
+#include <string_view>
 
-#include <climits>
-#include <cstdio>
-#include <memory>
+#include "common/text/text.hpp"
 
 namespace shoal {
+namespace {
 
-std::vector<Mount> mount_table() {
-    const auto close = [](FILE* file) { ::endmntent(file); };
-    const std::unique_ptr<FILE, decltype(close)> table(::setmntent("/proc/self/mounts", "re"), close);
+/// The kernel writes white space and backslashes as a backslash and three octal digits.
+std::string without_octal_escapes(std::string_view field) {
+    std::string text(take_until(field, '\\'));
+    while (field.size() >= 3) {
+        text += static_cast<char>((field[0] - '0') * 64 + (field[1] - '0') * 8 + (field[2] - '0'));
+        field.remove_prefix(3);
+        text += take_until(field, '\\');
+    }
+    return text;
+}
+
+}  // namespace
+
+std::vector<Mount> mount_table(const std::string& process) {
     std::vector<Mount> mounts;
-    std::vector<char> buffer(std::size_t{4} * PATH_MAX);
-    mntent mount{};
-    while (table &&
-           ::getmntent_r(table.get(), &mount, buffer.data(), static_cast<int>(buffer.size())) != nullptr)
-        mounts.push_back({mount.mnt_dir, mount.mnt_type});
+    std::ifstream table(process + "/mountinfo");
+    for (std::string line; std::getline(table, line);) {
+        // ID PARENT DEVICE ROOT POINT OPTIONS [TAG]... - TYPE SOURCE OPTIONS; see proc(5).
+        const std::vector<std::string_view> fields = split_at(line, ' ');
+        const auto separator = std::ranges::find(fields, "-");
+        if (separator - fields.begin() < 6 || fields.end() - separator < 2) continue;
+        mounts.push_back({without_octal_escapes(fields[4]), without_octal_escapes(separator[1]),
+                          std::string(fields[2]), without_octal_escapes(fields[3])});
+    }
     return mounts;
 }
 

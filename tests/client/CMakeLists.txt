@@ -104,6 +104,7 @@ shoal_unit_test(follow_tests
     channels/follow/kept_releases_test.cpp
     channels/follow/release_fetch_test.cpp
     channels/follow/release_folders_test.cpp
+    channels/follow/release_readers_test.cpp
     channels/follow/trusted_head_test.cpp)
 shoal_unit_test(client_tests
   LIBRARIES shoal_download shoal_webseed LibtorrentRasterbar::torrent-rasterbar OpenSSL::Crypto

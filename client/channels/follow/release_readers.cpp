@@ -3,9 +3,11 @@
 #include <sys/file.h>
 
 #include <cerrno>
+#include <fstream>
 #include <system_error>
 
 #include "common/posix/file_io.hpp"
+#include "common/posix/mount_table.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::daemon {
@@ -15,6 +17,28 @@ namespace fs = std::filesystem;
 
 std::string first_component(const std::string& path) {
     return path.substr(0, path.find('/'));
+}
+
+/// Returns the directory as a bind mount of it would be listed, with a slash after its root.
+Mount as_mount(const std::string& directory) {
+    Mount found;
+    for (Mount& mount : mount_table()) {
+        mount.point = fs::path(mount.point) / "";
+        if (directory.starts_with(mount.point) && mount.point.size() >= found.point.size()) found = mount;
+    }
+    found.root = (fs::path(found.root) / "").string() + directory.substr(found.point.size());
+    return found;
+}
+
+/// Reads each mount namespace once. Its first mount identifies it, because every user may read that.
+void add_mounted_entries(const fs::path& process, const Mount& folder, std::set<std::string>& namespaces,
+                         std::set<std::string>& names) {
+    std::string first;
+    if (!std::getline(std::ifstream(process / "mountinfo"), first) || !namespaces.insert(first).second)
+        return;
+    for (const Mount& mount : mount_table(process))
+        if (mount.device == folder.device && mount.root.starts_with(folder.root))
+            names.insert(first_component(mount.root.substr(folder.root.size())));
 }
 
 /// Only reads links, because a stat of another program's file could wait for an unreachable server.
@@ -28,11 +52,15 @@ std::set<std::string> entries_in_use(const fs::path& folder) {
         const std::string target = fs::read_symlink(link, denied);
         if (target.starts_with(prefix)) names.insert(first_component(target.substr(prefix.size())));
     };
+    const Mount own = as_mount(prefix);
+    std::set<std::string> namespaces;
     const fs::path self = fs::read_symlink("/proc/self", error);
     for (fs::directory_iterator process("/proc", error), end; !error && process != end;
          process.increment(error)) {
         const fs::path id = process->path().filename();
-        if (id == self || !parse_number<std::uint64_t>(id.native())) continue;
+        if (!parse_number<std::uint64_t>(id.native())) continue;
+        add_mounted_entries(process->path(), own, namespaces, names);
+        if (id == self) continue;
         add(process->path() / "cwd");
         add(process->path() / "exe");
         std::error_code denied;

@@ -10,8 +10,9 @@
 namespace shoal::daemon {
 
 /// Finds out which releases in a channel's directory other programs use. A working directory, an executable
-/// or an open file counts if /proc shows it, which it does only to root and to the process's own user. Any
-/// program can instead hold a flock(2) on the directory that `current` led to.
+/// or an open file counts if /proc shows it, which it does only to root and to the process's own user. A bind
+/// mount, such as a container's volume, counts for every process that /proc lists. Any program can instead
+/// hold a flock(2) on the directory that `current` led to.
 class ReleaseReaders {
   public:
     explicit ReleaseReaders(std::filesystem::path channel_folder) : folder_(std::move(channel_folder)) {}

@@ -1,0 +1,28 @@
+#include "client/channels/follow/release_readers.hpp"
+
+#include <gtest/gtest.h>
+#include <sys/mount.h>
+
+#include "tests/support/temporary_folder.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+TEST(ReleaseReaders, AVolumeKeepsTheTreeThatWasCurrent) {
+    const test::TemporaryFolder folder;
+    const std::filesystem::path channel = folder / "the channel";
+    for (const char* name : {"current", ".tree-2"}) std::filesystem::create_directories(channel / name);
+    std::filesystem::create_directory(folder / "volume");
+    ASSERT_EQ(::mount((channel / "current").c_str(), (folder / "volume").c_str(), nullptr, MS_BIND, nullptr),
+              0)
+        << "it needs root";
+    std::filesystem::rename(channel / "current", channel / ".tree-1");
+    ReleaseReaders readers(channel);
+    EXPECT_TRUE(readers.is_in_use(".tree-1", 1));
+    EXPECT_FALSE(readers.is_in_use(".tree-2", 1));
+    ASSERT_EQ(::umount2((folder / "volume").c_str(), MNT_DETACH), 0);
+    EXPECT_FALSE(readers.is_in_use(".tree-1", 2));
+}
+
+}  // namespace
+}  // namespace shoal::daemon
