@@ -16,6 +16,24 @@ namespace shoal::client {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+/// Returns whether all pieces of the files of `part` match.
+bool are_proven(const manifest::Manifest& manifest, const manifest::Manifest& part, const fs::path& root,
+                const DeliveryMethod::Inspection& inspection) {
+    const std::vector<bool> whole =
+        whole_files(manifest, good_pieces(inspection.manifest_bytes, manifest, root, inspection.progress));
+    const std::vector<std::string> paths = paths_of(part);
+    const manifest::PathSet wanted(paths.begin(), paths.end());
+    bool proven = true;
+    for_each_file(manifest, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        proven = proven && (whole.at(number) || !wanted.contains(file.path));
+    });
+    return proven;
+}
+
+}  // namespace
+
 manifest::Manifest incoming_files(const manifest::Manifest& manifest, const DestinationRecord& record) {
     return part_of(manifest, [&](std::uint32_t file, const auto&) {
         return record.wants(file) && !record.is_placed(file);
@@ -64,7 +82,13 @@ DeliveryMethod::Finding ExactDelivery::inspect(const Manifest& manifest, const I
         return is_there(root / file.path) && std::exchange(absent.at(number), kUnwanted) != kUnwanted;
     });
     if (present.files.empty()) return {};
-    if (std::string differs = compare(present, Match::kTree); !differs.empty()) return {false, differs};
+    std::string differs =
+        record_.may_replace() ? tree_difference(present, root, Match::kTree) : compare(present, Match::kTree);
+    // compare() accepts bytes that share a piece with a missing or unwanted file, which is no reason to skip
+    // a replacement.
+    if (differs.empty() && record_.may_replace() && !are_proven(manifest, present, root, inspection))
+        differs = "some files differ, or cannot be verified";
+    if (!differs.empty()) return {false, differs};
     if (std::ranges::max(absent) == kUnwanted) return {true};
     record_.file_choices = std::move(absent);
     return {};
