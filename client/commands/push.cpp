@@ -251,15 +251,14 @@ void setup_push(CLI::App& app) {
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
-    command.add_flag(
-        "--delete", options.delete_extra,
-        "Also delete the hosts' own files in DIR/NAME, which otherwise move to NAME.extra; files that an "
-        "earlier push created and SOURCE no longer has are deleted even without it");
+    command.add_flag("--delete", options.delete_extra,
+                     "Delete the hosts' own files in DIR/NAME; by default they move to NAME.extra; excluded "
+                     "files always stay");
     command.add_flag("--fill", options.fill,
                      "Put the entries of SOURCE into DIR itself, which may be a mount point; its other files "
                      "stay unless --delete is given");
     command.add_flag("--keep-extra", options.keep_extra,
-                     "Delete and move nothing: leave files that SOURCE does not have where they are");
+                     "Leave files that SOURCE does not have where they are");
     add_value(command, "--chmod", options.chmod, "RULES",
               "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
               "of SOURCE")
@@ -283,6 +282,7 @@ void setup_push(CLI::App& app) {
     show_in_help(command, {"--to", "--hosts", "--dry-run", "--delete", "--keep-extra", "--exclude",
                            "--install", "--json"});
     command.footer(
+        "Files that an earlier push created and SOURCE no longer has are deleted.\n\n"
         "Examples:\n  shoal push llama-70b --to /srv/models --hosts 'gpu[01-64]' --install\n"
         "  shoal push dataset --to /tmp     # in a Slurm job, to all of its nodes");
 }

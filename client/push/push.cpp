@@ -28,6 +28,8 @@ namespace {
 constexpr std::chrono::milliseconds kTick{200};
 /// A host without data and without a seed has by then tried direct connections in both directions.
 constexpr std::chrono::seconds kTunnelAfter{2};
+/// The session takes a stall of the source for one of its peers, and offers them nothing for up to so long.
+constexpr std::chrono::minutes kMaxPauseAfterStall{1};
 /// An agent that has no Setup yet gives up after a minute.
 constexpr std::chrono::seconds kMaxHeartbeatGap{15};
 
@@ -190,7 +192,8 @@ class Push {
 
     void tick(Clock::time_point now) {
         next_tick_ = now + kTick;
-        if (content_.is_reading()) excused_until_ = now + options_.timeout;
+        if (content_.is_reading()) excused_until_ = std::max(excused_until_, now + options_.timeout);
+        if (origin_.is_stalled()) excused_until_ = now + kMaxPauseAfterStall + options_.timeout;
         const bool beat = now >= next_heartbeat_;
         if (beat) next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, kMaxHeartbeatGap);
         for (std::size_t host = 0; host < hosts_.size(); ++host) {

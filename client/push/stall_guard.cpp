@@ -19,9 +19,16 @@ std::string stall_warning(const std::string& source, std::chrono::milliseconds d
 
 // The thread has a copy of the job, whose facts the guarded step may change.
 StallGuard::StallGuard(std::string source, const Job& job)
-    : thread_([this, source = std::move(source), job] { watch(source, job); }) {}
+    : thread_([this, source = std::move(source), job] { watch(source, job); }) {
+    // A signal would wait for this thread, which cannot handle it during a call into the file system.
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int number : {SIGINT, SIGTERM}) sigaddset(&signals, number);
+    ::pthread_sigmask(SIG_BLOCK, &signals, &previous_mask_);
+}
 
 StallGuard::~StallGuard() {
+    ::pthread_sigmask(SIG_SETMASK, &previous_mask_, nullptr);
     ended_.signal();
     thread_.join();
 }

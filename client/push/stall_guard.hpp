@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <csignal>
 #include <string>
 #include <thread>
 
@@ -27,6 +28,7 @@ class StallGuard {
   private:
     void watch(const std::string& source, const Job& job) const;
 
+    sigset_t previous_mask_{};
     WakeEvent ended_;
     std::thread thread_;
 };
