@@ -153,6 +153,7 @@ shoal_unit_test(content_tests
     receive/staging/overlap_test.cpp
     content/resume_record_test.cpp
     receive/staging/staging_folder_test.cpp
+    receive/update/update_plan_test.cpp
     receive/destination_test.cpp
     content/verified_note_test.cpp)
 shoal_unit_test(send_tests

@@ -14,7 +14,7 @@ import shutil
 import tempfile
 import unittest
 
-from crash.pushes import FirstPush, Update, UpdateAroundExcluded, UpdateInPrivateDirectory, UpdateKeepingOld, UpdateOfModes
+from crash.pushes import FirstPush, Update, UpdateAroundExcluded, UpdateInPrivateDirectory, UpdateKeepingOld, UpdateOfASubdirectory, UpdateOfModes
 from crash_points import sample
 from push_site import NAME, Site, errors, event, listing, snapshot
 from shoal_testing import namespaces
@@ -25,6 +25,8 @@ from shoal_testing.tools import as_nobody, program, tool
 
 ALL_STEPS = os.environ.get("SHOAL_PUSH_STEPS") == "all"
 RENAME_OF_AN_ENTRY = re.compile(rf" rename .*/(out/{NAME}|old|transit)\b")
+# A call, and the tree in the work directory that it changes.
+KIND_OF_STEP = re.compile(r" (\w+) .*\.work/(\d[^/]*/(?:update/)?[a-z.-]+)")
 
 
 @contextlib.contextmanager
@@ -81,10 +83,11 @@ class PushFaultCase(unittest.TestCase):
     def steps(site):
         return (site.home / "steps").read_text().splitlines() if (site.home / "steps").exists() else []
 
-    def at_steps(self, fault, kind, disk=local_disk, most=5, after_renames=False):
+    def at_steps(self, fault, kind, disk=local_disk, most=5, after_renames=False, each_kind=False):
         """Calls `fault(scenario, step)` on a new host for each chosen step. It returns whether it disturbed the push.
 
-        `most` steps are spread evenly. `after_renames` adds the step after each rename of an old or a new entry."""
+        `most` steps are spread evenly. `after_renames` adds the step after each rename of an old or a new entry, and
+        `each_kind` the first step of each call in each tree of the work directory."""
         with self.prepared(kind, disk) as (scenario, _):
             result = scenario.site.push(*scenario.options, **self.preload(scenario.site, 0))
             self.assertEqual(result.returncode, 0, errors(result))
@@ -93,6 +96,8 @@ class PushFaultCase(unittest.TestCase):
         chosen = set(sample(len(steps), len(steps) if ALL_STEPS else most))
         if after_renames:
             chosen |= {at + 1 for at, step in enumerate(steps, 1) if RENAME_OF_AN_ENTRY.search(step)}
+        if each_kind:
+            chosen |= set({found.groups(): at for at, step in reversed(list(enumerate(steps, 1))) if (found := KIND_OF_STEP.search(step))}.values())
 
         def attempt(at):
             with self.prepared(kind, disk) as (scenario, _):
@@ -139,7 +144,22 @@ class KilledHost(PushFaultCase):
         self.kill_at_steps(FirstPush)
 
     def test_update(self):
-        self.kill_at_steps(Update)
+        self.at_steps(self.kill, Update, after_renames=True, each_kind=True)
+
+    def test_update_of_a_subdirectory(self):
+        self.at_steps(self.kill, UpdateOfASubdirectory, after_renames=True, each_kind=True)
+
+    def test_while_it_finishes_a_killed_update(self):
+        class Killed(Update):
+            def __init__(inner, site, stored):
+                super().__init__(site, stored)
+                self.assertEqual(site.push(**self.preload(site, aside)).returncode, 4)
+                (site.home / "steps").unlink()
+
+        with self.prepared(Update, local_disk) as (scenario, _):
+            scenario.site.push(**self.preload(scenario.site, 0))
+            aside = next(at for at, step in enumerate(self.steps(scenario.site), 1) if re.search(r" rename .*stand-ins.extra/old$", step))
+        self.at_steps(self.kill, Killed, most=2, after_renames=True)
 
     def test_update_around_excluded_files(self):
         self.kill_at_steps(UpdateAroundExcluded)

@@ -93,6 +93,9 @@ class FirstPush:
         require(result.returncode == 0 and event(result.stdout, "host_done"), f"the next push failed: {errors(result)}")
         self.check(result.stdout)
         self.site.require_no_leftovers()
+        for path, entry in snapshot(self.stored / NAME).items():
+            if (old := self.before.get(path)) and (old.kind, old.data) == (entry.kind, entry.data):
+                require(old.inode == entry.inode, f"{path} has another inode")
         kept = [item for place in self.stored.iterdir() if KEPT.fullmatch(place.name) for item in snapshot(place).items()]
         for path, entry in self.preserved().items():
             require(entry.kind != FILE or (path, entry) in kept, f"{path} is not kept under its relative path")
@@ -104,6 +107,15 @@ class Update(FirstPush):
     old = version("old")
     foreign = tree({"notes": file("notes"), "sub/own": file("own", private=True),
                     "conflict": directory(0o700), "conflict/result": file("result", private=True)})
+
+
+class UpdateOfASubdirectory(FirstPush):
+    """Only the private directory above it protects the files of the directory that changes."""
+
+    old = tree({".": directory(), "same": file("same"), "sub": directory(0o700), "sub/deep": directory(), "sub/deep/same": file("same", private=True),
+                "sub/deep/changed": file("old", private=True), "sub/deep/dropped": file("dropped", private=True)})
+    new = {path: entry for path, entry in old.items() if path.name != "dropped"} | tree({
+        "sub/deep/changed": file("new", private=True), "sub/deep/added": directory(), "sub/deep/added/file": file("added", private=True)})
 
 
 class UpdateAroundExcluded(Update):
