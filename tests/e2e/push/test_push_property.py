@@ -1,4 +1,5 @@
-"""Pushes generations of a random tree, with random options, onto a tree that the host edits too. rsync gives the expected result.
+"""Pushes generations of a random tree, with random options, onto a tree that the host edits too. rsync gives the expected result,
+including inodes, owners and ACLs. The tree is in use during each update.
 
 Each round has its own seed, which a failure names. SHOAL_PUSH_SEED is the first seed, and SHOAL_PUSH_ROUNDS the number of rounds."""
 
@@ -11,11 +12,12 @@ import shutil
 import tempfile
 import unittest
 
-from push_site import (DIRECTORY, FILE, KEPT, NAME, ROOT, Site, errors, event, leaves, listing, parents, readers, require, require_same, restore,
-                       snapshot, subtree)
+from host_in_use import HostInUse, accesses, give_to_others
+from push_site import DIRECTORY, FILE, KEPT, NAME, ROOT, Site, errors, event, leaves, listing, parents, readers, require, require_same, snapshot, subtree
 from random_trees import Editor, Selection, rsync
 from shoal_testing.network import Network
-from shoal_testing.tools import as_nobody
+from shoal_testing.processes import run
+from shoal_testing.tools import as_nobody, tool
 
 FIRST_SEED = int(os.environ.get("SHOAL_PUSH_SEED", "1"))
 ROUNDS = int(os.environ.get("SHOAL_PUSH_ROUNDS", "12"))
@@ -41,6 +43,7 @@ class Expectation:
 
     def __init__(self, site, selection, policy, chmod):
         self.site, self.chmod = site, chmod
+        self.untouched = set()
         self.source, self.old = snapshot(site.source), snapshot(site.target)
         self.sent = selection.takes(site.source)
         old = set(self.old)
@@ -50,20 +53,31 @@ class Expectation:
         self.refused = bool(left_out & self.displaced)
         self.staying = (old - self.sent if "--keep-extra" in policy else left_out) - self.displaced
         self.removed = leaves(self.old) - self.staying - (self.sent - conflicts)
+        if not self.refused:
+            self.run_rsync()
 
-    def tree(self):
-        """The result of rsync on a copy of the host's tree, with the differences that the guide states."""
-        copy = self.site.folder / "oracle"
-        restore({path: entry for path, entry in self.old.items() if path not in self.displaced}, copy)
+    def run_rsync(self):
+        """Sets `tree`, `access` and `untouched` to the result of rsync on a copy of the host's tree, with the differences that the guide states."""
+        copy, held = self.site.folder / "oracle", self.site.folder / "held"
+        if self.old:
+            run([tool("cp"), "--archive", self.site.target, copy]).check_returncode()
+            run([tool("cp"), "--archive", "--link", copy, held]).check_returncode()  # so that no inode number is used again
+        for path in sorted(self.displaced, reverse=True):
+            (os.rmdir if self.old[path].kind == DIRECTORY else os.unlink)(copy / path)
+        before = snapshot(copy)
         rules = [f"hide /{path}" for path in set(self.source) - self.sent]
         rules += [f"protect /{path}" for path in self.staying]
         rsync(rules, "-pt", "--checksum", "--modify-window=-1", "--delete", *self.chmod, f"{self.site.source}/", copy)
-        tree = snapshot(copy)
-        shutil.rmtree(copy)
+        tree = self.tree = snapshot(copy)
+        self.access = accesses(copy)
+        # The executable bit is part of a file's content.
+        self.untouched = {path for path in set(tree) & set(before) if tree[path].inode == before[path].inode
+                          and (tree[path].kind != FILE or not (tree[path].mode ^ before[path].mode) & 0o100)}
+        for directory in (copy, held):
+            shutil.rmtree(directory, ignore_errors=True)
         if not self.chmod:
             for path in parents(self.staying):
                 tree[path] = dataclasses.replace(tree[path], mode=tree[path].mode & (self.old[path].mode | 0o700))
-        return tree
 
     def comparable(self, tree):
         """The times of directories that only the host has are not specified."""
@@ -87,6 +101,7 @@ class Round:
             if self.random.random() < 0.7:
                 host.edit(self.random.randint(0, 8), self.random.randint(0, 4))
                 self.site.give_to_user(self.site.target)
+                give_to_others(self.random, self.site.target, self.site.user.pw_uid == 0)
             policy = self.random.choice(POLICIES)
             chmod = [f"--chmod={self.random.choice(CHMODS)}"] * (self.random.random() < 0.25)
             selection = self.selection_with_data(source)
@@ -112,9 +127,13 @@ class Round:
         before = snapshot(self.site.directory)
         predicted = self.run_shoal([*options, "--dry-run"], expected)
         require_same(snapshot(self.site.directory), before, "the dry run changed the host")
-        done = self.run_shoal(options, expected)
-        after = snapshot(self.site.directory)
-        self.history[-1] += f"result:\n{listing(after)}"
+        with HostInUse(self.site, expected) as host:
+            done = self.run_shoal(options, expected)
+            after = snapshot(self.site.directory)
+            self.history[-1] += f"result:\n{listing(after)}"
+            if not expected.refused:
+                self.check_tree(subtree(after, NAME), expected)
+                host.check(subtree(after, NAME))
         require_same(snapshot(self.site.source), expected.source, "the source changed")
         self.site.require_no_leftovers()
         if expected.refused:
@@ -122,7 +141,6 @@ class Round:
             require_same(contents(after, after), contents(before, before), "a refused push changed the host")
             return
         new = subtree(after, NAME)
-        self.check_tree(new, expected)
         self.check_removed(before, after, options, expected, done)
         self.check_outcome(new, expected, done)
         for field in ("outcome", "moved", "deleted", "attributes_changed"):
@@ -138,7 +156,7 @@ class Round:
         return done
 
     def check_tree(self, new, expected):
-        require_same(expected.comparable(new), expected.comparable(expected.tree()), "the result differs from that of rsync")
+        require_same(expected.comparable(new), expected.comparable(expected.tree), "the result differs from that of rsync")
         for path in expected.staying | parents(expected.staying):
             require(new[path].inode == expected.old[path].inode, f"{path} has another inode")
 

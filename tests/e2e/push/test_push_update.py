@@ -7,6 +7,7 @@ import time
 from client_support import MIB, random_file, tree
 from push_site import Site, errors, require_same, snapshot
 from push_support import LauncherCase, by_host, events
+from shoal_testing.access import identities
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program, tool
 
@@ -45,7 +46,7 @@ class Update(LauncherCase):
         run([*trace, *self.command("a", "out", options)], self.origin, env=self.environment).check_returncode()
         return set(re.findall(r"/(source|out)/model/([\w/]+)\.bin>", log.read_text()))
 
-    def test_only_the_deepest_entry_with_all_changes_is_replaced(self):
+    def test_only_what_has_changed_is_replaced(self):
         neighbour = self.model / random_file(self.source / "sub" / "neighbour", 100).relative_to(self.source)
         self.push("a")
         before = [stamp(self.weights), self.model.stat().st_ino, stamp(neighbour)]
@@ -59,7 +60,7 @@ class Update(LauncherCase):
         self.push("a")
         self.assert_same()
         self.assert_delivered(self.out("a"))
-        self.assertNotEqual(self.model.stat().st_ino, before[1])
+        self.assertEqual(self.model.stat().st_ino, before[1])
         self.assertEqual((self.weights.stat().st_ino, self.weights.stat().st_nlink), (before[0][0], 1))
 
     def test_unchanged_files_are_read_only_with_checksum(self):
@@ -144,12 +145,13 @@ class Update(LauncherCase):
         preload = {"LD_PRELOAD": os.path.abspath(program("libcrash_point.so")), "CRASH_UNDER": site.directory, "CRASH_LOG": log}
         self.change_in_two_places("first")
         site.push().check_returncode()
-        for change in (self.change_in_two_places, (self.source / "sub" / ".config").write_text):
+        inodes = identities(site.target, ".", "sub", "weights.bin")
+        for change, count in ((self.change_in_two_places, 11), ((self.source / "sub" / ".config").write_text, 4)):
             log.unlink(missing_ok=True)
             change("counted")
             site.push(**preload, CRASH_AT=0).check_returncode()
             renames = [at for at, step in enumerate(log.read_text().splitlines(), 1) if re.search(r" rename .*/(out/model|old|transit)\b", step)]
-            self.assertEqual(len(renames), 3)
+            self.assertEqual(len(renames), count)
             for at in (*renames, renames[-1] + 1):
                 old = tree(site.target)
                 change(f"killed at {at}")
@@ -158,6 +160,7 @@ class Update(LauncherCase):
                 result = site.push()
                 self.assertEqual(result.returncode, 0, errors(result))
                 self.assert_delivered(site.directory)
+                self.assertEqual(identities(site.target, *inodes), inodes)
 
     def test_a_file_that_disappears_is_not_downloaded_to_its_final_path(self):
         site = Site(self.source.parent, self.origin, "root", os.path.abspath(program("shoal")))
@@ -190,6 +193,16 @@ class Update(LauncherCase):
         self.assert_same()
         edit_keeping_time(self.source / "weights.bin")
         self.assertIn("No space left", self.push("a", code=5).stderr)
+
+    def test_removing_files_needs_no_space(self):
+        self.mount("-t", "tmpfs", "-o", "size=4m", "shoal")
+        self.push("a")
+        with self.assertRaises(OSError):
+            (self.out("a") / "filler").write_bytes(bytes(4 * MIB))
+        (self.source / "weights.bin").unlink()
+        [done] = events(self.push("a", "--json", "--piece-size", "128KiB").stdout, "host_done")
+        self.assertEqual((done["outcome"], done["deleted"]), ("replaced", 1))
+        self.assert_same()
 
     def update_with_reflinks(self, *mkfs):
         image = self.folder / "image"
