@@ -16,7 +16,10 @@ import time
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
+from cache_fixtures import interrupted_download, mirror_cache, push_hashes
 from client_support import bencode
+from content_fixtures import tree_manifest, verified_attribute
+from publisher_fixtures import interrupted_rollback, served_snapshot, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
@@ -239,7 +242,10 @@ KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redi
          "daemon": (daemon_state, "shoal", None), "get": (interrupted_get, "shoal", None), "channel": (channel_files, "shoal", MADE_AT),
          "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None), "fleet": (fleet_files, "shoal", MADE_AT),
          "tlsfleet": (tls_fleet_file, "shoal", None),
-         "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None), "update": (interrupted_update, "shoal", None)}
+         "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None), "update": (interrupted_update, "shoal", None),
+         "mounts": (watched_mounts, "shoal", MADE_AT), "snapshot": (served_snapshot, "shoal", MADE_AT), "rollback": (interrupted_rollback, "shoal", MADE_AT),
+         "remote": (interrupted_download, "shoal", None), "pushhashes": (push_hashes, "shoal", None), "mirror": (mirror_cache, "shoal", None),
+         "tree": (tree_manifest, "shoal", None), "verified": (verified_attribute, "shoal", None)}
 
 
 def make(builds, name):

@@ -10,7 +10,7 @@ MODEL = {"weights": content("weights", 20 * PIECE), "sub/config": b"first"}
 NEXT_MODEL = {**MODEL, "sub/config": b"second"}
 PUSH_PIECE = 8 * PIECE
 LARGE_MODEL = {"weights": content("weights", 24 * PUSH_PIECE)}
-PUSH = ("push", "origin/model", "--to", "out", "--launcher", RELEASED / "push_launcher.py", "--json")
+PUSH = ("--to", "out", "--launcher", RELEASED / "push_launcher.py", "--json")
 
 
 def write_source(files):
@@ -28,15 +28,15 @@ def add_host(box, name, **settings):
     return ROOT / "hosts" / name / "out"
 
 
-def start_push(box, hosts, *words):
+def start_push(box, hosts, *words, sources=("origin/model",)):
     for log in ROOT.glob("hosts/*.log"):
         log.unlink()
-    return box.start("shoal", *PUSH, "--hosts", hosts, *words)
+    return box.start("shoal", "push", *sources, *PUSH, "--hosts", hosts, *words)
 
 
-def push(box, hosts, *words, code=0):
+def push(box, hosts, *words, code=0, **named):
     """Returns the finished process."""
-    process = start_push(box, hosts, *words)
+    process = start_push(box, hosts, *words, **named)
     assert process.wait() == code, f"push ended with {process.wait()}: {process.output()}"
     return process
 

@@ -1,0 +1,74 @@
+"""Fixtures of what `shoal publish --watch` and `shoal rollback` keep on the publisher's machine. make_fixtures.py calls these functions."""
+
+import itertools
+import pathlib
+import signal
+
+from released_support import CHANNEL, LOCAL, PIECE, ROOT, Sandbox, content, write
+from shoal_testing.processes import Background, run
+from shoal_testing.tools import program, tool
+
+CLIPS = {name: content(name, PIECE) for name in ("a", "b", "c")}
+# These are on a file system of their own, which is mounted below the watched directory.
+CLIPS_ON_DISK = {"disk/d": content("d", PIECE)}
+MOUNTS, ROLLBACK_NOTE = (ROOT / f"fleet/operator/camera-latest.channel.{ending}" for ending in ("mounts", "back"))
+
+
+def mount_disk(box: Sandbox) -> pathlib.Path:
+    disk = ROOT / "clips/disk"
+    disk.mkdir(parents=True, exist_ok=True)
+    run([tool("mount"), "-t", "tmpfs", "disk", disk], check=True)
+    box.callback(run, [tool("umount"), "--lazy", disk], check=True)
+    return disk
+
+
+def watch(box: Sandbox) -> Background:
+    watcher: Background = box.start("shoal", "publish", CHANNEL, ROOT / "clips", "--watch", "--settle", "100ms", "--settle-unseen", "100ms",
+                                    "--listen", "127.0.0.1:0", "--json", *LOCAL)
+    return watcher
+
+
+def snapshots() -> list[pathlib.Path]:
+    return sorted(ROOT.glob(".shoal-snapshot-*"))
+
+
+def watched_mounts(box: Sandbox, _: str) -> list[str]:
+    """The watcher is killed, so it also leaves a snapshot that nobody serves."""
+    tracker = box.new_fleet()
+    mount_disk(box)
+    write("clips", {**CLIPS, **CLIPS_ON_DISK})
+    watcher = watch(box)
+    watcher.wait_for('"published"')
+    watcher.stop(signal.SIGKILL)
+    assert tracker.stop() == 0, tracker.output()
+    return ["fleet", "tracker.db*", ".shoal-snapshot-*"]
+
+
+def served_snapshot(box: Sandbox, _: str) -> list[str]:
+    """The source is left out, so the snapshot has the only copy of the release."""
+    tracker = box.new_fleet()
+    daemon = box.daemon()
+    write("clips", CLIPS)
+    watcher = watch(box)
+    watcher.wait_for('"published"')
+    for process in (watcher, daemon, tracker):
+        assert process.stop() == 0, process.output()
+    assert [(snapshot / "served").exists() for snapshot in snapshots()] == [True], watcher.output()
+    return ["fleet", "tracker.db*", "state", ".shoal-snapshot-*"]
+
+
+def interrupted_rollback(box: Sandbox, _: str) -> list[str]:
+    """Kills a rollback from release 3 at the first step at which the tracker has release 2."""
+    tracker = box.new_fleet()
+    for number in (1, 2, 3):
+        box.publish_in_fleet(write("origin/today", content(f"release {number}", PIECE)))
+    libraries = f"{box.environment['LD_PRELOAD']} {program('libcrash_point.so')}"
+    for step in itertools.count(1):
+        killed = box.run("shoal", "rollback", CHANNEL, code=None, environment={"LD_PRELOAD": libraries, "CRASH_UNDER": str(ROOT), "CRASH_AT": str(step)})
+        assert killed.returncode == -signal.SIGKILL, f"the rollback was not killed: {killed.stdout}{killed.stderr}"
+        if box.json("shoal", "channel", "latest", CHANNEL)["release"] == 2:
+            break
+        for unfinished in ROOT.glob("fleet/operator/*.tmp"):
+            unfinished.unlink()
+    assert ROLLBACK_NOTE.exists() and tracker.stop() == 0, tracker.output()
+    return ["fleet", "tracker.db*"]
