@@ -6,6 +6,7 @@ import re
 import signal
 import time
 
+from cache_fixtures import REMOTE_MODEL, REMOTE_SOURCE, start_hub, start_mirror
 from released_push import LARGE_MODEL, MODEL, NEXT_MODEL, add_host, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, NOISE, RELEASED, ROOT, RPC_PORT, TOKEN, TRACKER_PORT, TREE, announce, api,
                               events, http, read, rpc_answer, scrape, torrents, write)
@@ -127,8 +128,9 @@ class Observer:
             elif kind == "text/event-stream":
                 self.note(source, shape(json.loads(next(line for line in response if line.startswith(b"data:"))[5:])))
             elif "/metrics" in source:
-                # The second visit adds only the metrics of channels.
-                text = "".join(line for line in response.read().decode().splitlines(True) if ("channel" in line) == ("channel" in source))
+                # The later visits add only the metrics of channels and of the mirror.
+                text = "".join(line for line in response.read().decode().splitlines(True)
+                               if all((topic in line) == (topic in source) for topic in ("channel", "mirror")))
                 self.note(source, re.findall(r"^# TYPE (.*)", text, re.M))
                 for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.M):
                     self.note(source, {f"{name} has the label {label}" for label in re.findall(r'(\w+)="(?:[^"\\]|\\.)*"', labels)})
@@ -256,6 +258,18 @@ class Observer:
         self.call("channel-unfollow", {"name": CHANNEL})
         self.route(TRACKER_PORT, "DELETE", f"/api/v1/channels/{CHANNEL}", None, ADMIN)
 
+    def mirror(self) -> None:
+        box = self.box
+        if "--mirror-listen" not in box.run("shoal", "daemon", "--help-all", code=None).stdout:
+            return  # a release without the mirror
+        start_hub(box, REMOTE_MODEL)
+        start_mirror(box)
+        self.document("shoal", "mirror", "preheat", REMOTE_SOURCE, title="shoal mirror preheat")
+        box.wait(lambda: len(list(ROOT.glob("state/mirror/*/record.json"))) == len(REMOTE_MODEL), "the blobs")
+        self.document("shoal", "mirror", "list", title="shoal mirror list")
+        self.route(RPC_PORT, "GET", "/metrics", title="with a mirror")
+        self.document("shoal", "mirror", "remove", "--all", title="shoal mirror remove")
+
     def fleet_file(self):
         for words in (("--tracker", ANNOUNCE), ("--add-secret",), ("--retire-secrets",), ("--admit", "nas=127.0.0.2"), ("--revoke", "nas")):
             self.document("shoal", "init", "-o", "fleet", *words, title=f"shoal init {words[0]}")
@@ -301,6 +315,7 @@ def outputs(box, expected=frozenset()):
     observer.channels()
     observer.call("session-close")
     observer.note("RPC session-close", {f"exit code {daemon.wait()}"})
+    observer.mirror()
     observer.fleet_file()
     observer.pushes()
     observer.document("shoal", "portable")
