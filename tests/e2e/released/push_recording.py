@@ -3,7 +3,8 @@
 import json
 import pathlib
 
-PUSH_RELEASE = "df1f779"
+# The commits of 0.2.0 and 0.3.0, whose agents have these revisions.
+REVISION_1, REVISION_2 = "df1f779", "ee33dae"
 MARKER = "@shoal "
 
 
@@ -15,9 +16,9 @@ def encode(message):
     return MARKER + json.dumps(message, separators=(",", ":"))
 
 
-def recording(scenario=None):
+def recording(scenario=None, release=REVISION_1):
     """Returns the (sender, line) pairs of one scenario or of all. The sender is "origin" or "agent", or "command" for the shell command."""
-    text = pathlib.Path(__file__).with_name(f"protocol-{PUSH_RELEASE}.txt").read_text()
+    text = pathlib.Path(__file__).with_name(f"protocol-{release}.txt").read_text()
     rows = [row.split(" | ", 2) for row in text.splitlines()]
     lines = [(sender, line) for name, sender, line in rows if scenario in (None, name)]
     assert lines, f"the scenario {scenario} was not recorded"
@@ -40,7 +41,12 @@ def reduced(value, examples):
     return value
 
 
-def as_released(sender, message):
+def as_released(sender, message, release=REVISION_1):
     """Returns the part of a message that the release knows, or None if the recording has no message of this type."""
-    examples = messages(recording(), sender, message["type"])
-    return reduced(message, examples) if examples else None
+    examples = messages(recording(release=release), sender, message["type"])
+    if not examples:
+        return None
+    known = reduced(message, examples)
+    if message["type"] == "hello" and "revision" in known:
+        known["revision"] = examples[0]["revision"]
+    return known

@@ -7,22 +7,36 @@ import sys
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from push_recording import messages
-from released_push import MODEL, SCENARIOS, add_host, interrupt_push, launches, push, write_source
-from released_support import RELEASED, Sandbox, write
+from released_push import LATER_SCENARIOS, MODEL, SCENARIOS, add_host, interrupt_push, launches, push, write_source
+from released_support import NOISE, RELEASED, Sandbox, content, write
 
 
 def record(builds, commit):
     rows = []
     # Only a slow push has heartbeats and the progress of a download, and only the second of two hosts is told about peers.
-    for name in (*SCENARIOS, "interrupted"):
+    scenarios = {**SCENARIOS, **LATER_SCENARIOS}
+    for name in (*scenarios, "source", "index", "draft", "interrupted"):
         with Sandbox({"shoal": builds / commit}) as box:
             box.replace_boot_id()
             out = add_host(box, "a")
-            if name in SCENARIOS:
-                existing, words, code = SCENARIOS[name]
+            if name in scenarios:
+                existing, words, code = scenarios[name]
                 write_source(MODEL)
                 write(out, existing)
                 push(box, "a", *words, code=code)
+            elif name == "source":
+                out.symlink_to(write_source(MODEL).parent)
+                push(box, "a")
+            elif name == "index":
+                # No piece is at its offset in the older version, so the host asks for a chunk index.
+                write_source({"weights": NOISE})
+                write(out, {"model/weights": b"inserted" + NOISE})
+                push(box, "a")
+            elif name == "draft":
+                # A source of this size is announced before it is hashed, and a host with an older version asks for the hashes.
+                write_source({"weights": content("weights", 32 << 20)})
+                write(out, {"model/weights": b"older"})
+                push(box, "a")
             else:
                 add_host(box, "b")
                 interrupt_push(box, "a,b", "--timeout", "10s")

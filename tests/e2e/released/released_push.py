@@ -81,3 +81,16 @@ SCENARIOS = {
     "dry-replaced-directory": ({"model": {"weights/notes": b"own", "sub/config": NEXT_MODEL["sub/config"]}}, ("--dry-run",), 0),
     "dry-failed": (b"not a directory", ("--dry-run",), 5),
 }
+
+# The recordings from 0.3.0 on also have these.
+WITH_NOTES = {"model": {**MODEL, "notes": b"own", "results/checkpoint": b"own"}}
+LATER_SCENARIOS = {
+    "extra": (WITH_NOTES, (), 0),
+    "exclude": (WITH_NOTES, ("--exclude", "results"), 0),
+    "delete": (WITH_NOTES, ("--delete", "--exclude", "results"), 0),
+    "keep-extra": (WITH_NOTES, ("--keep-extra",), 0),
+    "chmod": ({"model": MODEL}, ("--chmod", "D750,F640", "--checksum"), 0),
+    "fill": ({"notes": b"own"}, ("--fill",), 0),
+    "fill-unchanged": ({**MODEL, "notes": b"own"}, ("--fill",), 0),
+    "fill-delete": ({**MODEL, "notes": b"own"}, ("--fill", "--delete"), 0),
+}
