@@ -1,27 +1,42 @@
 #!/usr/bin/env bash
-# Runs real pushes between release 0.2.0 and the current programs, in both directions and with mixed hosts. It is not in the ctest suite,
-# because it needs the programs of that release.
-#   tests/e2e/released/run.sh [DIRECTORY] [unittest options]      as root; SHOAL_BIN: the directory with the current programs
-# DIRECTORY holds the release's `shoal`. Without it, the release is built from the git history in build/released, and kept for later runs.
+# Runs real pushes between the releases 0.2.0 and 0.3.0 and the current programs, in both directions and with mixed hosts. It is not in the
+# ctest suite, because it needs the programs of those releases.
+#   tests/e2e/released/run.sh [VERSION | DIRECTORY]... [unittest options]      as root; SHOAL_BIN: the directory with the current programs
+# A DIRECTORY holds a release's `shoal`. A VERSION is built from the git history in build/released, and kept for later runs.
+# Only the named releases are tested, or all if none is named.
 set -euo pipefail
-commit=df1f779
+declare -A commits=([0.2.0]=df1f779 [0.3.0]=ee33dae)
+declare -A modules=([0.2.0]=real_pushes [0.3.0]=real_pushes_revision_2)
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$root/build/release/bin}")
+export SHOAL_BIN PYTHONPATH=$root/tests/support PYTHONDONTWRITEBYTECODE=1
 
-if [[ $# -gt 0 && $1 != -* ]]; then
-    SHOAL_RELEASED_BIN=$(realpath -m "$1")
+releases=()
+while [[ $# -gt 0 && $1 != -* ]]; do
+    releases+=("$1")
     shift
-else
-    tree=$root/build/released/$commit
-    SHOAL_RELEASED_BIN=$tree/build/release/bin
-    if [ ! -x "$SHOAL_RELEASED_BIN/shoal" ]; then
-        mkdir -p "$tree"
-        git -C "$root" archive "$commit" | tar --extract -C "$tree"
-        (cd "$tree" && cmake --preset release && cmake --build --preset release --target shoal)
-    fi
-fi
-"$SHOAL_RELEASED_BIN/shoal" --version
+done
+[[ ${#releases[@]} -gt 0 ]] || releases=(0.2.0 0.3.0)
 
-cd "$root/tests/e2e/released"
-export SHOAL_BIN SHOAL_RELEASED_BIN PYTHONPATH=$root/tests/support PYTHONDONTWRITEBYTECODE=1
-exec python3 -m unittest -v real_pushes "$@"
+status=0
+for release in "${releases[@]}"; do
+    if [[ -n ${commits[$release]:-} ]]; then
+        tree=$root/build/released/${commits[$release]}
+        directory=$tree/build/release/bin
+        if [ ! -x "$directory/shoal" ]; then
+            mkdir -p "$tree"
+            git -C "$root" archive "${commits[$release]}" | tar --extract -C "$tree"
+            (cd "$tree" && cmake --preset release && cmake --build --preset release --target shoal)
+        fi
+    else
+        directory=$(realpath -m "$release")
+    fi
+    banner=$("$directory/shoal" --version)
+    echo "$banner"
+    if [[ ! $banner =~ [0-9]+\.[0-9]+\.[0-9]+ || -z ${modules[${BASH_REMATCH[0]}]:-} ]]; then
+        echo "$directory/shoal is none of the releases ${!modules[*]}" >&2
+        exit 2
+    fi
+    SHOAL_RELEASED_BIN=$directory env -C "$root/tests/e2e/released" python3 -m unittest -v "${modules[${BASH_REMATCH[0]}]}" "$@" || status=1
+done
+exit "$status"
