@@ -99,9 +99,11 @@ SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) 
 
     const auto limit = std::min<std::chrono::milliseconds>(options_.timeout * 2 / 3, kStalledAfter);
     const auto now = Clock::now();
+    if (now - std::exchange(last_step_, now) > limit / 2)
+        running_since_ = now;  // the whole process was suspended
     // The download of a remote source has timeouts of its own.
-    const bool stalled =
-        !options_.copy && std::max(content_.stalled_for(now), server_.stalled_for(now)) >= limit;
+    const bool stalled = !options_.copy && now - running_since_ >= limit &&
+                         std::max(content_.stalled_for(now), server_.stalled_for(now)) >= limit;
     if (!std::exchange(stalled_, stalled) && stalled)
         news.warnings.push_back(stall_warning(options_.create.content, limit));
     return news;

@@ -61,6 +61,8 @@ class Origin {
     SharedBytes without_draft_;
     bool serves_ = false;
     bool stalled_ = false;
+    Clock::time_point last_step_{};
+    Clock::time_point running_since_{};
     SourceServer server_;  ///< has no session in a dry run
     SourceContent content_;
 };
