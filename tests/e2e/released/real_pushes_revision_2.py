@@ -3,13 +3,14 @@
 A host whose name begins with "old" has the release, and any other has the current programs.
 """
 
+import itertools
 import os
 import shutil
 
 import test_push_revision_2 as imitated
 import test_released_push
 from released_push import (LARGE_MODEL, MODEL, NEXT_MODEL, PUSH_PIECE, add_host, by_host, interrupt_push, launches, push, staging_directories,
-                           write_source)
+                           start_push, write_source)
 from released_support import read, write
 
 CURRENT_BIN, RELEASED_BIN = os.environ["SHOAL_BIN"], os.environ["SHOAL_RELEASED_BIN"]
@@ -45,6 +46,31 @@ class ReleasedOriginWithMixedHosts(RealHosts, imitated.Transfers):
 
 class ReleasedAgent(RealHosts, imitated.Transfers):
     hosts = ("old1", "old2")
+
+    def test_install_does_not_use_the_release(self):
+        self.push("--install", outcome="created")
+        self.assertEqual([len(list(out.parent.glob(".cache/shoal/*/bin/shoal"))) for out in self.outs], [1, 1])
+
+
+class Downgrade(test_released_push.PushCase):
+    def test_the_release_loses_no_file_of_an_update_that_was_killed_at_any_step(self):
+        for step in itertools.count(1):
+            out = add_host(self.box, "a")
+            write_source(MODEL)
+            push(self.box, "a")
+            write(out / "model/notes", b"own")
+            write_source(NEXT_MODEL)
+            killed = write("killed/shoal", f"""#!/bin/sh
+LD_PRELOAD={CURRENT_BIN}/libcrash_point.so CRASH_UNDER={out} CRASH_AT={step} exec {CURRENT_BIN}/shoal "$@"
+""".encode())
+            killed.chmod(0o755)
+            add_host(self.box, "a", programs=str(killed.parent))
+            if start_push(self.box, "a").wait() == 0:
+                return self.assertGreater(step, 30)
+            add_host(self.box, "a", programs=RELEASED_BIN)
+            push(self.box, "a")
+            self.assertEqual((read(out / "model"), {file.read_bytes() for file in out.glob("model.extra*/notes")}), (NEXT_MODEL, {b"own"}), step)
+            shutil.rmtree(out)
 
 
 class CurrentOriginWithMixedHosts(RealHosts, imitated.Transfers):

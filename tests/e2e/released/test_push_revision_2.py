@@ -101,6 +101,14 @@ class RecordedAgent(test_released_push.PushCase):
                                  [OUTCOMES[last["outcome"]], last["path"], last["downloaded"],
                                   *(last["changes"][key] for key in ("moved", "deleted", "attributes"))])
 
+    def test_the_origin_warns_where_the_release_is_unsafe(self):
+        for name, words in (("created", []), ("unchanged", []), ("replaced", ["owners"]), ("source", ["prove"])):
+            with self.subTest(name):
+                warnings = [event["message"] for event in events(self.replay(name), "warning")]
+                self.assertEqual(len(warnings), len(words), warnings)
+                for warning, word in zip(warnings, words):
+                    self.assertRegex(warning, f"^a: .*{word}.*--install")
+
     def test_the_command_and_the_options_have_their_recorded_values(self):
         varying = dict.fromkeys(("key", "source", "origin_addresses"))
         for name in ("created", "dry-created", "options", *LATER_SCENARIOS):
