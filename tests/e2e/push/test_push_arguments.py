@@ -6,7 +6,7 @@ import stat
 
 from client_support import random_file
 from push_site import RECORD, ROOT, Site, errors, require_same, snapshot
-from push_support import LauncherCase, by_host
+from push_support import LauncherCase, by_host, events
 from shoal_testing.processes import run
 from shoal_testing.tools import as_nobody, tool
 
@@ -34,15 +34,15 @@ class RsyncCase(LauncherCase):
 
 
 class SeveralSources(RsyncCase):
-    def test_files_of_one_directory_share_a_login(self):
+    def test_files_of_one_directory_share_a_transfer(self):
         files = [random_file(self.folder / f"{size}.bin", size) for size in (0, 10, 300_000)]
         random_file(self.out("a") / "own", 10)
         self.assert_like_rsync([self.source, *files], *files)
         files[1].write_text("changed")
         self.assert_like_rsync([self.source, *files], *files, "--delete")
         self.launcher(b="echo login >>logins", down="exit 255")
-        self.push("down,b", *files, code=4)
-        self.assertEqual((self.out("b").parent / "logins").read_text().split(), ["login"] * 2)
+        self.assertEqual([event["name"] for event in events(self.push("down,b", *files, "--json", code=4).stdout, "done")], ["model", "files"])
+        self.assertEqual((self.out("b").parent / "logins").read_text().split(), ["login"])
         self.assertEqual((self.out("b") / "10.bin").read_text(), "changed")
 
     def test_a_file_replaces_no_directory(self):
