@@ -5,10 +5,11 @@ import signal
 import struct
 import time
 
-from released_push import add_host, push, start_push, write_source
+from released_push import MODEL, add_host, push, start_push, write_source
 from released_support import ANNOUNCE, HASHED_SIZE, PIECE, ROOT, Sandbox, content, read
 from shoal_testing.hub import Fault, Hub
-from shoal_testing.processes import PATIENCE, Background
+from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.tools import tool
 
 MIB = 1 << 20
 HUB_PORT, MIRROR_PORT = 8000, 8001
@@ -67,6 +68,17 @@ def push_hashes(box: Sandbox, _: str) -> list[str]:
     time.sleep(2.1)  # the hashes of a file that has just changed are not kept
     push(box, "a")
     return ["cache/shoal/hashes"]
+
+
+def push_mounts(box: Sandbox, _: str) -> list[str]:
+    use_cache(box)
+    disk = write_source(MODEL) / "sub"
+    run([tool("mount"), "-t", "tmpfs", "disk", disk], check=True)
+    box.callback(run, [tool("umount"), "--lazy", disk], check=True)
+    write_source(MODEL)
+    add_host(box, "a")
+    push(box, "a")
+    return ["cache/shoal/mounts"]
 
 
 def mirror_cache(box: Sandbox, _: str) -> list[str]:

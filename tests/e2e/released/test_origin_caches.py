@@ -8,6 +8,7 @@ import time
 from cache_fixtures import HASHED_MODEL, MIB, REMOTE_MODEL, REMOTE_SOURCE, start_hub, use_cache
 from released_push import PUSH_PIECE, add_host, by_host, push, write_source
 from released_support import HASHED_SIZE, ROOT, content, read, write
+from test_push_records import FIRST_JOURNAL
 from test_stored_formats import FOURTH_RELEASE, FixtureCase, replace_in, unpacked
 
 CBOR_INTEGER = rb"(?:[\x00-\x17]|\x18.|\x19.{2}|\x1a.{4}|\x1b.{8})"
@@ -41,6 +42,22 @@ class InterruptedDownload(FixtureCase):
         with unpacked(f"remote-{FOURTH_RELEASE}") as box:
             replace_in(self.restore_inodes(), b"format\x01", b"format\x02")
             self.assertEqual(self.bytes_from_the_hub(box), sum(map(len, REMOTE_MODEL.values())))
+
+
+class PushMounts(FixtureCase):
+    def push_without_the_disk(self, box, code):
+        use_cache(box)
+        write_source({"weights": b"the directory sub was a mount point"})
+        add_host(box, "a")
+        return push(box, "a", code=code).output()
+
+    def test_the_missing_disk_is_noticed(self):
+        self.for_each("pushmounts", lambda box: self.assertIn("model/sub: its file system was unmounted", self.push_without_the_disk(box, 5)), FIRST_JOURNAL)
+
+    def test_newer_record_is_ignored(self):
+        with unpacked(f"pushmounts-{FIRST_JOURNAL}") as box:
+            replace_in(*ROOT.glob("cache/shoal/mounts/*"), b"mounts 1", b"mounts 2")
+            self.assertNotIn("unmounted", self.push_without_the_disk(box, 0))
 
 
 class PushHashes(FixtureCase):

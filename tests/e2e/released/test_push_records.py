@@ -6,7 +6,7 @@ from released_push import MODEL, add_host, push, write_source
 from released_support import read
 from test_stored_formats import FixtureCase, replace_in, unpacked
 
-FIRST_RECORD = "0c3a1db"
+FIRST_RECORD, FIRST_JOURNAL = "0c3a1db", "c936927"
 SMALLER_MODEL = {"weights": MODEL["weights"]}
 
 
@@ -45,3 +45,27 @@ class InterruptedUpdate(FixtureCase):
                 replace_in(file, b"shoal files 1\n", b"shoal files 2\n")
             self.assertEqual(self.moved_by_next_push(box, out),
                              [{**MODEL, "dropped": b"pushed once", "notes": b"own"}, {"sub/config": MODEL["sub/config"]}])
+
+
+class Journal(FixtureCase):
+    """The host was killed while its directory was aside. The journal has only outgoing entries, whose steps need no inode."""
+
+    def next_push(self, box, version):
+        """Returns whether the directory is back in its place."""
+        out = add_host(box, "a")
+        restore_inodes(out)
+        [journal], [aside] = out.glob("*.work/*/update/journal"), out.glob("*.work/*.stand-ins.extra/old")
+        inode = aside.stat().st_ino
+        journal.write_bytes(re.sub(rb"update 1\nt \d+", b"update %d\nt %d" % (version, inode), journal.read_bytes()))
+        write_source(MODEL)
+        push(box, "a")
+        self.assertEqual((read(out / "model"), list(out.glob("*.work"))), (MODEL, []))
+        self.assertEqual([read(file) for file in out.glob("model.extra*/notes")], [b"own"])
+        return (out / "model").stat().st_ino == inode
+
+    def test_the_update_is_finished(self):
+        self.for_each("journal", lambda box: self.assertTrue(self.next_push(box, 1)), FIRST_JOURNAL)
+
+    def test_a_newer_journal_is_ignored(self):
+        with unpacked(f"journal-{FIRST_JOURNAL}") as box:
+            self.assertFalse(self.next_push(box, 2))
