@@ -251,9 +251,10 @@ void setup_push(CLI::App& app) {
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
-    command.add_flag("--delete", options.delete_extra,
-                     "Delete the hosts' own files too (pushed files that SOURCE has dropped are deleted by "
-                     "default); otherwise they move to NAME.extra; excluded files always stay");
+    command.add_flag(
+        "--delete", options.delete_extra,
+        "Also delete the hosts' own files, whereas pushed files that SOURCE has dropped are deleted by "
+        "default; otherwise own files move to NAME.extra; excluded files always stay");
     command.add_flag("--fill", options.fill,
                      "Put the entries of SOURCE into DIR itself, which may be a mount point; its other files "
                      "stay unless --delete is given");
