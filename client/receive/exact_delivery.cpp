@@ -133,7 +133,8 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
             log::warning("cannot give a file its group, so its permissions are reduced",
                          {{"path", path_below(path(), file).string()}});
     }
-    if (options.sync) staging.sync();
+    // The copies in NAME.old must be as safe as the files that they stand for.
+    if (options.sync || (plan.keeps_old && !unchanged.empty())) staging.sync();
     if (options.before_rename) options.before_rename();
     if (!whole)
         staging.deliver_files(record_.name, paths_of(files), old, unchanged);

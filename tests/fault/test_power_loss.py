@@ -128,6 +128,9 @@ class PowerCuts(WithPrograms):
     def test_get_new(self):
         self.try_some("get_new")
 
+    def test_daemon_over(self):
+        self.try_some("daemon_over")
+
     def test_get_over(self):
         self.try_some("get_over")
 

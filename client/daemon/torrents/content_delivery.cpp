@@ -1,10 +1,26 @@
 #include "client/daemon/torrents/content_delivery.hpp"
 
+#include <unistd.h>
+
 #include <utility>
 
 #include "client/receive/staging/link_check.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
+namespace {
+
+void compare_staged(const std::shared_ptr<Flushing::Comparison>& result, const manifest::Manifest& files,
+                    const std::filesystem::path& staged, const std::filesystem::path& live, bool keeps_old,
+                    const client::FileJobs::Stopped& stopped) {
+    result->unchanged =
+        client::find_unchanged_files(files, staged, live, [&](const auto&) { return !stopped(); });
+    // The delivery syncs the copies for NAME.old, and then has little to wait for.
+    if (keeps_old && !result->unchanged.empty()) ::syncfs(open_directory(staged).get());
+    result->done = true;
+}
+
+}  // namespace
 
 ContentDelivery::ContentDelivery(StateStore& store, client::Swarm& swarm, StateSaver& saver,
                                  ContentPlaces& places, StagingPool& staging, TorrentOutcomes& outcomes,
@@ -82,15 +98,13 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
     if (flushing.comparison && flushing.comparison->done) return false;
     if (!flushing.comparison) {
         flushing.comparison = std::make_shared<Flushing::Comparison>();
+        const bool keeps_old = settings_.options().keep_old || torrent.record.keep_old;
         starter_.jobs().start(
             torrent.number(),
-            [comparison = flushing.comparison, files = client::incoming_files(facts, torrent.record),
-             staged = torrent.destination.staging_layout().content(torrent.record.name),
-             live = torrent.destination.path()](const client::FileJobs::Stopped& stopped) {
-                comparison->unchanged = client::find_unchanged_files(files, staged, live,
-                                                                     [&](const auto&) { return !stopped(); });
-                comparison->done = true;
-            });
+            std::bind_front(compare_staged, flushing.comparison,
+                            client::incoming_files(facts, torrent.record),
+                            torrent.destination.staging_layout().content(torrent.record.name),
+                            torrent.destination.path(), keeps_old));
     }
     torrent.work = flushing;
     return true;

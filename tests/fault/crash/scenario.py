@@ -3,6 +3,7 @@
 import contextlib
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -132,6 +133,7 @@ class Shared:
             seed_options = ("--limit-up", "12MB/s", *seed_options)
         self.content = self._version("new", 1)
         self.old_content = self._version("old", 2)
+        shutil.copy(self.content / "a.bin", self.old_content)  # an update leaves this one in place
         self.new, self.old = tree(self.content), tree(self.old_content)
         self.torrent, self.old_torrent = self.folder / "new.torrent", self.folder / "old.torrent"
         self.tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--interval", "5s"],
