@@ -85,6 +85,16 @@ class Jobs(unittest.TestCase):
         seen = (self.cluster.hosts[1].disk / "environment").read_text()
         self.assertEqual(("OTHER=kept" in seen, "hunter2" in seen), (True, False))
 
+    def test_several_sources_share_a_step(self):
+        self.start()
+        code, output = self.batch(f"mkdir second && echo 2 >second/file && shoal push second dataset --to {DISK} && srun -N1 printenv SLURM_STEP_ID",
+                                  "--nodes=4")
+        self.assertEqual(code, 0, output)
+        self.assertTrue(output.endswith("\n1\n"), output)
+        for host in self.cluster.hosts:
+            self.assertEqual((host.disk / "second" / "file").read_text(), "2\n")
+        self.assert_copies(["node1", "node2", "node3", "node4"])
+
     def test_a_heterogeneous_job(self):
         self.start()
         code, output = self.batch(f"shoal push dataset --to {DISK}", "--nodes=1", ":", "--nodes=3")
