@@ -36,20 +36,18 @@ struct StandInBuilder {
         if (S_ISDIR(status->st_mode)) {
             create_directory_for(from, to);
             add_entries(tree, path);
-        } else if ((S_ISREG(status->st_mode) ? add_hard_link(from, to) : ::link(from.c_str(), to.c_str())) ==
-                   0) {
-            return;
         } else if (S_ISREG(status->st_mode)) {
+            if (add_hard_link(from, to) == 0) return;
             copy_file_start(from, to, static_cast<std::uint64_t>(status->st_size), [this](const auto&) {
                 step();
                 return true;
             });
-        } else if (S_ISLNK(status->st_mode)) {
+        } else {
+            // A socket or FIFO, which appeared after the plan was made, is left out if it cannot be linked.
+            if (::link(from.c_str(), to.c_str()) == 0 || !S_ISLNK(status->st_mode)) return;
             std::error_code error;
             fs::copy_symlink(from, to, error);
             if (error) throw file_error(from, error.value());
-        } else {
-            return;  // a socket or FIFO that appeared after the plan was made
         }
         copy_attributes(from, to);
     }
