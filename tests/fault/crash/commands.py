@@ -175,6 +175,7 @@ def with_a_manifest(command):
 def with_manifests_of_older_clips(command):
     """Since then a file and a folder have changed, one file has not, and one is new."""
     clips = shutil.copytree(command.shared.old_content, command.folder / "clips")
+    (clips / "a.bin").write_bytes(b"older")  # the shared versions have this file in common
 
     def age(seconds):  # what was written a moment ago is not remembered
         for path in clips.rglob("*"):
