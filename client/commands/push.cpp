@@ -251,15 +251,15 @@ void setup_push(CLI::App& app) {
               "Name on the hosts; default: that of SOURCE")
         ->check(not_empty());
     command.add_flag("-n,--dry-run", options.push.dry_run, "Show what would happen, and change nothing");
-    command.add_flag(
-        "--delete", options.delete_extra,
-        "Also delete the hosts' own files, whereas pushed files that SOURCE has dropped are deleted by "
-        "default; otherwise own files move to NAME.extra; excluded files always stay");
+    command.add_flag("--delete", options.delete_extra,
+                     "Delete the hosts' own files too, not only dropped ones; by default they move to "
+                     "NAME.extra; excluded files always stay");
     command.add_flag("--fill", options.fill,
                      "Put the entries of SOURCE into DIR itself, which may be a mount point; its other files "
                      "stay unless --delete is given");
-    command.add_flag("--keep-extra", options.keep_extra,
-                     "Leave files that SOURCE does not have where they are");
+    command.add_flag(
+        "--keep-extra", options.keep_extra,
+        "Do not delete the files that SOURCE has dropped; the hosts' own files also stay where they are");
     add_value(command, "--chmod", options.chmod, "RULES",
               "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
               "of SOURCE")

@@ -88,4 +88,5 @@ class Reports(LauncherCase):
         self.assertNotIn("shared almost nothing", self.push("a,b,dead", "--connect-timeout", "3s", code=4).stderr)
 
     def test_the_help_says_that_dropped_files_are_deleted(self):
-        self.assertIn("SOURCE has dropped are deleted by default", " ".join(run([program("shoal"), "push", "--help"]).stdout.split()))
+        self.assertIn("Do not delete the files that SOURCE has dropped", " ".join(run([program("shoal"), "push", "--help"]).stdout.split()))
+        self.assertIn("SOURCE no longer has are deleted", " ".join(run([program("shoal"), "push", "--help-all"]).stdout.split()))
