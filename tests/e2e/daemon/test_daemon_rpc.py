@@ -220,6 +220,7 @@ class Torrents(RpcTest):
 
     def test_set_location(self):
         daemon, content, copy = self.seeding()
+        wait_until(lambda: self.get(daemon, 1, "doneDate") > 0, "the end of the delivery")  # the file has its name a moment earlier
         there = self.folder / "there"
         self.call(daemon, "torrent-set-location", ids=1, location=str(there), move=True)
         wait_until(lambda: self.get(daemon, 1, "downloadDir") == str(there), "the move")
