@@ -4,7 +4,7 @@ target_compile_options(shoal_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast
   -Woverloaded-virtual -Wnon-virtual-dtor -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef
   $<$<CXX_COMPILER_ID:GNU>:-Wduplicated-cond -Wlogical-op>
-  # What a mutex guards is touched only under it, see common/base/mutex.hpp.
+  # What a mutex guards is touched only under it, see lib/common/base/mutex.hpp.
   $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>)
 # g++ 12 with -O3 takes `"literal" + std::string` for an overlapping copy and `std::string = "literal"` for an
 # endless one (GCC bug 105651).

@@ -16,5 +16,4 @@ add_library(shoal_policy STATIC
   suppliers.cpp
   wanted_pieces.cpp
   window.cpp)
-target_include_directories(shoal_policy PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(shoal_policy PRIVATE shoal_warnings)

@@ -1,6 +1,5 @@
 # Statically linked, because it runs before any library of the archive is loaded. A push sends it to each host without shoal, so it must stay small.
-add_executable(portable_launcher frames.cpp launcher.cpp relay.cpp relay_command.cpp tcp_sockets.cpp "${PROJECT_SOURCE_DIR}/common/posix/poller.cpp")
-target_include_directories(portable_launcher PRIVATE "${PROJECT_SOURCE_DIR}")
+add_executable(portable_launcher frames.cpp launcher.cpp relay.cpp relay_command.cpp tcp_sockets.cpp "${PROJECT_SOURCE_DIR}/lib/common/posix/poller.cpp")
 target_link_libraries(portable_launcher PRIVATE shoal_warnings)
 target_compile_options(portable_launcher PRIVATE -fno-sanitize=all)
 target_link_options(portable_launcher PRIVATE -static -s -Wl,--gc-sections -fno-sanitize=all)

@@ -9,7 +9,7 @@ import unittest
 import house
 
 DOCUMENT = "tests/house/include_rules.ini"
-OURS = ("channel", "common", "hashing", "manifest", "sources", "torrentgen", "tracker", "client", "bench")
+OURS = ("lib", "torrentgen", "tracker", "client", "bench")
 BASE = {"common/base", "common/net", "common/posix", "common/text"}
 
 
@@ -19,6 +19,11 @@ def included(path):
         found = re.match(r'\s*#\s*include\s+(["<])([^">]+)[">]', line)
         if found:
             yield number, found.group(2), found.group(1) == '"'
+
+
+def directory_of(path):
+    """As an #include names it: lib/ is on the include path."""
+    return str(path.parent).removeprefix("lib/")
 
 
 class Arrows(unittest.TestCase):
@@ -41,7 +46,7 @@ class Arrows(unittest.TestCase):
 
     def test_every_include_is_an_allowed_arrow(self):
         for path in self.sources:
-            folder = str(path.parent)
+            folder = directory_of(path)
             for number, name, quoted in included(path):
                 if not quoted:
                     continue
@@ -49,14 +54,16 @@ class Arrows(unittest.TestCase):
                 if target == folder:
                     continue
                 with self.subTest(f"{path}:{number}"):
-                    self.assertTrue((house.ROOT / name).is_file(), f"{name}: headers are named from the root of the repository")
+                    self.assertFalse(name.startswith("lib/"), f"{name}: leave out lib/")
+                    self.assertTrue((house.ROOT / name).is_file() or (house.ROOT / "lib" / name).is_file(),
+                                    f"{name}: headers are named from the root of the repository, or from lib/")
                     self.assertIn(target, self.may_include(folder),
                                   f"{folder} may not include {target}: move the code, or allow it in {DOCUMENT}")
 
     def test_every_allowed_arrow_is_used(self):
         used = collections.defaultdict(set)
         for path in self.sources:
-            used[str(path.parent)].update(name.rpartition("/")[0] for _, name, quoted in included(path) if quoted)
+            used[directory_of(path)].update(name.rpartition("/")[0] for _, name, quoted in included(path) if quoted)
         for folder, arrows in self.allowed.items():
             with self.subTest(folder):
                 self.assertEqual(arrows - used[folder], set(), f"take them out of {DOCUMENT}")
@@ -71,16 +78,16 @@ class Arrows(unittest.TestCase):
                 for library, rooms in self.libraries.items():
                     if not name.startswith(f"{library}/"):
                         continue
-                    used[library].add(str(path.parent))
+                    used[library].add(directory_of(path))
                     with self.subTest(f"{path}:{number}"):
-                        self.assertIn(str(path.parent), rooms, f"{library} is not for this room: see {DOCUMENT}")
+                        self.assertIn(directory_of(path), rooms, f"{library} is not for this room: see {DOCUMENT}")
         for library, rooms in self.libraries.items():
             with self.subTest(library):
                 self.assertEqual(rooms - used[library], set(), f"take them out of {DOCUMENT}")
 
     def test_only_one_directory_includes_libtorrents_internal_headers(self):
         internal = re.compile(r"libtorrent/(aux_/.*|(bt_)?peer_connection|peer_list|piece_picker|stat|torrent|torrent_peer)\.hpp")
-        users = {str(path.parent) for path in self.sources for _, name, _ in included(path) if internal.fullmatch(name)}
+        users = {directory_of(path) for path in self.sources for _, name, _ in included(path) if internal.fullmatch(name)}
         self.assertEqual(users, {"client/session/internals"})
 
     def test_each_class_is_defined_in_one_source(self):

@@ -10,8 +10,7 @@ import house
 DATE = re.compile(r"(?<![0-9a-f])20\d\d([-_.]?)(0[1-9]|1[0-2])\1(0[1-9]|[12]\d|3[01])(?![0-9a-f])")
 # Pages that explain code name its classes; the others name what a user sees.
 OF_CODE = ("docs/architecture.md", "docs/fan-out.md")
-FOLDERS = ("bench", "channel", "client", "cmake", "common", "docs", "examples", "hashing", "manifest", "packaging", "sources", "tests",
-           "torrentgen", "tracker")
+FOLDERS = ("bench", "client", "cmake", "docs", "examples", "lib", "packaging", "tests", "torrentgen", "tracker")
 
 
 def documents():

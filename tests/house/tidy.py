@@ -19,8 +19,8 @@ DIAGNOSTIC = re.compile(r"^(.+?):\d+:\d+: (?:warning|error): .*$", re.MULTILINE)
 
 
 def includes(path):
-    """The files that `path` includes directly, by a path from the root, from its own directory, or absolute."""
-    return {(base / name).resolve() for name in INCLUDE.findall(path.read_text()) for base in (house.ROOT, path.parent)}
+    """The files that `path` includes directly, by a path from the root, from lib/, from its own directory, or absolute."""
+    return {(base / name).resolve() for name in INCLUDE.findall(path.read_text()) for base in (house.ROOT, house.ROOT / "lib", path.parent)}
 
 
 def inputs(build, checked):

@@ -44,7 +44,6 @@ add_library(shoal_common STATIC
   text/units.cpp
   text/url_secrets.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/version.cpp")
-target_include_directories(shoal_common PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
   PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)

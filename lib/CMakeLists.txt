@@ -1,0 +1,5 @@
+add_subdirectory(common)
+add_subdirectory(hashing)
+add_subdirectory(manifest)
+add_subdirectory(sources)
+add_subdirectory(channel)
