@@ -6,8 +6,8 @@
 #include <cerrno>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/free_space.hpp"
 #include "client/receive/replacement/abandoned_staging.hpp"
-#include "client/receive/staging/free_space.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 
 namespace shoal::client::push {

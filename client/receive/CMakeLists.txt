@@ -1,7 +1,6 @@
 add_library(shoal_staging STATIC
   staging/finish_move.cpp
   staging/finish_tree.cpp
-  staging/free_space.cpp
   staging/legacy_staging.cpp
   staging/letter_case.cpp
   staging/link_check.cpp

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "client/receive/staging/free_space.hpp"
+#include "client/content/free_space.hpp"
 #include "client/send/user_cache.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/staging/free_space.hpp"
+#include "client/content/free_space.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/receive/staging/free_space.hpp"
+#include "client/content/free_space.hpp"
 
 namespace shoal::daemon {
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/free_space.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/metainfo/resolve.hpp"
-#include "client/receive/staging/free_space.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"

@@ -9,10 +9,10 @@
 #include <unordered_map>
 #include <utility>
 
+#include "client/content/free_space.hpp"
 #include "client/hooks/hook_facts.hpp"
 #include "client/hooks/hook_runner.hpp"
 #include "client/receive/download/download.hpp"
-#include "client/receive/staging/free_space.hpp"
 #include "common/posix/open_files.hpp"
 #include "manifest/manifest.hpp"
 

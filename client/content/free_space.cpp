@@ -1,4 +1,4 @@
-#include "client/receive/staging/free_space.hpp"
+#include "client/content/free_space.hpp"
 
 #include <fmt/format.h>
 #include <sys/statvfs.h>
