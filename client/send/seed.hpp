@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
+#include "client/content/content_facts.hpp"
 #include "client/content/content_watch.hpp"
-#include "client/receive/download/download_types.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "client/send/read_ahead.hpp"
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "client/content/content_facts.hpp"
 #include "client/receive/download/linger_rule.hpp"
 #include "client/swarm/draft_hooks.hpp"
 #include "client/swarm/slow_reason.hpp"
@@ -60,15 +61,6 @@ struct DownloadOptions {
     /// Bytes of the free space that other downloads will still take; may count generously while that is no
     /// more than `spare`. Null: there are no others.
     std::function<std::uint64_t(std::uint64_t spare)> promised_space;
-};
-
-/// What is known of the content once its manifest is; of the chosen files where only some are.
-struct ContentFacts {
-    std::string name;
-    std::string info_hash;  ///< hex: v1, or v2 where there is no v1
-    std::uint64_t bytes = 0;
-    std::uint32_t pieces = 0;
-    std::size_t files = 0;
 };
 
 struct DownloadProgress {
