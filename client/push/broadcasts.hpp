@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "client/push/background_task.hpp"
 #include "client/push/host_connection.hpp"
 #include "client/push/relay_tree.hpp"
+#include "common/posix/background_task.hpp"
 
 namespace shoal::client::push {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "client/push/background_task.hpp"
 #include "client/push/broadcasts.hpp"
+#include "common/posix/background_task.hpp"
 
 namespace shoal::client::push {
 

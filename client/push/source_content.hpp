@@ -3,11 +3,11 @@
 #include <atomic>
 #include <optional>
 
-#include "client/push/background_task.hpp"
 #include "client/push/host_connection.hpp"
 #include "client/push/push_options.hpp"
 #include "client/send/prepare.hpp"
 #include "client/send/user_cache.hpp"
+#include "common/posix/background_task.hpp"
 
 namespace shoal::client::push {
 

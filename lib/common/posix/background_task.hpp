@@ -9,7 +9,7 @@
 
 #include "common/posix/wake_event.hpp"
 
-namespace shoal::client::push {
+namespace shoal {
 
 /// Computes one result beside an event loop. The destructor waits for the work.
 template <typename Result>
@@ -38,4 +38,4 @@ class BackgroundTask {
     std::jthread thread_;
 };
 
-}  // namespace shoal::client::push
+}  // namespace shoal
