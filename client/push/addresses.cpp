@@ -63,4 +63,19 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
     return best;
 }
 
+bool is_public(const IpAddress& address) {
+    constexpr std::array kNotRouted{"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10",   "127.0.0.0/8",
+                                    "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",    "192.0.2.0/24",
+                                    "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
+                                    "240.0.0.0/4",    "::/127",        "2001:db8::/32",   "fc00::/7",
+                                    "fe80::/9"};
+    return std::ranges::none_of(
+        kNotRouted, [&](const char* network) { return IpNetwork::parse(network)->contains(address); });
+}
+
+bool has_public_address(std::vector<IpAddress> others) {
+    for (const InterfaceAddress& own : interface_addresses()) others.push_back(own.address);
+    return std::ranges::any_of(others, is_public);
+}
+
 }  // namespace shoal::client::push

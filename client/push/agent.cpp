@@ -17,7 +17,6 @@
 #include "client/push/agent_link.hpp"
 #include "client/push/dry_run.hpp"
 #include "client/push/report_pause.hpp"
-#include "client/push/tls_choice.hpp"
 #include "client/receive/download/download.hpp"
 #include "client/receive/replacement/destination_checks.hpp"
 #include "client/swarm/swarm.hpp"

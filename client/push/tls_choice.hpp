@@ -11,11 +11,6 @@
 
 namespace shoal::client::push {
 
-/// Whether the address can be routed on the Internet (RFC 6890).
-bool is_public(const IpAddress& address);
-/// Whether an interface of this machine, or one of `others`, has such an address.
-bool has_public_address(std::vector<IpAddress> others = {});
-
 /// Decides which hosts of a push use TLS. This class does no I/O.
 ///
 /// The origin's port accepts either TLS or plain connections. The first host to answer decides, so that

@@ -32,5 +32,13 @@ TEST(Addresses, UsesABridgeOrLoopbackOnlyIfThereIsNothingElse) {
     EXPECT_EQ(ranked({{"lo", ip("127.0.0.1"), 8}}, {}), "127.0.0.1 ");
 }
 
+TEST(Addresses, KnowsPublicOnes) {
+    for (const char* address : {"11.0.0.1", "172.32.0.1", "100.128.0.1", "2600::1"})
+        EXPECT_TRUE(is_public(*IpAddress::parse(address))) << address;
+    for (const char* address :
+         {"10.0.0.1", "172.31.0.1", "100.64.0.1", "127.0.0.1", "::1", "fd00::1", "fe80::1"})
+        EXPECT_FALSE(is_public(*IpAddress::parse(address))) << address;
+}
+
 }  // namespace
 }  // namespace shoal::client::push
