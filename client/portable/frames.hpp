@@ -8,8 +8,9 @@
 
 namespace shoal::client {
 
-/// A binary message from the origin of a push to a host, between the lines of client/push/protocol.hpp. It
-/// avoids the cost of Base64, and a Relay reads it without a JSON parser.
+/// A binary message from the origin of a push to a host, between the lines of
+/// client/push/protocol/protocol.hpp. It avoids the cost of Base64, and a Relay reads it without a JSON
+/// parser.
 ///
 /// It is encoded as the byte 1, which no line contains, the kind, the number, the count of bytes, the bytes,
 /// and a line break for launchers that buffer lines.

@@ -27,7 +27,8 @@ class Relay {
     /// Call step() at least this often.
     static constexpr std::chrono::milliseconds kReportEvery{250};
 
-    /// @param report  sends a line with RelayReady or RelayProgress (client/push/protocol.hpp) to the origin
+    /// @param report  sends a line with RelayReady or RelayProgress (client/push/protocol/protocol.hpp) to
+    /// the origin
     explicit Relay(std::function<void(const std::string&)> report);
 
     /// Readable when step() has work.

@@ -1,5 +1,5 @@
 add_library(shoal_push STATIC
-  addresses.cpp
+  protocol/addresses.cpp
   agent.cpp
   agent_link.cpp
   broadcasts.cpp
@@ -17,25 +17,25 @@ add_library(shoal_push STATIC
   launches.cpp
   logins.cpp
   mount_record.cpp
-  network_settings.cpp
+  protocol/network_settings.cpp
   node_connection.cpp
   old_agent.cpp
   origin.cpp
   peer_graph.cpp
-  protocol.cpp
+  protocol/protocol.cpp
   push.cpp
   push_report.cpp
   relay_tree.cpp
-  sealed_message.cpp
+  protocol/sealed_message.cpp
   shared_steps.cpp
   slurm.cpp
   source_content.cpp
-  source_identity.cpp
+  protocol/source_identity.cpp
   source_server.cpp
   source_tree.cpp
   stall_guard.cpp
   tls_choice.cpp
-  tunnel_end.cpp
+  protocol/tunnel_end.cpp
   tunnels.cpp)
 target_link_libraries(shoal_push PUBLIC shoal_receive shoal_replacement shoal_output PRIVATE shoal_portable shoal_hashing OpenSSL::Crypto ZLIB::ZLIB shoal_warnings)
 target_compile_options(shoal_push PRIVATE ${SHOAL_FRONT_END})

@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/push/addresses.hpp"
 #include "client/push/agent_link.hpp"
 #include "client/push/dry_run.hpp"
+#include "client/push/protocol/addresses.hpp"
 #include "client/push/report_pause.hpp"
 #include "client/receive/download/download.hpp"
 #include "client/receive/replacement/destination_checks.hpp"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/push/sealed_message.hpp"
+#include "client/push/protocol/sealed_message.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/units.hpp"
 #include "manifest/manifest.hpp"

@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "client/portable/relay.hpp"
-#include "client/push/protocol.hpp"
-#include "client/push/tunnel_end.hpp"
+#include "client/push/protocol/protocol.hpp"
+#include "client/push/protocol/tunnel_end.hpp"
 #include "common/base/mutex.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/posix/wake_event.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "client/portable/relay.hpp"
-#include "client/push/sealed_message.hpp"
+#include "client/push/protocol/sealed_message.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client::push {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "client/receive/replacement/replacement.hpp"
 
 namespace shoal::client::push {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
 

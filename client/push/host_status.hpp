@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "common/base/rate_meter.hpp"
 
 namespace shoal::client::push {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/push/peer_graph.hpp"
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 #include <vector>
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
 

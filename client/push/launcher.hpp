@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/push/hosts.hpp"
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "client/push/slurm.hpp"
 
 namespace shoal::client::push {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/output/report.hpp"
-#include "client/push/addresses.hpp"
+#include "client/push/protocol/addresses.hpp"
 #include "client/push/source_content.hpp"
 #include "client/push/source_server.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "client/push/chmod_rules.hpp"
 #include "client/push/launcher.hpp"
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "manifest/create.hpp"
 
 namespace shoal::client {

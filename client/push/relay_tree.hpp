@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
 

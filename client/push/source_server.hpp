@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "client/send/seeder.hpp"
 #include "common/base/mutex.hpp"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/push/host_status.hpp"
-#include "client/push/network_settings.hpp"
+#include "client/push/protocol/network_settings.hpp"
 
 namespace shoal::client::push {
 

@@ -8,7 +8,7 @@
 
 #include "client/portable/tcp_sockets.hpp"
 #include "client/push/host_connection.hpp"
-#include "client/push/tunnel_end.hpp"
+#include "client/push/protocol/tunnel_end.hpp"
 #include "common/posix/poller.hpp"
 
 namespace shoal::client::push {

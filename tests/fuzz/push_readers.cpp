@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/push/chmod_rules.hpp"
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "client/receive/replacement/file_set.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
 #include "tests/fuzz/reader.hpp"

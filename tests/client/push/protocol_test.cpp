@@ -1,4 +1,4 @@
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 #include <gmock/gmock.h>
 

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "client/portable/gzip.hpp"
-#include "client/push/protocol.hpp"
-#include "client/push/sealed_message.hpp"
+#include "client/push/protocol/protocol.hpp"
+#include "client/push/protocol/sealed_message.hpp"
 
 namespace shoal::client::push {
 namespace {

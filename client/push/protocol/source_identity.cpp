@@ -1,4 +1,4 @@
-#include "client/push/source_identity.hpp"
+#include "client/push/protocol/source_identity.hpp"
 
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -14,7 +14,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/verified_note.hpp"
-#include "client/push/network_settings.hpp"
+#include "client/push/protocol/network_settings.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"

@@ -1,4 +1,4 @@
-#include "client/push/addresses.hpp"
+#include "client/push/protocol/addresses.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "client/push/network_settings.hpp"
-#include "client/push/source_identity.hpp"
+#include "client/push/protocol/network_settings.hpp"
+#include "client/push/protocol/source_identity.hpp"
 #include "client/receive/replacement/replacement_rules.hpp"
 
 /// The messages of a push that describe its content and its destination; see protocol.hpp.

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "client/push/message_fields.hpp"
+#include "client/push/protocol/message_fields.hpp"
 #include "client/swarm/session_profile.hpp"
 
 namespace shoal::client::push {

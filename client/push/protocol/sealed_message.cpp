@@ -1,4 +1,4 @@
-#include "client/push/sealed_message.hpp"
+#include "client/push/protocol/sealed_message.hpp"
 
 #include <openssl/evp.h>
 #include <zlib.h>
@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "client/portable/gzip.hpp"
-#include "client/push/network_settings.hpp"
+#include "client/push/protocol/network_settings.hpp"
 #include "common/base/error.hpp"
 #include "hashing/hex_digest.hpp"
 

@@ -1,4 +1,4 @@
-#include "client/push/tunnel_end.hpp"
+#include "client/push/protocol/tunnel_end.hpp"
 
 #include <sys/socket.h>
 

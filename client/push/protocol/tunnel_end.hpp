@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "client/push/protocol.hpp"
+#include "client/push/protocol/protocol.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::client::push {

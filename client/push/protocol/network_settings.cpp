@@ -1,4 +1,4 @@
-#include "client/push/network_settings.hpp"
+#include "client/push/protocol/network_settings.hpp"
 
 #include <openssl/rand.h>
 

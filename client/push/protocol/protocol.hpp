@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "client/push/addresses.hpp"
-#include "client/push/content_messages.hpp"
+#include "client/push/protocol/addresses.hpp"
+#include "client/push/protocol/content_messages.hpp"
 #include "common/base/error.hpp"
 
 /// What `shoal push` and the agent on each host exchange through the launcher's standard input and output.
