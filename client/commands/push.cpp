@@ -9,7 +9,7 @@
 
 #include "client/commands/push_command.hpp"
 #include "client/commands/remote_sources.hpp"
-#include "client/push/agent.hpp"
+#include "client/push/agent/agent.hpp"
 #include "client/push/source_tree.hpp"
 #include "client/push/stall_guard.hpp"
 #include "common/text/printable.hpp"

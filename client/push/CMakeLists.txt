@@ -1,10 +1,10 @@
 add_library(shoal_push STATIC
   protocol/addresses.cpp
-  agent.cpp
-  agent_link.cpp
+  agent/agent.cpp
+  agent/agent_link.cpp
   broadcasts.cpp
   chmod_rules.cpp
-  dry_run.cpp
+  agent/dry_run.cpp
   host_connection.cpp
   host_status.cpp
   hosts.cpp

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "client/push/report_pause.hpp"
+#include "client/push/agent/report_pause.hpp"
 
 namespace shoal::client::push {
 namespace {

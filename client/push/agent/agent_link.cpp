@@ -1,4 +1,4 @@
-#include "client/push/agent_link.hpp"
+#include "client/push/agent/agent_link.hpp"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,4 +1,4 @@
-#include "client/push/dry_run.hpp"
+#include "client/push/agent/dry_run.hpp"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "client/push/agent.hpp"
+#include "client/push/agent/agent.hpp"
 
 #include <pwd.h>
 #include <unistd.h>
@@ -13,10 +13,10 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/push/agent_link.hpp"
-#include "client/push/dry_run.hpp"
+#include "client/push/agent/agent_link.hpp"
+#include "client/push/agent/dry_run.hpp"
+#include "client/push/agent/report_pause.hpp"
 #include "client/push/protocol/addresses.hpp"
-#include "client/push/report_pause.hpp"
 #include "client/receive/download/download.hpp"
 #include "client/receive/replacement/destination_checks.hpp"
 #include "client/swarm/swarm.hpp"
