@@ -5,20 +5,20 @@ add_library(shoal_push STATIC
   broadcasts.cpp
   chmod_rules.cpp
   agent/dry_run.cpp
-  host_connection.cpp
+  launch/host_connection.cpp
   host_status.cpp
-  hosts.cpp
+  launch/hosts.cpp
   installer.cpp
   introductions.cpp
-  inventory.cpp
-  launch_queue.cpp
-  launcher.cpp
-  launcher_process.cpp
+  launch/inventory.cpp
+  launch/launch_queue.cpp
+  launch/launcher.cpp
+  launch/launcher_process.cpp
   launches.cpp
   logins.cpp
   mount_record.cpp
   protocol/network_settings.cpp
-  node_connection.cpp
+  launch/node_connection.cpp
   old_agent.cpp
   origin.cpp
   peer_graph.cpp
@@ -27,8 +27,8 @@ add_library(shoal_push STATIC
   push_report.cpp
   relay_tree.cpp
   protocol/sealed_message.cpp
-  shared_steps.cpp
-  slurm.cpp
+  launch/shared_steps.cpp
+  launch/slurm.cpp
   source_content.cpp
   protocol/source_identity.cpp
   source_server.cpp

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 #include "client/push/relay_tree.hpp"
 #include "common/posix/background_task.hpp"
 

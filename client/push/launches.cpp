@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <random>
 
-#include "client/push/node_connection.hpp"
+#include "client/push/launch/node_connection.hpp"
 
 namespace shoal::client::push {
 

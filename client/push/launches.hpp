@@ -5,9 +5,9 @@
 #include <set>
 
 #include "client/push/host_status.hpp"
-#include "client/push/launch_queue.hpp"
+#include "client/push/launch/launch_queue.hpp"
+#include "client/push/launch/shared_steps.hpp"
 #include "client/push/push_options.hpp"
-#include "client/push/shared_steps.hpp"
 
 namespace shoal::client::push {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/push/host_status.hpp"
-#include "client/push/shared_steps.hpp"
+#include "client/push/launch/shared_steps.hpp"
 #include "common/posix/stop_signal.hpp"
 
 namespace shoal::client::push {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/push/chmod_rules.hpp"
-#include "client/push/launcher.hpp"
+#include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "manifest/create.hpp"
 

@@ -3,7 +3,7 @@
 #include <atomic>
 #include <optional>
 
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 #include "client/push/push_options.hpp"
 #include "client/send/prepare.hpp"
 #include "client/send/user_cache.hpp"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/portable/tcp_sockets.hpp"
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 #include "client/push/protocol/tunnel_end.hpp"
 #include "common/posix/poller.hpp"
 

@@ -1,4 +1,4 @@
-#include "client/push/hosts.hpp"
+#include "client/push/launch/hosts.hpp"
 
 #include <gmock/gmock.h>
 

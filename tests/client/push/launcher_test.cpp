@@ -1,8 +1,8 @@
-#include "client/push/launcher.hpp"
+#include "client/push/launch/launcher.hpp"
 
 #include <gmock/gmock.h>
 
-#include "client/push/launch_queue.hpp"
+#include "client/push/launch/launch_queue.hpp"
 
 namespace shoal::client::push {
 namespace {

@@ -1,4 +1,4 @@
-#include "client/push/shared_steps.hpp"
+#include "client/push/launch/shared_steps.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -7,7 +7,7 @@
 #include <array>
 #include <cerrno>
 #include <utility>
-#include "client/push/node_connection.hpp"
+#include "client/push/launch/node_connection.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/text.hpp"
 

@@ -1,4 +1,4 @@
-#include "client/push/launch_queue.hpp"
+#include "client/push/launch/launch_queue.hpp"
 
 #include <chrono>
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/poller.hpp"
 

@@ -1,4 +1,4 @@
-#include "client/push/slurm.hpp"
+#include "client/push/launch/slurm.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

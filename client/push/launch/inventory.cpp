@@ -1,4 +1,4 @@
-#include "client/push/inventory.hpp"
+#include "client/push/launch/inventory.hpp"
 
 #include <fmt/format.h>
 #include <algorithm>

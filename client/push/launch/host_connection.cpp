@@ -1,4 +1,4 @@
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

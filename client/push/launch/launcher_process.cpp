@@ -1,4 +1,4 @@
-#include "client/push/launcher_process.hpp"
+#include "client/push/launch/launcher_process.hpp"
 
 #include <fmt/format.h>
 #include <cerrno>

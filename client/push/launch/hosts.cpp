@@ -1,4 +1,4 @@
-#include "client/push/hosts.hpp"
+#include "client/push/launch/hosts.hpp"
 
 #include <fmt/format.h>
 #include <algorithm>
@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <set>
-#include "client/push/inventory.hpp"
+#include "client/push/launch/inventory.hpp"
 #include "common/base/error.hpp"
 #include "common/net/host_list.hpp"
 #include "common/posix/text_file.hpp"

@@ -1,4 +1,4 @@
-#include "client/push/node_connection.hpp"
+#include "client/push/launch/node_connection.hpp"
 
 #include <sys/socket.h>
 #include <unistd.h>

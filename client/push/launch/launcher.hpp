@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "client/push/hosts.hpp"
+#include "client/push/launch/hosts.hpp"
+#include "client/push/launch/slurm.hpp"
 #include "client/push/protocol/protocol.hpp"
-#include "client/push/slurm.hpp"
 
 namespace shoal::client::push {
 

@@ -1,4 +1,4 @@
-#include "client/push/launcher.hpp"
+#include "client/push/launch/launcher.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "client/push/host_connection.hpp"
+#include "client/push/launch/host_connection.hpp"
 #include "common/posix/child_process.hpp"
 
 namespace shoal::client::push {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 #include "client/portable/tcp_sockets.hpp"
-#include "client/push/launcher.hpp"
-#include "client/push/launcher_process.hpp"
+#include "client/push/launch/launcher.hpp"
+#include "client/push/launch/launcher_process.hpp"
 
 namespace shoal::client::push {
 
