@@ -2,13 +2,13 @@ add_library(shoal_push STATIC
   protocol/addresses.cpp
   agent/agent.cpp
   agent/agent_link.cpp
-  broadcasts.cpp
+  relay/broadcasts.cpp
   chmod_rules.cpp
   agent/dry_run.cpp
   launch/host_connection.cpp
   host_status.cpp
   launch/hosts.cpp
-  installer.cpp
+  relay/installer.cpp
   introductions.cpp
   launch/inventory.cpp
   launch/launch_queue.cpp
@@ -25,7 +25,7 @@ add_library(shoal_push STATIC
   protocol/protocol.cpp
   push.cpp
   push_report.cpp
-  relay_tree.cpp
+  relay/relay_tree.cpp
   protocol/sealed_message.cpp
   launch/shared_steps.cpp
   launch/slurm.cpp

@@ -9,12 +9,12 @@
 #include <set>
 #include <utility>
 
-#include "client/push/broadcasts.hpp"
-#include "client/push/installer.hpp"
 #include "client/push/introductions.hpp"
 #include "client/push/launches.hpp"
 #include "client/push/old_agent.hpp"
 #include "client/push/origin.hpp"
+#include "client/push/relay/broadcasts.hpp"
+#include "client/push/relay/installer.hpp"
 #include "client/push/stall_guard.hpp"
 #include "client/push/tls_choice.hpp"
 #include "client/push/tunnels.hpp"

@@ -1,4 +1,4 @@
-#include "client/push/relay_tree.hpp"
+#include "client/push/relay/relay_tree.hpp"
 
 #include <algorithm>
 #include <vector>

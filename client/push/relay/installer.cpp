@@ -1,4 +1,4 @@
-#include "client/push/installer.hpp"
+#include "client/push/relay/installer.hpp"
 
 #include <fmt/format.h>
 #include <sys/utsname.h>

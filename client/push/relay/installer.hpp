@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "client/push/broadcasts.hpp"
+#include "client/push/relay/broadcasts.hpp"
 #include "common/posix/background_task.hpp"
 
 namespace shoal::client::push {

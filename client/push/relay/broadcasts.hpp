@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/push/launch/host_connection.hpp"
-#include "client/push/relay_tree.hpp"
+#include "client/push/relay/relay_tree.hpp"
 #include "common/posix/background_task.hpp"
 
 namespace shoal::client::push {

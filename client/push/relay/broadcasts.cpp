@@ -1,4 +1,4 @@
-#include "client/push/broadcasts.hpp"
+#include "client/push/relay/broadcasts.hpp"
 
 #include <algorithm>
 #include <utility>
