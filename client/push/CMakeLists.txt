@@ -9,7 +9,7 @@ add_library(shoal_push STATIC
   host_status.cpp
   launch/hosts.cpp
   relay/installer.cpp
-  introductions.cpp
+  peers/introductions.cpp
   launch/inventory.cpp
   launch/launch_queue.cpp
   launch/launcher.cpp
@@ -21,7 +21,7 @@ add_library(shoal_push STATIC
   launch/node_connection.cpp
   old_agent.cpp
   origin.cpp
-  peer_graph.cpp
+  peers/peer_graph.cpp
   protocol/protocol.cpp
   push.cpp
   push_report.cpp
@@ -36,6 +36,6 @@ add_library(shoal_push STATIC
   stall_guard.cpp
   tls_choice.cpp
   protocol/tunnel_end.cpp
-  tunnels.cpp)
+  peers/tunnels.cpp)
 target_link_libraries(shoal_push PUBLIC shoal_receive shoal_replacement shoal_output PRIVATE shoal_portable shoal_hashing OpenSSL::Crypto ZLIB::ZLIB shoal_warnings)
 target_compile_options(shoal_push PRIVATE ${SHOAL_FRONT_END})

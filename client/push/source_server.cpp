@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "client/content/existing_content.hpp"
-#include "client/push/introductions.hpp"
+#include "client/push/peers/introductions.hpp"
 
 namespace shoal::client::push {
 namespace {

@@ -23,7 +23,8 @@ namespace {
 constexpr auto kStripeConnectTimeout = std::chrono::seconds(3);
 constexpr auto kStripeIdleTimeout = std::chrono::seconds(30);
 
-/// A push reaches such a peer through a tunnel (client/push/tunnels.hpp), which carries only one connection.
+/// A push reaches such a peer through a tunnel (client/push/peers/tunnels.hpp), which carries only one
+/// connection.
 bool is_tunnel_address(const lt::address& address) {
     return address.is_v4() && address.is_loopback() && address.to_v4().to_bytes()[1] == 83;
 }

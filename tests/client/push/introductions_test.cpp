@@ -1,4 +1,4 @@
-#include "client/push/introductions.hpp"
+#include "client/push/peers/introductions.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "client/push/tunnels.hpp"
+#include "client/push/peers/tunnels.hpp"
 
 #include <utility>
 

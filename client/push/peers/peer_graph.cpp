@@ -1,4 +1,4 @@
-#include "client/push/peer_graph.hpp"
+#include "client/push/peers/peer_graph.hpp"
 
 #include <algorithm>
 #include <utility>

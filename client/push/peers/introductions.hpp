@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "client/push/peer_graph.hpp"
+#include "client/push/peers/peer_graph.hpp"
 #include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
