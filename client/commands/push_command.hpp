@@ -2,7 +2,7 @@
 
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
-#include "client/push/push_options.hpp"
+#include "client/push/source/push_options.hpp"
 #include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {

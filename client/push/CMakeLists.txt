@@ -3,7 +3,7 @@ add_library(shoal_push STATIC
   agent/agent.cpp
   agent/agent_link.cpp
   relay/broadcasts.cpp
-  chmod_rules.cpp
+  source/chmod_rules.cpp
   agent/dry_run.cpp
   launch/host_connection.cpp
   host_status.cpp
@@ -16,11 +16,11 @@ add_library(shoal_push STATIC
   launch/launcher_process.cpp
   launches.cpp
   logins.cpp
-  mount_record.cpp
+  source/mount_record.cpp
   protocol/network_settings.cpp
   launch/node_connection.cpp
   old_agent.cpp
-  origin.cpp
+  source/origin.cpp
   peers/peer_graph.cpp
   protocol/protocol.cpp
   push.cpp
@@ -29,11 +29,11 @@ add_library(shoal_push STATIC
   protocol/sealed_message.cpp
   launch/shared_steps.cpp
   launch/slurm.cpp
-  source_content.cpp
+  source/source_content.cpp
   protocol/source_identity.cpp
-  source_server.cpp
-  source_tree.cpp
-  stall_guard.cpp
+  source/source_server.cpp
+  source/source_tree.cpp
+  source/stall_guard.cpp
   tls_choice.cpp
   protocol/tunnel_end.cpp
   peers/tunnels.cpp)

@@ -7,7 +7,7 @@
 #include "client/push/host_status.hpp"
 #include "client/push/launch/launch_queue.hpp"
 #include "client/push/launch/shared_steps.hpp"
-#include "client/push/push_options.hpp"
+#include "client/push/source/push_options.hpp"
 
 namespace shoal::client::push {
 

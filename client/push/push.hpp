@@ -2,8 +2,8 @@
 
 #include "client/output/report.hpp"
 #include "client/push/logins.hpp"
-#include "client/push/push_options.hpp"
 #include "client/push/push_report.hpp"
+#include "client/push/source/push_options.hpp"
 
 namespace shoal::client::push {
 

@@ -4,8 +4,8 @@
 #include <initializer_list>
 #include <nlohmann/json.hpp>
 
-#include "client/push/chmod_rules.hpp"
 #include "client/push/protocol/protocol.hpp"
+#include "client/push/source/chmod_rules.hpp"
 #include "client/receive/replacement/file_set.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
 #include "tests/fuzz/reader.hpp"

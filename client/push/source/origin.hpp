@@ -9,8 +9,8 @@
 
 #include "client/output/report.hpp"
 #include "client/push/protocol/addresses.hpp"
-#include "client/push/source_content.hpp"
-#include "client/push/source_server.hpp"
+#include "client/push/source/source_content.hpp"
+#include "client/push/source/source_server.hpp"
 
 namespace shoal::client::push {
 

@@ -1,4 +1,4 @@
-#include "client/push/stall_guard.hpp"
+#include "client/push/source/stall_guard.hpp"
 
 #include <fmt/format.h>
 

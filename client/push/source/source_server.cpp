@@ -1,4 +1,4 @@
-#include "client/push/source_server.hpp"
+#include "client/push/source/source_server.hpp"
 
 #include <future>
 #include <memory>

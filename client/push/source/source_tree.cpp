@@ -1,4 +1,4 @@
-#include "client/push/source_tree.hpp"
+#include "client/push/source/source_tree.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

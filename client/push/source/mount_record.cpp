@@ -1,4 +1,4 @@
-#include "client/push/mount_record.hpp"
+#include "client/push/source/mount_record.hpp"
 
 #include <algorithm>
 #include <fstream>

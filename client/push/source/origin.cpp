@@ -1,12 +1,12 @@
-#include "client/push/origin.hpp"
+#include "client/push/source/origin.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "client/push/source_tree.hpp"
-#include "client/push/stall_guard.hpp"
+#include "client/push/source/source_tree.hpp"
+#include "client/push/source/stall_guard.hpp"
 
 namespace shoal::client::push {
 namespace {

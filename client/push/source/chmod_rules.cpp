@@ -1,4 +1,4 @@
-#include "client/push/chmod_rules.hpp"
+#include "client/push/source/chmod_rules.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

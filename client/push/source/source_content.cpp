@@ -1,11 +1,11 @@
-#include "client/push/source_content.hpp"
+#include "client/push/source/source_content.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <utility>
 
-#include "client/push/mount_record.hpp"
-#include "client/push/source_tree.hpp"
+#include "client/push/source/mount_record.hpp"
+#include "client/push/source/source_tree.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
 #include "sources/local_source.hpp"

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "client/push/push_options.hpp"
+#include "client/push/source/push_options.hpp"
 #include "client/receive/replacement/replacement_rules.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "client/push/launch/host_connection.hpp"
-#include "client/push/push_options.hpp"
+#include "client/push/source/push_options.hpp"
 #include "client/send/prepare.hpp"
 #include "client/send/user_cache.hpp"
 #include "common/posix/background_task.hpp"

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "client/push/chmod_rules.hpp"
 #include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
+#include "client/push/source/chmod_rules.hpp"
 #include "manifest/create.hpp"
 
 namespace shoal::client {
