@@ -1,4 +1,4 @@
-#include "client/push/push.hpp"
+#include "client/push/origin/push.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

@@ -1,41 +1,41 @@
 add_library(shoal_push STATIC
-  protocol/addresses.cpp
   agent/agent.cpp
   agent/agent_link.cpp
-  relay/broadcasts.cpp
-  source/chmod_rules.cpp
   agent/dry_run.cpp
   launch/host_connection.cpp
-  host_status.cpp
   launch/hosts.cpp
-  relay/installer.cpp
-  peers/introductions.cpp
   launch/inventory.cpp
   launch/launch_queue.cpp
   launch/launcher.cpp
   launch/launcher_process.cpp
-  launches.cpp
-  logins.cpp
-  source/mount_record.cpp
-  protocol/network_settings.cpp
   launch/node_connection.cpp
-  old_agent.cpp
-  source/origin.cpp
-  peers/peer_graph.cpp
-  protocol/protocol.cpp
-  push.cpp
-  push_report.cpp
-  relay/relay_tree.cpp
-  protocol/sealed_message.cpp
   launch/shared_steps.cpp
   launch/slurm.cpp
-  source/source_content.cpp
+  origin/host_status.cpp
+  origin/launches.cpp
+  origin/logins.cpp
+  origin/old_agent.cpp
+  origin/push.cpp
+  origin/push_report.cpp
+  origin/tls_choice.cpp
+  peers/introductions.cpp
+  peers/peer_graph.cpp
+  peers/tunnels.cpp
+  protocol/addresses.cpp
+  protocol/network_settings.cpp
+  protocol/protocol.cpp
+  protocol/sealed_message.cpp
   protocol/source_identity.cpp
+  protocol/tunnel_end.cpp
+  relay/broadcasts.cpp
+  relay/installer.cpp
+  relay/relay_tree.cpp
+  source/chmod_rules.cpp
+  source/mount_record.cpp
+  source/origin.cpp
+  source/source_content.cpp
   source/source_server.cpp
   source/source_tree.cpp
-  source/stall_guard.cpp
-  tls_choice.cpp
-  protocol/tunnel_end.cpp
-  peers/tunnels.cpp)
+  source/stall_guard.cpp)
 target_link_libraries(shoal_push PUBLIC shoal_receive shoal_replacement shoal_output PRIVATE shoal_portable shoal_hashing OpenSSL::Crypto ZLIB::ZLIB shoal_warnings)
 target_compile_options(shoal_push PRIVATE ${SHOAL_FRONT_END})

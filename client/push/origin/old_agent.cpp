@@ -1,4 +1,4 @@
-#include "client/push/old_agent.hpp"
+#include "client/push/origin/old_agent.hpp"
 
 #include <string_view>
 

@@ -1,4 +1,4 @@
-#include "client/push/launches.hpp"
+#include "client/push/origin/launches.hpp"
 
 #include <algorithm>
 #include <random>

@@ -1,4 +1,4 @@
-#include "client/push/push_report.hpp"
+#include "client/push/origin/push_report.hpp"
 
 #include <fmt/format.h>
 

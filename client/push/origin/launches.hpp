@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
-#include "client/push/host_status.hpp"
 #include "client/push/launch/launch_queue.hpp"
 #include "client/push/launch/shared_steps.hpp"
+#include "client/push/origin/host_status.hpp"
 #include "client/push/source/push_options.hpp"
 
 namespace shoal::client::push {

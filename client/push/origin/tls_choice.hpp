@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/push/host_status.hpp"
+#include "client/push/origin/host_status.hpp"
 #include "client/push/protocol/network_settings.hpp"
 
 namespace shoal::client::push {

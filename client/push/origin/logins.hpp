@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
-#include "client/push/host_status.hpp"
 #include "client/push/launch/shared_steps.hpp"
+#include "client/push/origin/host_status.hpp"
 #include "common/posix/stop_signal.hpp"
 
 namespace shoal::client::push {

@@ -1,4 +1,4 @@
-#include "client/push/push.hpp"
+#include "client/push/origin/push.hpp"
 
 #include <fmt/format.h>
 
@@ -9,15 +9,15 @@
 #include <set>
 #include <utility>
 
-#include "client/push/launches.hpp"
-#include "client/push/old_agent.hpp"
+#include "client/push/origin/launches.hpp"
+#include "client/push/origin/old_agent.hpp"
+#include "client/push/origin/tls_choice.hpp"
 #include "client/push/peers/introductions.hpp"
 #include "client/push/peers/tunnels.hpp"
 #include "client/push/relay/broadcasts.hpp"
 #include "client/push/relay/installer.hpp"
 #include "client/push/source/origin.hpp"
 #include "client/push/source/stall_guard.hpp"
-#include "client/push/tls_choice.hpp"
 #include "common/net/host_list.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/units.hpp"

@@ -1,4 +1,4 @@
-#include "client/push/host_status.hpp"
+#include "client/push/origin/host_status.hpp"
 
 #include <fmt/format.h>
 

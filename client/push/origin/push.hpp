@@ -1,8 +1,8 @@
 #pragma once
 
 #include "client/output/report.hpp"
-#include "client/push/logins.hpp"
-#include "client/push/push_report.hpp"
+#include "client/push/origin/logins.hpp"
+#include "client/push/origin/push_report.hpp"
 #include "client/push/source/push_options.hpp"
 
 namespace shoal::client::push {

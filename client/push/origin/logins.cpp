@@ -1,4 +1,4 @@
-#include "client/push/logins.hpp"
+#include "client/push/origin/logins.hpp"
 
 #include <algorithm>
 #include <utility>

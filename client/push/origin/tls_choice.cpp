@@ -1,4 +1,4 @@
-#include "client/push/tls_choice.hpp"
+#include "client/push/origin/tls_choice.hpp"
 
 #include <fmt/format.h>
 

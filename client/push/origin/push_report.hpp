@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/content/content_facts.hpp"
-#include "client/push/host_status.hpp"
+#include "client/push/origin/host_status.hpp"
 #include "common/base/rate_meter.hpp"
 #include "common/posix/live_lines.hpp"
 
