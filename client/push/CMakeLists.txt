@@ -11,10 +11,13 @@ add_library(shoal_push STATIC
   launch/node_connection.cpp
   launch/shared_steps.cpp
   launch/slurm.cpp
+  origin/host_answers.cpp
   origin/host_status.cpp
+  origin/host_timers.cpp
   origin/launches.cpp
   origin/logins.cpp
   origin/old_agent.cpp
+  origin/peer_connector.cpp
   origin/push.cpp
   origin/push_report.cpp
   origin/tls_choice.cpp

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "common/net/host_list.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal::client::push {
@@ -20,6 +21,18 @@ std::string_view name_of(HostState state) {
 void HostStatus::enter(HostState next, Clock::time_point now) {
     state = next;
     heard = progressed = now;
+}
+
+void HostStatus::connected(const Hello& hello, Clock::time_point now) {
+    enter(HostState::kConnected, now);
+    revision = hello.revision;
+    if (revision < kRevisionWithRules && !old_agent) old_agent.emplace();
+}
+
+void HostStatus::accepts_peers(std::uint16_t on_port, Clock::time_point now) {
+    port = on_port;
+    ready = now;
+    if (!finished()) update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
 }
 
 void HostStatus::update(Progress next, Clock::time_point now) {
@@ -40,6 +53,28 @@ void HostStatus::update(Progress next, Clock::time_point now) {
         rate = RateMeter();
     if (next.pause_ms > 0) heard = now + std::chrono::milliseconds(next.pause_ms);
     progress = std::move(next);
+}
+
+bool HostStatus::finish(const Done& result, Clock::time_point now) {
+    const bool only_checked = old_agent && old_agent->finish(result);
+    if (!only_checked) done = result;
+    enter(only_checked ? HostState::kQueued : HostState::kDone, now);
+    return !only_checked;
+}
+
+bool HostStatus::restarts_after_exit(Clock::time_point now) {
+    awaited.clear();
+    if (!old_agent || !old_agent->needs_restart()) return false;
+    old_agent->restarted();
+    enter(HostState::kQueued, now);
+    return true;
+}
+
+bool HostStatus::needs_tunnel(bool others_tunnelled, Clock::time_point now) const {
+    // By then, a host without data and without a seed has tried direct connections in both directions.
+    constexpr std::chrono::seconds kTunnelAfter{2};
+    // The origin offers each peer only a few pieces at a time, so one tunnel would not fill its link.
+    return progress.seeds == 0 && now - (others_tunnelled ? ready : progressed) >= kTunnelAfter;
 }
 
 std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::time_point any_progressed,
@@ -84,6 +119,32 @@ std::string HostStatus::activity(Clock::time_point now) const {
         default:
             return std::string(name_of(state));
     }
+}
+
+std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts, const std::string& name) {
+    std::vector<std::string> warnings;
+    const auto warn = [&](const std::string& text, const auto& applies) {
+        std::vector<std::string> names;
+        for (const HostStatus& host : hosts)
+            if (host.state == HostState::kDone && applies(host)) names.push_back(host.name);
+        if (!names.empty()) warnings.push_back(compress_hosts(names) + ": " + text);
+    };
+    const auto has_outcome_of_0_3 = [](Outcome outcome) {
+        return [outcome](const HostStatus& host) {
+            return host.revision == kRevisionWithRules && host.done.outcome == outcome;
+        };
+    };
+    warn(
+        "shoal is too old to set permissions and times, or to leave files in place: upgrade it, or add "
+        "--install",
+        [](const HostStatus& host) { return host.old_agent.has_value(); });
+    warn("the old version may hold files of the host, so it was kept as " + name + ".old",
+         [](const HostStatus& host) { return host.old_agent && host.old_agent->keeps_old(); });
+    warn("shoal is too old to keep directories, owners and ACLs in an update: upgrade it, or add --install",
+         has_outcome_of_0_3(Outcome::kReplaced));
+    warn("shoal is too old to prove that the host has the source itself: upgrade it, or add --install",
+         has_outcome_of_0_3(Outcome::kSource));
+    return warnings;
 }
 
 }  // namespace shoal::client::push

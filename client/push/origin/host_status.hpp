@@ -4,7 +4,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "client/push/origin/old_agent.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "common/base/rate_meter.hpp"
 
@@ -34,7 +36,10 @@ struct Timeouts {
     std::chrono::milliseconds progress;  ///< without a message, or without progress
 };
 
-/// What the origin knows about one host.
+/// Something that a host has asked for, and that may still be in preparation.
+enum class Awaited { kContent, kHashes, kIndexedContent, kProgramId, kArchive };
+
+/// What the origin knows about one host, and how that changes with its messages. It does no I/O.
 struct HostStatus {
     std::string name;
     HostState state = HostState::kQueued;
@@ -53,7 +58,10 @@ struct HostStatus {
     bool tunnelled = false;             ///< it has answered through a tunnel
     /// When other hosts last made progress while it had to wait for its turn at the origin.
     Clock::time_point passed_over{};
-    RateMeter rate = RateMeter();  ///< of its download
+    RateMeter rate = RateMeter();         ///< of its download
+    std::optional<OldAgent> old_agent{};  ///< if its agent is of version 0.2.0
+    std::optional<std::string> system{};  ///< see NeedsProgram
+    std::vector<Awaited> awaited{};
 
     [[nodiscard]] bool launching() const {
         return state == HostState::kConnecting || state == HostState::kInstalling;
@@ -65,7 +73,17 @@ struct HostStatus {
     }
 
     void enter(HostState next, Clock::time_point now);
+    void connected(const Hello& hello, Clock::time_point now);
+    void accepts_peers(std::uint16_t on_port, Clock::time_point now);
     void update(Progress next, Clock::time_point now);
+    /// Returns false if that was only the dry run of an old agent. The host is then queued again.
+    bool finish(const Done& result, Clock::time_point now);
+    /// Its launcher has exited before the result. Returns true if that was planned, and queues the host
+    /// again.
+    bool restarts_after_exit(Clock::time_point now);
+    /// Whether it has received nothing for so long that direct connections to the origin must have failed.
+    /// @param others_tunnelled  another host has needed a tunnel
+    [[nodiscard]] bool needs_tunnel(bool others_tunnelled, Clock::time_point now) const;
     /// Returns the failure if a timeout has passed.
     /// @param any_progressed  when any host of the push last made progress
     [[nodiscard]] std::optional<Failed> timed_out(const Timeouts& timeouts, Clock::time_point any_progressed,
@@ -73,5 +91,9 @@ struct HostStatus {
     /// What it is doing, or what limits its rate.
     [[nodiscard]] std::string activity(Clock::time_point now) const;
 };
+
+/// Returns the warnings about the hosts that have finished with an older shoal.
+/// @param name  of the content
+std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts, const std::string& name);
 
 }  // namespace shoal::client::push

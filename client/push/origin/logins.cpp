@@ -75,14 +75,15 @@ void Logins::await_end(std::set<std::size_t> restarting, Clock::time_point deadl
         if (connections_[host]->exit_code()) idle_.erase(host);
     };
     for (std::chrono::milliseconds wait{0};; wait = std::chrono::milliseconds(200)) {
-        const std::vector<std::size_t> ready = poller_.ready(wait);
+        std::vector<std::size_t> ready = poller_.ready(wait);
+        std::ranges::sort(ready);
         const auto now = Clock::now();
         if (now >= deadline || stop_.requested())
             for (const std::size_t host : std::exchange(restarting, {}))
                 connections_[host]->end(std::min(deadline, now + kStopGrace));
         std::erase_if(running, [&](std::size_t host) {
             HostConnection& connection = *connections_[host];
-            if (!connection.exit_wakes_poller() || std::ranges::count(ready, host) > 0) exchange(host);
+            if (!connection.exit_wakes_poller() || std::ranges::binary_search(ready, host)) exchange(host);
             connection.enforce_deadline(now);
             return connection.exit_code().has_value();
         });

@@ -2,8 +2,6 @@
 
 #include <string_view>
 
-#include "common/net/host_list.hpp"
-
 namespace shoal::client::push {
 
 Setup OldAgent::start(Setup setup) {
@@ -46,34 +44,6 @@ std::optional<Failed> OldAgent::refusal(ExtraFiles extra,
             "its shoal is too old to keep " + *private_path +
                 " private: upgrade it, add --install, or let everyone read the files with --chmod a+rX"};
     return std::nullopt;
-}
-
-std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts,
-                                            const std::map<std::size_t, OldAgent>& agents,
-                                            const std::string& name) {
-    std::vector<std::string> warnings;
-    const auto warn = [&](const std::string& text, const auto& applies) {
-        std::vector<std::string> names;
-        for (std::size_t host = 0; host < hosts.size(); ++host)
-            if (hosts[host].state == HostState::kDone && applies(host)) names.push_back(hosts[host].name);
-        if (!names.empty()) warnings.push_back(compress_hosts(names) + ": " + text);
-    };
-    const auto has_outcome_of_0_3 = [&](Outcome outcome) {
-        return [&, outcome](std::size_t host) {
-            return hosts[host].revision == kRevisionWithRules && hosts[host].done.outcome == outcome;
-        };
-    };
-    warn(
-        "shoal is too old to set permissions and times, or to leave files in place: upgrade it, or add "
-        "--install",
-        [&](std::size_t host) { return agents.contains(host); });
-    warn("the old version may hold files of the host, so it was kept as " + name + ".old",
-         [&](std::size_t host) { return agents.contains(host) && agents.at(host).keeps_old(); });
-    warn("shoal is too old to keep directories, owners and ACLs in an update: upgrade it, or add --install",
-         has_outcome_of_0_3(Outcome::kReplaced));
-    warn("shoal is too old to prove that the host has the source itself: upgrade it, or add --install",
-         has_outcome_of_0_3(Outcome::kSource));
-    return warnings;
 }
 
 }  // namespace shoal::client::push

@@ -1,12 +1,10 @@
 #pragma once
 
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
-#include "client/push/origin/host_status.hpp"
+#include "client/push/protocol/protocol.hpp"
 
 namespace shoal::client::push {
 
@@ -35,12 +33,5 @@ class OldAgent {
     bool keeps_old_ = false;
     std::filesystem::path destination_;  ///< as the dry run reported it
 };
-
-/// Returns the warnings about the hosts that have finished with an older shoal.
-/// @param agents  those of version 0.2.0, by host
-/// @param name    of the content
-std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts,
-                                            const std::map<std::size_t, OldAgent>& agents,
-                                            const std::string& name);
 
 }  // namespace shoal::client::push

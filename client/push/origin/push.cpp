@@ -3,19 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
-#include <random>
 #include <set>
 #include <utility>
 
+#include "client/push/origin/host_answers.hpp"
+#include "client/push/origin/host_timers.hpp"
 #include "client/push/origin/launches.hpp"
-#include "client/push/origin/old_agent.hpp"
+#include "client/push/origin/peer_connector.hpp"
 #include "client/push/origin/tls_choice.hpp"
-#include "client/push/peers/introductions.hpp"
-#include "client/push/peers/tunnels.hpp"
 #include "client/push/relay/broadcasts.hpp"
-#include "client/push/relay/installer.hpp"
 #include "client/push/source/origin.hpp"
 #include "client/push/source/stall_guard.hpp"
 #include "common/net/host_list.hpp"
@@ -26,12 +23,6 @@ namespace shoal::client::push {
 namespace {
 
 constexpr std::chrono::milliseconds kTick{200};
-/// A host without data and without a seed has by then tried direct connections in both directions.
-constexpr std::chrono::seconds kTunnelAfter{2};
-/// The session takes a stall of the source for one of its peers, and offers them nothing for up to so long.
-constexpr std::chrono::minutes kMaxPauseAfterStall{1};
-/// An agent that has no Setup yet gives up after a minute.
-constexpr std::chrono::seconds kMaxHeartbeatGap{15};
 
 void require_open_files(std::size_t hosts) {
     constexpr std::size_t kOwn = 256;  // for peers, tunnels and the source
@@ -58,7 +49,8 @@ void throw_failures(const std::vector<HostStatus>& hosts) {
                 compress_hosts(names), "correct the errors above, then run the same command again");
 }
 
-/// The event loop of the origin. A host is its index in `hosts_` and `connections_`.
+/// The event loop of the origin, which passes the messages of the hosts to its members. A host is its index
+/// in `hosts_`. Its connection has the same index, and belongs to `logins_` because it outlives one source.
 class Push {
   public:
     Push(const PushOptions& options, PushReport::Style style, Job& job, Logins& logins)
@@ -82,7 +74,7 @@ class Push {
             throw;
         }
         end_agents(options_.timeout, !is_last);  // they remove their staging directories
-        for (const std::string& warning : old_agent_warnings(hosts_, old_agents_, job_.facts.name))
+        for (const std::string& warning : old_agent_warnings(hosts_, job_.facts.name))
             report_.warning(warning);
         if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
         report_.summary(hosts_, origin_.server().uploaded(), Clock::now());
@@ -90,9 +82,6 @@ class Push {
     }
 
   private:
-    /// Something that a host has asked for, and that may still be in preparation.
-    enum class Awaited { kContent, kHashes, kIndexedContent, kProgramId, kArchive };
-
     /// Hosts that fail at once must not hide an error in the source. A host that holds the source itself is
     /// done before the source is hashed.
     [[nodiscard]] bool waits_for_source() const {
@@ -124,78 +113,21 @@ class Push {
             if (host != kNoHost) exchange(host);
         launches_.accept_nodes();
         start_second_round();
-        std::erase_if(waiting_, [this](const auto& entry) { return try_to_send(entry.first, entry.second); });
+        for (std::size_t host = 0; host < hosts_.size(); ++host)
+            if (!hosts_[host].awaited.empty())
+                refuse(host, answers_.send_awaited(host, hosts_[host], Clock::now()));
         if (std::ranges::all_of(hosts_, &HostStatus::finished)) content_.finish_hashing();
         if (content_.is_hashed()) report_.source_hashed(Clock::now());
         broadcasts_.step(Clock::now());
-        tunnels_.step();
-        if (news.resumed) introductions_.origin_restarted();
-        origin_.dial(introductions_.next_for_origin());
-        for (auto& [host, lookup] : ssh_addresses_)
-            if (const auto addresses = lookup.take())
-                origin_.dial(introductions_.add_addresses(host, *addresses));
+        peers_.step(news.resumed);
         if (Clock::now() >= next_tick_) tick(Clock::now());
-    }
-
-    /// The launcher has exited before the host's result.
-    void handle_exit(std::size_t host, int code, const std::string& errors) {
-        std::erase_if(waiting_, [host](const auto& entry) { return entry.first == host; });
-        const auto old = old_agents_.find(host);
-        if (old == old_agents_.end() || !old->second.needs_restart())
-            return launches_.handle_exit(host, code, errors);
-        old->second.restarted();
-        launches_.relaunch(host, Clock::now());
-        hosts_[host].enter(HostState::kQueued, Clock::now());
-    }
-
-    bool try_to_send(std::size_t host, Awaited what) {
-        HostStatus& status = hosts_[host];
-        if (status.finished()) return true;
-        if (what == Awaited::kProgramId || what == Awaited::kArchive) return try_to_install(host, what);
-        if (!content_.message()) return false;
-        if (what == Awaited::kHashes && !content_.has_draft()) return true;
-        const SharedBytes& bytes = what == Awaited::kHashes           ? content_.hashes()
-                                   : what == Awaited::kIndexedContent ? content_.indexed_message()
-                                   : old_agents_.contains(host)       ? origin_.content_without_draft()
-                                                                      : content_.message();
-        if (!bytes) return false;
-        if (what == Awaited::kContent && old_agents_.contains(host)) {
-            if (const auto refusal = old_agents_.at(host).refusal(options_.extra, content_.private_path())) {
-                fail(host, *refusal, kStopGrace);
-                return true;
-            }
-        }
-        old_agents_.contains(host) ? connections_[host]->send(bytes)
-                                   : broadcasts_.send_message(host, bytes, job_.facts.bytes);
-        if (status.state == HostState::kConnected) status.enter(HostState::kChecking, Clock::now());
-        return true;
-    }
-
-    bool try_to_install(std::size_t host, Awaited what) try {
-        // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
-        hosts_[host].heard = Clock::now();
-        if (what == Awaited::kArchive) {
-            const RelayPayload* const archive = installer_.archive(systems_.at(host));
-            if (archive != nullptr) broadcasts_.send_payload(host, *archive);
-            return archive != nullptr;
-        }
-        const SharedBytes* const id = installer_.program_id(systems_.at(host));
-        if (id != nullptr) connections_[host]->send(*id);
-        return id != nullptr;
-    } catch (const Error&) {
-        // Without --install, the other hosts do not depend on the search for an installed copy.
-        const auto missing = launches_.missing_program(host);
-        if (what != Awaited::kProgramId || !missing) throw;
-        fail(host, *missing, kStopGrace);
-        return true;
     }
 
     void tick(Clock::time_point now) {
         next_tick_ = now + kTick;
-        if (content_.is_reading()) excused_until_ = std::max(excused_until_, now + options_.timeout);
-        if (origin_.is_stalled()) excused_until_ = now + kMaxPauseAfterStall + options_.timeout;
-        const bool beat = now >= next_heartbeat_;
-        if (beat) next_heartbeat_ = now + std::min<Clock::duration>(options_.timeout / 5, kMaxHeartbeatGap);
+        timers_.observe({content_.is_reading(), origin_.server().rechecking(), origin_.is_stalled()}, hosts_,
+                        now);
+        const bool beat = timers_.heartbeat_is_due(now);
         for (std::size_t host = 0; host < hosts_.size(); ++host) {
             if (!connections_[host]) continue;
             HostConnection& connection = *connections_[host];
@@ -204,25 +136,16 @@ class Push {
             if (beat && status.state >= HostState::kConnected) connection.send(heartbeat_);
             if (status.state == HostState::kInstalling)
                 status.heard = std::max(status.heard, connection.last_write());
-            if (origin_.server().rechecking() || origin_.is_stalled())
-                status.progressed = any_progressed_ = now;
-            if (!connection.exit_wakes_poller() || timed_out(status, now)) exchange(host);
-            if (const auto failure = timed_out(status, now)) fail_by_timeout(host, *failure, now);
+            if (!connection.exit_wakes_poller() || timers_.timed_out(status, now)) exchange(host);
+            if (const auto failure = timers_.timed_out(status, now)) fail_by_timeout(host, *failure, now);
             connection.enforce_deadline(now);
         }
         const bool hashing = (!content_.is_hashed() &&
                               std::ranges::count(hosts_, HostState::kDownloading, &HostStatus::state) == 0) ||
-                             std::ranges::any_of(waiting_, [](const auto& entry) {
-                                 return entry.second == Awaited::kIndexedContent;
+                             std::ranges::any_of(hosts_, [](const HostStatus& host) {
+                                 return std::ranges::count(host.awaited, Awaited::kIndexedContent) > 0;
                              });
         report_.progress(hosts_, hashing ? std::optional(content_.fraction_hashed()) : std::nullopt, now);
-    }
-
-    [[nodiscard]] std::optional<Failed> timed_out(const HostStatus& host, Clock::time_point now) const {
-        if (host.state == HostState::kDownloading && now < excused_until_ &&
-            now - host.heard < options_.timeout)
-            return std::nullopt;
-        return host.timed_out({options_.launcher.connect_timeout, options_.timeout}, any_progressed_, now);
     }
 
     void fail_by_timeout(std::size_t host, Failed failure, Clock::time_point now) {
@@ -234,9 +157,14 @@ class Push {
     }
 
     void forget(std::size_t host) {
-        introductions_.left(host);
+        peers_.left(host);
         broadcasts_.left(host);
-        tunnels_.left(host);
+    }
+
+    /// Fails the host and returns true, if there is a reason.
+    bool refuse(std::size_t host, const std::optional<Failed>& reason) {
+        if (reason) fail(host, *reason, kStopGrace);
+        return reason.has_value();
     }
 
     void fail(std::size_t host, Failed failure, Clock::duration grace) {
@@ -269,7 +197,9 @@ class Push {
         }
         if (!connection.exit_code()) return;
         forget(host);
-        if (!status.finished()) handle_exit(host, *connection.exit_code(), connection.last_errors());
+        if (status.finished()) return;
+        if (status.restarts_after_exit(Clock::now())) return launches_.relaunch(host, Clock::now());
+        launches_.handle_exit(host, *connection.exit_code(), connection.last_errors());
     }
 
     void handle(std::size_t, const Heartbeat&) {}
@@ -277,20 +207,12 @@ class Push {
     void handle(std::size_t host, const Probe& probe) { origin_.server().look_for(host, probe); }
 
     void handle(std::size_t host, const NeedsProgram& needs) {
-        if (const auto refusal = installer_.refusal(needs.system))
-            return fail(host, launches_.missing_program(host).value_or(*refusal), kStopGrace);
-        systems_[host] = needs.system;
-        hosts_[host].enter(HostState::kInstalling, Clock::now());
-        waiting_.emplace_back(host, Awaited::kProgramId);
+        refuse(host, answers_.offer_program(host, hosts_[host], needs.system, Clock::now()));
     }
 
     void handle(std::size_t host, const NeedsArchive&) {
-        if (!systems_.contains(host)) return;
-        if (const auto missing = launches_.missing_program(host)) return fail(host, *missing, kStopGrace);
-        if (!options_.dry_run) {
-            waiting_.emplace_back(host, Awaited::kArchive);
-            return;
-        }
+        if (!hosts_[host].system || refuse(host, launches_.missing_program(host))) return;
+        if (!options_.dry_run) return hosts_[host].awaited.push_back(Awaited::kArchive);
         handle(host, Done{Outcome::kNotInstalled, {}, 0, {}});
         connections_[host]->end(Clock::now() + kStopGrace);
     }
@@ -303,18 +225,12 @@ class Push {
         broadcasts_.handle(host, progress);
     }
 
-    void handle(std::size_t host, const TunnelData& data) {
-        if (!data.bytes.empty() && !hosts_[host].finished()) has_tunnel_ = hosts_[host].tunnelled = true;
-        tunnels_.handle(host, data);
-    }
+    void handle(std::size_t host, const TunnelData& data) { peers_.handle(host, hosts_[host], data); }
 
     void handle(std::size_t host, const Hello& hello) {
-        hosts_[host].enter(HostState::kConnected, Clock::now());
+        hosts_[host].connected(hello, Clock::now());
         connections_[host]->forget_errors();  // those of the login do not explain a later failure
-        if (const auto refusal = tls_.add(host, hello.supports_tls, hello.is_public))
-            return fail(host, *refusal, kStopGrace);
-        hosts_[host].revision = hello.revision;
-        if (hello.revision < kRevisionWithRules) old_agents_.try_emplace(host);
+        if (refuse(host, tls_.add(host, hello.supports_tls, hello.is_public))) return;
         hosts_[host].in_second_round = tls_.waits(host);
         if (!tls_.waits(host)) send_setup(host);
     }
@@ -322,7 +238,7 @@ class Push {
     void start_second_round() {
         if (!tls_.start_second_round(hosts_)) return;
         for (std::size_t host = 0; host < hosts_.size(); ++host) {
-            introductions_.left(host);
+            peers_.withdraw(host);
             hosts_[host].in_second_round = false;
             hosts_[host].had_time_to_share = false;  // no firewall separates the two rounds
             if (!hosts_[host].finished()) send_setup(host);
@@ -331,12 +247,7 @@ class Push {
 
     void send_setup(std::size_t host) {
         origin_.use_tls(tls_.uses_tls());
-        waiting_.emplace_back(host, Awaited::kContent);
-        if (const auto old = old_agents_.find(host); old != old_agents_.end())
-            return connections_[host]->send(
-                shared_bytes(encode_request(old->second.start(setup_without_tunnels()))));
-        connections_[host]->send(origin_.setup_message());
-        waiting_.emplace_back(host, Awaited::kHashes);
+        answers_.send_setup(host, hosts_[host]);
     }
 
     void handle(std::size_t host, const NeedsHashes&) {
@@ -344,31 +255,17 @@ class Push {
         content_.finish_hashing();
     }
 
-    [[nodiscard]] Setup setup_without_tunnels() const {
-        Setup setup = origin_.setup();
-        std::vector<IpNetwork>& networks = setup.network.peers_from;
-        if (const auto added = std::ranges::find(networks, Tunnels::network()); added != networks.end())
-            networks.erase(added);
-        return setup;
-    }
-
     void handle(std::size_t host, const NeedsIndex&) {
         hosts_[host].enter(HostState::kConnected, Clock::now());
-        waiting_.emplace_back(host, Awaited::kIndexedContent);
+        hosts_[host].awaited.push_back(Awaited::kIndexedContent);
     }
 
     void handle(std::size_t host, const Ready& ready) {
         if (ready.addresses.empty()) return;
         HostStatus& status = hosts_[host];
         const auto now = Clock::now();
-        status.port = ready.addresses.front().port;
-        status.ready = now;
-        if (!status.finished()) status.update({Progress::Step::kDownloading, 0, 0, 0, 0, {}}, now);
-        introductions_.left(host);  // in case it has started over
-        ssh_addresses_.erase(host);
-        if (!old_agents_.contains(host)) tunnels_.join(host, status.port);
-        introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready),
-                                            status.finished(), now));
+        status.accepts_peers(ready.addresses.front().port, now);
+        peers_.join(host, status, ready, now);
         report_.host_ready(status, ready.addresses.front(), now);
     }
 
@@ -377,25 +274,12 @@ class Push {
         if (status.finished()) return;
         const auto now = Clock::now();
         status.update(progress, now);
-        any_progressed_ = std::max(any_progressed_, status.progressed);
+        timers_.note_progress(status);
         // A host that has all bytes is waiting for their hashes.
         if (status.state != HostState::kDownloading ||
             (!content_.is_hashed() && progress.bytes_done >= job_.facts.bytes))
             return;
-        Introductions::Help help = introductions_.help(host, progress, status.progressed, now);
-        introduce(host, std::move(help.for_host));
-        origin_.dial(help.for_origin);
-        // A host behind address translation does not know the address at which the origin reaches it.
-        if (!help.for_origin.empty() && progress.downloaded == 0 && options_.launcher.program == "ssh")
-            ssh_addresses_[host].start(
-                [this, host] { return options_.launcher.ssh_addresses(options_.hosts[host]); }, wake_);
-        const bool takes_turns =
-            progress.seeds == 0 ? introductions_.origin_is_full() : status.tunnelled || progress.peers == 1;
-        if (takes_turns) status.passed_over = any_progressed_;
-        // The origin offers each peer only a few pieces at a time, so one tunnel would not fill its link.
-        const Clock::time_point cut_off_since = has_tunnel_ ? status.ready : status.progressed;
-        if (progress.seeds == 0 && introductions_.is_with_origin(host) && now - cut_off_since >= kTunnelAfter)
-            origin_.dial(tunnels_.offer(host));
+        if (peers_.help(host, status, progress, now)) timers_.pass_over(status);
     }
 
     void handle(std::size_t host, const Warning& warning) {
@@ -404,27 +288,19 @@ class Push {
 
     void handle(std::size_t host, const Done& done) {
         HostStatus& status = hosts_[host];
-        if (const auto old = old_agents_.find(host); old != old_agents_.end() && old->second.finish(done)) {
-            connections_[host]->end(Clock::now() + kStopGrace);
-            return status.enter(HostState::kQueued, Clock::now());
-        }
-        status.done = done;
-        any_progressed_ = Clock::now();
-        status.enter(HostState::kDone, any_progressed_);
-        introductions_.finished(host);
-        report_.host_finished(status, any_progressed_);
+        const auto now = Clock::now();
+        if (!status.finish(done, now)) return connections_[host]->end(now + kStopGrace);
+        timers_.note_progress(status);
+        peers_.finished(host);
+        report_.host_finished(status, now);
     }
 
     void handle(std::size_t host, const Failed& failed) { fail(host, failed, kStopGrace); }
 
-    void introduce(std::size_t host, std::vector<Endpoint> peers) {
-        if (!peers.empty()) connections_[host]->send(shared_bytes(encode_request(Peers{std::move(peers)})));
-    }
-
     void end_agents(Clock::duration grace, bool keep) {
         report_.flush();
         content_.cancel();
-        tunnels_.close();
+        peers_.close();
         logins_.end(hosts_, grace, keep, [this](std::size_t host, const Reply& reply) {
             const HostState state = hosts_[host].state;
             if (state == HostState::kFailed) return;
@@ -450,27 +326,19 @@ class Push {
     Poller& poller_ = logins_.poller();
     Origin origin_;
     SourceContent& content_ = origin_.content();
-    Introductions introductions_{std::random_device()()};
     std::vector<HostStatus> hosts_;
     HostConnections& connections_ = logins_.connections();
     Broadcasts broadcasts_{connections_, options_.network.peers_from, wake_};
-    Tunnels tunnels_{connections_, poller_, kNoHost};
-    bool has_tunnel_ = false;
+    PeerConnector peers_{options_, origin_, connections_, poller_, kNoHost, wake_};
     Launches launches_{
         options_,        hosts_,
         connections_,    poller_,
         logins_.steps(), [this](std::size_t host, Failed failure) { fail(host, std::move(failure), {}); }};
-    std::map<std::size_t, BackgroundTask<std::vector<IpAddress>>> ssh_addresses_;
-    std::map<std::size_t, OldAgent> old_agents_;
+    HostAnswers answers_{options_, job_.facts, origin_, connections_, broadcasts_, launches_, wake_};
     TlsChoice tls_{options_.network, has_public_address()};
-    std::vector<std::pair<std::size_t, Awaited>> waiting_;
+    HostTimers timers_{{options_.launcher.connect_timeout, options_.timeout}};
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
-    Installer installer_{options_.launcher.install_archives, wake_};
-    std::map<std::size_t, std::string> systems_;  ///< see NeedsProgram
-    Clock::time_point any_progressed_{};
-    Clock::time_point excused_until_{};  ///< a slow source is not the fault of a host
     Clock::time_point next_tick_{};
-    Clock::time_point next_heartbeat_{};
 };
 
 }  // namespace

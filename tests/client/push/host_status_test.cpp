@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "client/push/agent/report_pause.hpp"
+#include "client/push/origin/host_timers.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -71,6 +72,119 @@ TEST(HostStatus, ItsTimeoutBeginsWhenItNoLongerWaitsForItsTurn) {
     host.heard = at_second(559);
     EXPECT_EQ(failure_at(host, 559), "");
     EXPECT_THAT(failure_at(host, 560), testing::StartsWith("made no progress"));
+}
+
+TEST(HostStatus, AnOldAgentIsStartedAgainAfterItsDryRunOnly) {
+    std::vector<HostStatus> hosts{{"a"}};
+    HostStatus& host = hosts[0];
+    host.connected({.revision = 1}, at_second(0));
+    ASSERT_TRUE(host.old_agent);
+    EXPECT_TRUE(host.old_agent->start({}).dry_run);
+    host.awaited = {Awaited::kContent};
+    EXPECT_FALSE(host.finish({Outcome::kReplaced, "/srv/m", 0, "x would be deleted"}, at_second(1)));
+    EXPECT_EQ(host.state, HostState::kQueued);
+    EXPECT_TRUE(host.restarts_after_exit(at_second(2)));
+    EXPECT_THAT(host.awaited, testing::IsEmpty());
+
+    host.connected({.revision = 1}, at_second(3));
+    EXPECT_TRUE(host.old_agent->start({}).keep_old) << "the second login forgot the dry run";
+    EXPECT_FALSE(host.restarts_after_exit(at_second(4)));
+    EXPECT_TRUE(host.finish({Outcome::kReplaced, "/srv/m", 7, {}}, at_second(5)));
+    EXPECT_EQ(host.done.downloaded, 7U);
+    EXPECT_THAT(
+        old_agent_warnings(hosts, "m"),
+        testing::ElementsAre(testing::StartsWith("a: shoal is too old"), testing::EndsWith("kept as m.old")));
+}
+
+TEST(HostStatus, ACurrentAgentFinishesAtOnceAndStaysDoneWhileItServes) {
+    std::vector<HostStatus> hosts{{"a"}};
+    HostStatus& host = hosts[0];
+    host.connected({.revision = kAgentRevision}, at_second(0));
+    EXPECT_FALSE(host.restarts_after_exit(at_second(1)));
+    EXPECT_TRUE(host.finish({}, at_second(1)));
+    host.accepts_peers(7000, at_second(2));
+    EXPECT_EQ(host.state, HostState::kDone);
+    EXPECT_EQ(host.port, 7000);
+    EXPECT_THAT(old_agent_warnings(hosts, "m"), testing::IsEmpty());
+}
+
+TEST(HostStatus, NeedsATunnelOnlyWithoutASeed) {
+    HostStatus host{"a"};
+    host.accepts_peers(7000, at_second(10));
+    EXPECT_FALSE(host.needs_tunnel(false, at_second(11)));
+    EXPECT_TRUE(host.needs_tunnel(false, at_second(12)));
+    host.update({Progress::Step::kDownloading, 10, 10, 1, 0, {}}, at_second(12));
+    EXPECT_FALSE(host.needs_tunnel(false, at_second(13))) << "other hosts supply it";
+    EXPECT_TRUE(host.needs_tunnel(true, at_second(13))) << "but they depend on a tunnel themselves";
+    host.update({Progress::Step::kDownloading, 10, 10, 1, 1, {}}, at_second(13));
+    EXPECT_FALSE(host.needs_tunnel(true, at_second(100)));
+}
+
+class HostTimersTest : public testing::Test {
+  protected:
+    HostTimersTest() {
+        for (HostStatus& host : hosts) host.accepts_peers(7000, at_second(0));
+    }
+
+    /// For the first host, which still sends its heartbeats.
+    bool times_out_at(int second) {
+        hosts[0].heard = at_second(second);
+        return timers.timed_out(hosts[0], at_second(second)).has_value();
+    }
+
+    HostTimers timers{{std::chrono::seconds(30), std::chrono::seconds(60)}};
+    std::vector<HostStatus> hosts{{"a"}, {"b"}};
+};
+
+TEST_F(HostTimersTest, AHealthySourceExcusesNobody) {
+    timers.observe({}, hosts, at_second(59));
+    EXPECT_FALSE(times_out_at(59));
+    EXPECT_TRUE(times_out_at(60));
+}
+
+TEST_F(HostTimersTest, TheTimeoutBeginsWhenTheSourceHasBeenRead) {
+    timers.observe({.reading = true}, hosts, at_second(100));
+    EXPECT_FALSE(times_out_at(159));
+    EXPECT_TRUE(times_out_at(160));
+}
+
+TEST_F(HostTimersTest, TheTimeoutBeginsAfterARecheck) {
+    timers.observe({.rechecking = true}, hosts, at_second(100));
+    EXPECT_FALSE(times_out_at(159));
+    EXPECT_TRUE(times_out_at(160));
+}
+
+TEST_F(HostTimersTest, AStallAddsThePauseOfTheSession) {
+    timers.observe({.stalled = true}, hosts, at_second(100));
+    timers.observe({.reading = true}, hosts, at_second(101));
+    EXPECT_FALSE(times_out_at(219));
+    EXPECT_TRUE(times_out_at(220));
+}
+
+TEST_F(HostTimersTest, ASilentHostIsNeverExcused) {
+    timers.observe({.stalled = true}, hosts, at_second(60));
+    const auto failure = timers.timed_out(hosts[0], at_second(60));
+    ASSERT_TRUE(failure);
+    EXPECT_THAT(failure->message, testing::StartsWith("has not responded"));
+}
+
+TEST_F(HostTimersTest, AHostWaitsForItsTurnWhileAnotherMakesProgress) {
+    hosts[1].update({Progress::Step::kDownloading, 10, 10, 1, 1, {}}, at_second(50));
+    timers.note_progress(hosts[1]);
+    timers.note_progress(hosts[0]);
+    EXPECT_TRUE(times_out_at(60));
+    timers.pass_over(hosts[0]);
+    EXPECT_FALSE(times_out_at(109));
+    EXPECT_TRUE(times_out_at(110));
+}
+
+TEST(HostTimers, HeartbeatsComeFiveTimesInATimeoutAndAtLeastEveryFifteenSeconds) {
+    for (const auto& [timeout, gap] : {std::pair(10, 2), std::pair(3600, 15)}) {
+        HostTimers timers({std::chrono::seconds(30), std::chrono::seconds(timeout)});
+        EXPECT_TRUE(timers.heartbeat_is_due(at_second(0)));
+        EXPECT_FALSE(timers.heartbeat_is_due(at_second(gap - 1)));
+        EXPECT_TRUE(timers.heartbeat_is_due(at_second(gap)));
+    }
 }
 
 }  // namespace

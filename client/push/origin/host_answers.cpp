@@ -1,0 +1,98 @@
+#include "client/push/origin/host_answers.hpp"
+
+#include <algorithm>
+
+#include "client/push/peers/tunnels.hpp"
+
+namespace shoal::client::push {
+namespace {
+
+Setup without_tunnels(Setup setup) {
+    std::vector<IpNetwork>& networks = setup.network.peers_from;
+    if (const auto added = std::ranges::find(networks, Tunnels::network()); added != networks.end())
+        networks.erase(added);
+    return setup;
+}
+
+}  // namespace
+
+HostAnswers::HostAnswers(const PushOptions& options, const ContentFacts& content, Origin& origin,
+                         const HostConnections& connections, Broadcasts& broadcasts, const Launches& launches,
+                         const WakeEvent& wake)
+    : options_(options),
+      content_(content),
+      origin_(origin),
+      connections_(connections),
+      broadcasts_(broadcasts),
+      launches_(launches),
+      installer_(options.launcher.install_archives, wake) {}
+
+void HostAnswers::send_setup(std::size_t host, HostStatus& status) {
+    status.awaited.push_back(Awaited::kContent);
+    if (status.old_agent)
+        return connections_[host]->send(
+            shared_bytes(encode_request(status.old_agent->start(without_tunnels(origin_.setup())))));
+    connections_[host]->send(origin_.setup_message());
+    status.awaited.push_back(Awaited::kHashes);
+}
+
+std::optional<Failed> HostAnswers::offer_program(std::size_t host, HostStatus& status,
+                                                 const std::string& system, Clock::time_point now) {
+    if (const auto refusal = installer_.refusal(system))
+        return launches_.missing_program(host).value_or(*refusal);
+    status.system = system;
+    status.enter(HostState::kInstalling, now);
+    status.awaited.push_back(Awaited::kProgramId);
+    return std::nullopt;
+}
+
+std::optional<Failed> HostAnswers::send_awaited(std::size_t host, HostStatus& status, Clock::time_point now) {
+    std::optional<Failed> failure;
+    std::erase_if(status.awaited, [&](Awaited what) {
+        if (failure || status.finished()) return true;
+        if (what != Awaited::kProgramId && what != Awaited::kArchive)
+            return send_content(host, status, what, now, failure);
+        // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
+        status.heard = now;
+        return send_program(host, *status.system, what, failure);
+    });
+    return failure;
+}
+
+bool HostAnswers::send_content(std::size_t host, HostStatus& status, Awaited what, Clock::time_point now,
+                               std::optional<Failed>& failure) {
+    SourceContent& source = origin_.content();
+    if (!source.message()) return false;
+    if (what == Awaited::kHashes && !source.has_draft()) return true;
+    const SharedBytes& bytes = what == Awaited::kHashes           ? source.hashes()
+                               : what == Awaited::kIndexedContent ? source.indexed_message()
+                               : status.old_agent                 ? origin_.content_without_draft()
+                                                                  : source.message();
+    if (!bytes) return false;
+    if (what == Awaited::kContent && status.old_agent)
+        failure = status.old_agent->refusal(options_.extra, source.private_path());
+    if (failure) return true;
+    status.old_agent ? connections_[host]->send(bytes)
+                     : broadcasts_.send_message(host, bytes, content_.bytes);
+    if (status.state == HostState::kConnected) status.enter(HostState::kChecking, now);
+    return true;
+}
+
+bool HostAnswers::send_program(std::size_t host, const std::string& system, Awaited what,
+                               std::optional<Failed>& failure) try {
+    if (what == Awaited::kArchive) {
+        const RelayPayload* const archive = installer_.archive(system);
+        if (archive != nullptr) broadcasts_.send_payload(host, *archive);
+        return archive != nullptr;
+    }
+    const SharedBytes* const id = installer_.program_id(system);
+    if (id != nullptr) connections_[host]->send(*id);
+    return id != nullptr;
+} catch (const Error&) {
+    // Without --install, the other hosts do not depend on the search for an installed copy.
+    if (what == Awaited::kProgramId) failure = launches_.missing_program(host);
+    if (!failure) throw;
+    return true;
+}
+
+}  // namespace shoal::client::push
