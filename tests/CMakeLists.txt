@@ -34,16 +34,23 @@ function(shoal_unit_test name)
   gtest_discover_tests(${name} TEST_PREFIX "unit." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS unit TIMEOUT ${SHOAL_TEST_TIMEOUT})
 endfunction()
 
-find_package(Python3 3.9 QUIET COMPONENTS Interpreter)
-if(NOT Python3_FOUND)
+# Each Python test is a process. Debian's interpreter starts in a third of the time that a wrapper such as pyenv's needs.
+find_program(SHOAL_PYTHON python3 HINTS /usr/bin)
+if(NOT SHOAL_PYTHON)
   message(FATAL_ERROR "The end-to-end tests need python3. On Debian 12: apt-get install python3")
 endif()
-# A wrapper such as pyenv's takes longer to start than many tests take to run.
-execute_process(COMMAND "${Python3_EXECUTABLE}" -c "import sys; print(sys.executable, end='')"
-  OUTPUT_VARIABLE SHOAL_PYTHON COMMAND_ERROR_IS_FATAL ANY)
+cmake_path(GET SHOAL_PYTHON PARENT_PATH SHOAL_PYTHON_DIRECTORY)
+# The tests write no bytecode, and would each compile their modules again.
+add_custom_target(python_bytecode ALL
+  COMMAND "${SHOAL_PYTHON}" -m compileall -q tests bench WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}" VERBATIM)
 
 # shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test.
 function(shoal_program_tests label)
+  # A new build has no record of durations. The long tests start first, and the unit tests fill the end.
+  set(cost 30)
+  if(label STREQUAL "e2e")
+    set(cost 3)
+  endif()
   foreach(file ${ARGN})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${file}")
     file(STRINGS "${file}" lines REGEX "^class [A-Za-z0-9_]+\\(|^    def test_")
@@ -59,11 +66,8 @@ function(shoal_program_tests label)
           COMMAND "${SHOAL_PYTHON}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${directory}")
         set_tests_properties("${test}" PROPERTIES LABELS "${label}" TIMEOUT ${SHOAL_TEST_TIMEOUT}
-          ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1")
-        # These are long. A new build has no record of durations, and would start them last.
-        if(label MATCHES "^(fault|house|load)$")
-          set_tests_properties("${test}" PROPERTIES COST 30)
-        endif()
+          ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1"
+          ENVIRONMENT_MODIFICATION "PATH=path_list_prepend:${SHOAL_PYTHON_DIRECTORY}" COST ${cost})
       endif()
     endforeach()
   endforeach()

@@ -7,10 +7,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 packaging/install-deps.sh --tests
 cmake --preset release
 cmake --build --preset release
-# Each Python test is a process of its own, and writes no bytecode.
-python3 -m compileall -q tests/support
-# Three tests for each core, because the end-to-end tests mostly wait.
-jobs=$((3 * $(nproc)))
+# No test contacts a public server, and with this variable each session would read all certificate authorities as it starts.
+unset SSL_CERT_FILE
+# Five tests for each core, because the end-to-end tests mostly wait.
+jobs=$((5 * $(nproc)))
 report=$PWD/build/release/junit.xml
 rm -f "$report"
 ctest --preset release -j "$((jobs < 24 ? jobs : 24))" --output-junit "$report" "$@" || {
