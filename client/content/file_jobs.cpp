@@ -5,13 +5,9 @@
 namespace shoal::client {
 
 FileJobs::~FileJobs() {
-    {
-        const Lock lock(mutex_);
-        stop_ = true;
-        abandon_ = true;
-    }
-    changed_.notify_all();
-    if (thread_.joinable()) thread_.join();
+    const Lock lock(mutex_);
+    stop_ = true;
+    abandon_ = true;
 }
 
 void FileJobs::start(std::int64_t id, std::function<void(const Stopped&)> work) {
@@ -19,8 +15,7 @@ void FileJobs::start(std::int64_t id, std::function<void(const Stopped&)> work) 
         const Lock lock(mutex_);
         waiting_.push_back({id, std::move(work)});
     }
-    changed_.notify_all();
-    if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
+    thread_.add([this] { run_next(); });
 }
 
 void FileJobs::cancel(std::int64_t id) {
@@ -40,28 +35,25 @@ std::vector<FileJobs::Ended> FileJobs::take() {
     return std::exchange(ended_, {});
 }
 
-void FileJobs::run() {
+void FileJobs::run_next() {
     Lock lock(mutex_);
-    while (true) {
-        while (!stop_ && waiting_.empty()) changed_.wait(lock);
-        if (stop_) return;
-        const Job job = std::move(waiting_.front());
-        waiting_.pop_front();
-        running_ = job.id;
-        abandon_ = false;
-        lock.unlock();
-        std::exception_ptr failure;
-        try {
-            job.work([this] { return abandon_.load(); });
-        } catch (...) {
-            failure = std::current_exception();
-        }
-        lock.lock();
-        running_.reset();
-        ended_.push_back({job.id, std::move(failure)});
-        event_.signal();
-        changed_.notify_all();
+    if (stop_ || waiting_.empty()) return;  // cancel() removes a job, but not its call of this function
+    const Job job = std::move(waiting_.front());
+    waiting_.pop_front();
+    running_ = job.id;
+    abandon_ = false;
+    lock.unlock();
+    std::exception_ptr failure;
+    try {
+        job.work([this] { return abandon_.load(); });
+    } catch (...) {
+        failure = std::current_exception();
     }
+    lock.lock();
+    running_.reset();
+    ended_.push_back({job.id, std::move(failure)});
+    event_.signal();
+    changed_.notify_all();
 }
 
 }  // namespace shoal::client

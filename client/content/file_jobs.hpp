@@ -6,10 +6,10 @@
 #include <exception>
 #include <functional>
 #include <optional>
-#include <thread>
 #include <vector>
 
 #include "common/base/mutex.hpp"
+#include "common/posix/thread_pool.hpp"
 #include "common/posix/wake_event.hpp"
 
 namespace shoal::client {
@@ -25,9 +25,6 @@ class FileJobs {
     /// A long job asks now and then whether it is to end.
     using Stopped = std::function<bool()>;
 
-    FileJobs() = default;
-    FileJobs(const FileJobs&) = delete;
-    FileJobs& operator=(const FileJobs&) = delete;
     /// Stops the one that runs, and forgets the others.
     ~FileJobs();
 
@@ -45,7 +42,7 @@ class FileJobs {
         std::int64_t id = 0;
         std::function<void(const Stopped&)> work;
     };
-    void run();
+    void run_next();
 
     WakeEvent event_;
     Mutex mutex_;
@@ -55,7 +52,7 @@ class FileJobs {
     std::vector<Ended> ended_ SHOAL_GUARDED_BY(mutex_);
     std::atomic<bool> abandon_ = false;  ///< the running one
     bool stop_ SHOAL_GUARDED_BY(mutex_) = false;
-    std::thread thread_;  ///< from the first job on
+    ThreadPool thread_{1};  ///< last, so that it ends before the members that it uses
 };
 
 }  // namespace shoal::client

@@ -11,7 +11,6 @@ add_library(shoal_mirror STATIC
   cache/piece_feed.cpp
   cache/remote_blob.cpp
   cache/sent_prefixes.cpp
-  cache/task_threads.cpp
   cache/verifier.cpp
   mirror.cpp
   web/blob_response.cpp

@@ -47,7 +47,7 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
         response.body =
             "403: the mirror refuses web pages and unknown host names; use its IP address, or allow the name "
             "with --rpc-host-name\n";
-    } else if (requests_.running() >= kMaxRequests) {
+    } else if (requests_.thread_count() >= kMaxRequests) {
         response.status = 503;
         response.headers.emplace_back("Retry-After", "1");
         response.body = "503: the mirror has too many requests\n";
@@ -56,7 +56,7 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
             [this, client = std::make_shared<Exchange>(request, stopping_)](FileDescriptor socket) {
                 client->attach(std::move(socket));
                 try {
-                    requests_.start("mirror request", [this, client] { serve(*client); });
+                    start_task(requests_, "mirror request", [this, client] { serve(*client); });
                 } catch (const std::system_error& failure) {
                     log::error("the mirror cannot start a thread", {{"why", failure.what()}});
                 }

@@ -44,7 +44,7 @@ class Mirror final : public daemon::MirrorControl {
     const Admits admits_;
     UpstreamClient http_;
     std::atomic<bool> stopping_ = false;
-    TaskThreads requests_;
+    ThreadPool requests_{ThreadPool::kUnlimited};
     http::Server server_;
 };
 

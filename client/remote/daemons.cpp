@@ -1,10 +1,7 @@
 #include "client/remote/daemons.hpp"
 
-#include <algorithm>
-#include <atomic>
 #include <filesystem>
 #include <set>
-#include <thread>
 #include <utility>
 
 #include "common/net/host_list.hpp"
@@ -50,18 +47,6 @@ std::vector<RpcAddress> daemons_of(const RpcTargets& targets) {
         daemon.token = token;
     }
     return daemons;
-}
-
-void run_side_by_side(std::size_t count, const std::function<void(std::size_t)>& task, std::size_t at_once) {
-    if (count == 1) return task(0);
-    std::atomic<std::size_t> next = 0;
-    std::vector<std::thread> threads;
-    for (std::size_t i = 0; i < std::min(count, at_once); ++i) {
-        threads.emplace_back([&] {
-            for (std::size_t one = next++; one < count; one = next++) task(one);
-        });
-    }
-    for (std::thread& thread : threads) thread.join();
 }
 
 }  // namespace shoal::remote

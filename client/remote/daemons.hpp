@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <exception>
 #include <filesystem>
-#include <functional>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -12,6 +11,7 @@
 
 #include "client/remote/rpc_client.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/parallel_for.hpp"
 
 /// Several daemons asked side by side.
 namespace shoal::remote {
@@ -37,11 +37,6 @@ std::string rpc_credentials(const std::string& option, const std::filesystem::pa
 
 constexpr std::size_t kAtOnce = 32;
 
-/// Calls `task` for 0 to count-1 and waits for all: `at_once` at a time, each in a thread. A single one needs
-/// none.
-void run_side_by_side(std::size_t count, const std::function<void(std::size_t)>& task,
-                      std::size_t at_once = kAtOnce);
-
 /// What one of several daemons answered, or why it did not.
 template <typename Answer>
 struct Reply {
@@ -55,7 +50,7 @@ template <typename Answer, typename Ask>
 std::vector<Reply<Answer>> ask_all(const std::vector<RpcAddress>& daemons, const Ask& ask,
                                    std::size_t at_once = kAtOnce) {
     std::vector<Reply<Answer>> replies(daemons.size());
-    const auto ask_one = [&](std::size_t i) {
+    parallel_for(daemons.size(), at_once, [&](std::size_t i, std::size_t) {
         replies[i].host = daemons[i].name;
         try {
             RpcClient client(daemons[i]);
@@ -65,8 +60,7 @@ std::vector<Reply<Answer>> ask_all(const std::vector<RpcAddress>& daemons, const
         } catch (const std::exception& error) {
             replies[i].error = Error(ExitCode::kFailed, "invalid response from the daemon", error.what());
         }
-    };
-    run_side_by_side(daemons.size(), ask_one, at_once);
+    });
     return replies;
 }
 

@@ -21,6 +21,7 @@ add_library(shoal_common STATIC
   posix/mount_table.cpp
   posix/move_file.cpp
   posix/open_files.cpp
+  posix/parallel_for.cpp
   posix/poller.cpp
   posix/portable_runtime.cpp
   posix/reload_signal.cpp
@@ -30,6 +31,7 @@ add_library(shoal_common STATIC
   posix/standard_error.cpp
   posix/stop_signal.cpp
   posix/text_file.cpp
+  posix/thread_pool.cpp
   posix/usable_cores.cpp
   posix/wake_event.cpp
   text/base64.cpp

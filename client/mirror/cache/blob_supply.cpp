@@ -88,9 +88,10 @@ void BlobSupply::set_fetching(bool fetch) {
                {"digest", remote_.id.digest},
                {"offset", std::to_string(remote_.id.offset_of(file_->first_missing()))},
                {"lease", facts_.lease == LeaseAnswer::kGranted ? "yes" : "no"}});
-    context_.threads.start("mirror fetch", [feed = feed_, remote = remote_, token = fetching_.get_token()] {
-        feed->fetch(remote, [&token] { return token.stop_requested(); });
-    });
+    start_task(context_.threads, "mirror fetch",
+               [feed = feed_, remote = remote_, token = fetching_.get_token()] {
+                   feed->fetch(remote, [&token] { return token.stop_requested(); });
+               });
 }
 
 }  // namespace shoal::mirror

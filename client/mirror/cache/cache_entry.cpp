@@ -65,23 +65,24 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
 void CacheEntry::start_verifying(BlobFile::Start start) {
     using State = BlobFile::State;
     file_ = std::make_shared<BlobFile>(directory_.id, directory_.open(), start, context_.sent);
-    context_.threads.start("mirror verify", [&context = context_, file = file_, directory = directory_,
-                                             stamp = verified_stamp_]() mutable {
-        const bool is_new = directory.stamp.empty();
-        const State state = file->verify([&](State result) {
-            if (is_new) directory.stamp = directory.current_stamp();
-            *stamp = directory.stamp;
-            if (result == State::kMismatch) ++context.counters->digest_failures;
+    start_task(
+        context_.threads, "mirror verify",
+        [&context = context_, file = file_, directory = directory_, stamp = verified_stamp_]() mutable {
+            const bool is_new = directory.stamp.empty();
+            const State state = file->verify([&](State result) {
+                if (is_new) directory.stamp = directory.current_stamp();
+                *stamp = directory.stamp;
+                if (result == State::kMismatch) ++context.counters->digest_failures;
+            });
+            context.wake->signal();
+            try {
+                if (is_new && state == State::kVerified) directory.commit(file->descriptor());
+            } catch (const Error& failure) {
+                if (failure.error_number() == ENOENT) return;  // it has been evicted already
+                directory.remove();
+                throw;
+            }
         });
-        context.wake->signal();
-        try {
-            if (is_new && state == State::kVerified) directory.commit(file->descriptor());
-        } catch (const Error& failure) {
-            if (failure.error_number() == ENOENT) return;  // it has been evicted already
-            directory.remove();
-            throw;
-        }
-    });
 }
 
 void CacheEntry::handle(const client::Event& event) {

@@ -2,12 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <atomic>
-#include <exception>
 #include <utility>
 
 #include "client/remote/preheat/registry_login.hpp"
 #include "common/net/url.hpp"
+#include "common/posix/parallel_for.hpp"
 #include "common/text/printable.hpp"
 #include "sources/hub_source.hpp"
 
@@ -38,17 +37,7 @@ std::string server_of(const MirrorUpstream& upstream) {
 /// Runs a few pulls at a time. After a failure it starts no more, and throws that failure.
 void pull_each(std::size_t count, const std::function<void(std::size_t)>& pull) {
     constexpr std::size_t kParallelPulls = 4;
-    std::atomic<bool> failed = false;
-    std::exception_ptr failure;
-    const auto guarded = [&](std::size_t i) {
-        try {
-            if (!failed) pull(i);
-        } catch (...) {
-            if (!failed.exchange(true)) failure = std::current_exception();
-        }
-    };
-    run_side_by_side(count, guarded, kParallelPulls);
-    if (failure) std::rethrow_exception(failure);
+    parallel_for(count, kParallelPulls, [&](std::size_t i, std::size_t) { pull(i); });
 }
 
 }  // namespace

@@ -6,7 +6,6 @@ add_library(shoal_disk STATIC
   hash_job.cpp
   hash_queue.cpp
   job_gate.cpp
-  job_threads.cpp
   open_files.cpp
   parts_file.cpp
   segment.cpp

@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
-#include "client/session/disk/job_threads.hpp"
 #include "client/session/disk/segment_cache.hpp"
 #include "client/session/disk/slot.hpp"
+#include "common/posix/thread_pool.hpp"
 
 namespace shoal::client::disk {
 
@@ -22,7 +22,7 @@ class BlockReader {
   public:
     using Handler = std::function<void(lt::disk_buffer_holder, const lt::storage_error&)>;
 
-    BlockReader(lt::io_context& network, SegmentCache& cache, JobThreads& threads)
+    BlockReader(lt::io_context& network, SegmentCache& cache, ThreadPool& threads)
         : network_(network), cache_(cache), threads_(threads) {}
 
     /// Never calls `handler` before it returns.
@@ -44,7 +44,7 @@ class BlockReader {
 
     lt::io_context& network_;
     SegmentCache& cache_;
-    JobThreads& threads_;
+    ThreadPool& threads_;
     std::map<const Segment*, std::vector<Read>> loading_;  ///< with the reads that wait for each
     std::vector<Answer> answers_;                          ///< one posted function delivers them all
 };

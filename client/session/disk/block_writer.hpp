@@ -8,10 +8,10 @@
 #include <memory>
 #include <vector>
 
-#include "client/session/disk/job_threads.hpp"
 #include "client/session/disk/segment_cache.hpp"
 #include "client/session/disk/slot.hpp"
 #include "common/metrics/histogram.hpp"
+#include "common/posix/thread_pool.hpp"
 
 namespace shoal::client::disk {
 
@@ -73,7 +73,7 @@ class BlockWriter {
     boost::asio::steady_timer timer_;
     std::vector<std::weak_ptr<lt::disk_observer>> held_back_;
 
-    JobThreads thread_{"writer", 1};  // one, so that a block written twice ends up as its newer self
+    ThreadPool thread_{1, "writer"};  // one, so that a block written twice ends up as its newer self
 };
 
 }  // namespace shoal::client::disk

@@ -19,9 +19,9 @@
 #include "client/session/disk/block_writer.hpp"
 #include "client/session/disk/check_line.hpp"
 #include "client/session/disk/hash_queue.hpp"
-#include "client/session/disk/job_threads.hpp"
 #include "client/session/disk/slot.hpp"
 #include "client/session/disk/storage_jobs.hpp"
+#include "common/posix/thread_pool.hpp"
 #include "hashing/lane_kernel.hpp"
 
 namespace shoal::client::disk {
@@ -45,8 +45,8 @@ class DiskIo final : public Disk {
           settings_(settings),
           times_(std::move(times)),
           checks_(network, pieces_of_checks(settings)),
-          files_("files",
-                 static_cast<unsigned>(std::max(1, settings.get_int(lt::settings_pack::aio_threads)))),
+          files_(static_cast<unsigned>(std::max(1, settings.get_int(lt::settings_pack::aio_threads))),
+                 "files"),
           reader_(network, cache_, files_),
           writer_(network, cache_, times_->write,
                   [this](Slot& slot, piece_index_t piece) { start_waiting_hashes(slot, piece); }),
@@ -296,7 +296,7 @@ class DiskIo final : public Disk {
     CheckLine checks_;
 
     // The threads last: they end before what they use.
-    JobThreads files_;
+    ThreadPool files_;
     BlockReader reader_;
     BlockWriter writer_;
     HashQueue hashes_;

@@ -12,9 +12,9 @@
 
 #include "client/session/disk/hash_job.hpp"
 #include "client/session/disk/job_gate.hpp"
-#include "client/session/disk/job_threads.hpp"
 #include "client/session/disk/shared_content.hpp"
 #include "client/session/disk/storage.hpp"
+#include "common/posix/thread_pool.hpp"
 
 namespace shoal::client::disk {
 
@@ -74,7 +74,7 @@ using SlotPointer = std::shared_ptr<Slot>;
 /// Runs a job that has passed the slot's gate: `work` on one of `threads`, then `report` on the network
 /// thread.
 template <typename Result, typename Work, typename Report>
-void run_job(JobThreads& threads, lt::io_context& network, const SlotPointer& slot, Work work,
+void run_job(ThreadPool& threads, lt::io_context& network, const SlotPointer& slot, Work work,
              Report report) {
     // The guard keeps the network thread's loop alive until it has heard of the end.
     threads.add([&network, slot = slot, torrent = slot->torrent.lock(), work = std::move(work),

@@ -14,6 +14,7 @@
 #include "hashing/kernel_choice.hpp"
 #include "hashing/piece_hasher.hpp"
 #include "manifest/create.hpp"
+#include "manifest/each/collect_results.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::each {
@@ -141,14 +142,17 @@ const std::vector<SmallFiles::Hashed>& SmallFiles::hash(std::span<const Blob> fi
     return results_;
 }
 
-ManifestWorkers::ManifestWorkers(const std::vector<Blob>& blobs, const BlobMaker& maker, unsigned threads)
-    : blobs_(blobs),
-      maker_(maker),
-      tasks_(plan()),
-      files_(threads),
-      workers_(tasks_.size(), threads, [this](unsigned thread, std::size_t task, std::vector<Finished>& out) {
-          make(thread, tasks_[task], out);
-      }) {}
+void ManifestWorkers::run(unsigned threads, const std::function<bool(std::vector<Finished>&)>& receive) {
+    const std::vector<Task> tasks = plan();
+    std::vector<SmallFiles> files(threads);
+    const auto make = [&](std::size_t index, std::size_t thread, const std::stop_token& stop) {
+        const Task& task = tasks[index];
+        std::vector<Finished> out;
+        task.small ? make_small(task, files[thread], out) : make_one(blobs_[task.first], stop, out);
+        return out;
+    };
+    collect_results<Finished>(tasks.size(), threads, make, receive);
+}
 
 std::vector<ManifestWorkers::Task> ManifestWorkers::plan() const {
     constexpr std::uint64_t kBytes = 16u << 20;  // fills sixteen lanes with files of 1 MiB; a thread's memory
@@ -170,14 +174,13 @@ std::vector<ManifestWorkers::Task> ManifestWorkers::plan() const {
     return tasks;
 }
 
-void ManifestWorkers::make(unsigned thread, const Task& task, std::vector<Finished>& out) {
-    if (!task.small) return make_one(blobs_[task.first], out);
+void ManifestWorkers::make_small(const Task& task, SmallFiles& files, std::vector<Finished>& out) {
     const auto blobs = std::span(blobs_).subspan(task.first, task.count);
-    maker_.make_small(blobs, files_[thread], out);
+    maker_.make_small(blobs, files, out);
     for (const Blob& blob : blobs) bytes_done_.fetch_add(blob.size, std::memory_order_relaxed);
 }
 
-void ManifestWorkers::make_one(const Blob& blob, std::vector<Finished>& out) {
+void ManifestWorkers::make_one(const Blob& blob, const std::stop_token& stop, std::vector<Finished>& out) {
     std::uint64_t told = 0;
     const auto tell = [&](std::uint64_t bytes) {
         bytes_done_.fetch_add(bytes - told, std::memory_order_relaxed);
@@ -186,7 +189,7 @@ void ManifestWorkers::make_one(const Blob& blob, std::vector<Finished>& out) {
     try {
         out.push_back(maker_.make(blob, 1, [&](const manifest::CreateProgress& done) {
             tell(std::min(done.bytes_done, blob.size));  // padding counts there
-            return !workers_.stopping();
+            return !stop.stop_requested();
         }));
         tell(blob.size);
     } catch (const Error&) {

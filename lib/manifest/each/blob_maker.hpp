@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,6 @@
 #include "manifest/each/blob_list.hpp"
 #include "manifest/each/create_each.hpp"
 #include "manifest/each/manifest_folder.hpp"
-#include "manifest/each/side_by_side.hpp"
 
 namespace shoal::each {
 
@@ -79,12 +79,10 @@ class BlobMaker {
 class ManifestWorkers {
   public:
     /// Both must outlive the workers.
-    ManifestWorkers(const std::vector<Blob>& blobs, const BlobMaker& maker, unsigned threads);
+    ManifestWorkers(const std::vector<Blob>& blobs, const BlobMaker& maker) : blobs_(blobs), maker_(maker) {}
 
-    /// See SideBySide.
-    std::optional<std::vector<Finished>> take() { return workers_.take(); }
-    /// Ends them after the files that they are at.
-    void stop() { workers_.stop(); }
+    /// Returns when all manifests are made, or when `receive` has stopped the work; see collect_results().
+    void run(unsigned threads, const std::function<bool(std::vector<Finished>&)>& receive);
     [[nodiscard]] std::uint64_t bytes_done() const { return bytes_done_.load(std::memory_order_relaxed); }
 
   private:
@@ -96,15 +94,12 @@ class ManifestWorkers {
     };
 
     [[nodiscard]] std::vector<Task> plan() const;
-    void make(unsigned thread, const Task& task, std::vector<Finished>& out);
-    void make_one(const Blob& blob, std::vector<Finished>& out);
+    void make_small(const Task& task, SmallFiles& files, std::vector<Finished>& out);
+    void make_one(const Blob& blob, const std::stop_token& stop, std::vector<Finished>& out);
 
     const std::vector<Blob>& blobs_;
     const BlobMaker& maker_;
-    const std::vector<Task> tasks_;
     std::atomic<std::uint64_t> bytes_done_{0};
-    std::vector<SmallFiles> files_;  // one a thread
-    SideBySide<Finished> workers_;
 };
 
 }  // namespace shoal::each

@@ -155,12 +155,12 @@ class Run {
         if (blobs_.empty()) return;
         const unsigned wanted =
             options_.create.threads == 0 ? hashing::default_threads() : options_.create.threads;
-        ManifestWorkers workers(blobs_, maker_, wanted);
-        while (auto finished = workers.take()) {
-            for (Finished& blob : *finished) add(std::move(blob));
+        ManifestWorkers workers(blobs_, maker_);
+        workers.run(wanted, [&](std::vector<Finished>& finished) {
+            for (Finished& blob : finished) add(std::move(blob));
             progress_.bytes.bytes_done = workers.bytes_done();
-            if (!go_on()) workers.stop();
-        }
+            return go_on();
+        });
     }
 
     void hash_large(const Blob& blob) {

@@ -1,13 +1,12 @@
 #include "manifest/each/verify_each.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <cstddef>
 #include <system_error>
 
 #include "common/posix/file_io.hpp"
 #include "hashing/piece_hasher.hpp"
-#include "manifest/each/side_by_side.hpp"
+#include "manifest/each/collect_results.hpp"
 
 namespace shoal::each {
 
@@ -19,30 +18,29 @@ void verify_each(const std::vector<fs::path>& manifests, const fs::path& content
     const unsigned cores = threads == 0 ? hashing::default_threads() : threads;
     const bool few = manifests.size() < 4 * std::size_t{cores};
     const unsigned side_by_side = few ? 1 : cores;
-    std::atomic<bool> stopped{false};
-    const auto verify = [&](unsigned, std::size_t task, std::vector<Verified>& out) {
-        Verified verified;
+    const auto verify = [&](std::size_t task, std::size_t, const std::stop_token& stop) {
+        std::vector<Verified> out(1);
+        Verified& verified = out.front();
         verified.path = manifests[task].string();
         try {
             const std::string bytes = read_file(manifests[task], manifest::kMaxManifestBytes);
             verified.report = manifest::verify_content(
                 bytes, verified.path, content, few ? cores : 1,
-                [&](const manifest::CreateProgress&) { return !stopped; }, match);
+                [&](const manifest::CreateProgress&) { return !stop.stop_requested(); }, match);
         } catch (const Error& error) {
-            if (error.code() == ExitCode::kInterrupted) return;
             verified.error = error;
+            if (error.code() == ExitCode::kInterrupted) out.clear();
         }
-        out.push_back(std::move(verified));
+        return out;
     };
-    SideBySide<Verified> workers(manifests.size(), side_by_side, verify);
     std::uint64_t done = 0;
-    while (auto results = workers.take()) {
-        for (Verified& result : *results) reports.result(result);
-        done += results->size();
-        if (stopped || reports.progress(done, manifests.size())) continue;
-        stopped = true;
-        workers.stop();
-    }
+    bool stopped = false;
+    collect_results<Verified>(manifests.size(), side_by_side, verify, [&](std::vector<Verified>& results) {
+        for (Verified& result : results) reports.result(result);
+        done += results.size();
+        stopped = stopped || !reports.progress(done, manifests.size());
+        return !stopped;
+    });
     if (stopped) throw Error(ExitCode::kInterrupted, "verifying", "interrupted");
 }
 

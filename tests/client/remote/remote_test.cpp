@@ -94,13 +94,13 @@ TEST(Daemons, AreNeverMoreAtATimeThanAskedFor) {
     std::atomic<int> now = 0;
     std::atomic<int> most = 0;
     std::atomic<int> asked = 0;
-    run_side_by_side(
-        50,
-        [&](std::size_t) {
+    ask_all<int>(
+        std::vector<RpcAddress>(50),
+        [&](RpcClient&) {
             const int here = ++now;
             for (int seen = most; here > seen && !most.compare_exchange_weak(seen, here);) continue;
             ++asked;
-            --now;
+            return --now;
         },
         2);
     EXPECT_EQ(asked, 50);
@@ -109,7 +109,7 @@ TEST(Daemons, AreNeverMoreAtATimeThanAskedFor) {
 
 TEST(Daemons, AreAskedSideBySideEachOnce) {
     std::vector<std::atomic<int>> asked(100);
-    run_side_by_side(asked.size(), [&](std::size_t i) { ++asked[i]; });
+    parallel_for(asked.size(), kAtOnce, [&](std::size_t i, std::size_t) { ++asked[i]; });
     for (const auto& count : asked) EXPECT_EQ(count, 1);
     const auto replies =
         ask_all<int>({parse_rpc_address("a"), parse_rpc_address("b")},
