@@ -7,20 +7,22 @@
 namespace shoal::client {
 namespace {
 
-/// Changes the torrents on each daemon, and prints what became of them.
+/// Applies the change on each daemon, and prints the result.
 void act_on_torrents(const TorrentOptions& options, const remote::TorrentChange& change) {
-    const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
-        remote::Rows rows = find_torrents(client, options.torrents);
-        change_torrents(client, rows, change);
-        return rows;
-    });
+    const auto replies = ask_daemons(
+        options.rpc, [&](remote::Rpc& client) { return apply_change(client, options.torrents, change); });
     nlohmann::json list = nlohmann::json::array();
     for (const remote::TorrentRow& row : all_rows(replies)) {
         list.push_back(with_host({{"id", row.id}, {"name", row.name}, {"info_hash", row.hash}}, row.host));
         if (!options.json)
             fmt::print("{}{} {} {}\n", host_prefix(row.host), change.result, row.id, printable(row.name));
     }
-    if (options.json) print_json(list);
+    if (options.json) {
+        print_json(change.is_for_daemon() ? change.arguments : list);
+    } else if (change.is_for_daemon()) {
+        for (const auto& [host, rows] : replies.answers)
+            fmt::print("{}changed the daemon's rate limits\n", host_prefix(host));
+    }
     finish(replies);
 }
 
@@ -56,18 +58,10 @@ struct LimitOptions : TorrentOptions {
 };
 
 void run_limit(const LimitOptions& options) {
-    if (!options.torrents.empty())
-        return act_on_torrents(options, torrent_limits(options.limits, options.priority));
-    if (options.priority)
+    if (options.priority && options.torrents.empty())
         throw Error(ExitCode::kUsage, "--priority", "no torrent was specified",
                     "pass a torrent's name or label, or 'all'");
-    const nlohmann::json arguments = session_limits(options.limits);
-    const auto replies =
-        ask_daemons(options.rpc, [&](remote::Rpc& client) { return client.call("session-set", arguments); });
-    if (options.json) print_json(arguments);
-    for (const auto& [host, answer] : replies.answers)
-        if (!options.json) fmt::print("{}changed the daemon's rate limits\n", host_prefix(host));
-    finish(replies);
+    act_on_torrents(options, limit_change(options.torrents, options.limits, options.priority));
 }
 
 }  // namespace

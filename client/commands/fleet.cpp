@@ -49,7 +49,8 @@ remote::FleetReplies run_fleet_action(const FleetOptions& options) {
         return fleet_remove(options.hosts, options.torrents, options.delete_content);
     if (options.action == "verify")
         return fleet_change(options.hosts, options.torrents, remote::verification());
-    if (options.action == "limit") return fleet_limit(options.hosts, options.torrents, options.limits);
+    if (options.action == "limit")
+        return fleet_change(options.hosts, options.torrents, limit_change(options.torrents, options.limits));
     remote::AddOptions add = options.add;
     add.torrents = listed_torrents(options.torrents, options.list);
     return fleet_add(options.hosts, add_requests(add));
@@ -62,7 +63,7 @@ void run_fleet(const FleetOptions& options) {
     if (options.json) {
         print_fleet_json(fleet, options.action, options.action == "list");
     } else if (options.action == "list") {
-        if (std::any_of(fleet.replies.begin(), fleet.replies.end(), answered)) show_fleet_torrents(fleet);
+        if (std::any_of(fleet.begin(), fleet.end(), answered)) show_fleet_torrents(fleet);
     } else if (options.action == "status") {
         options.torrents.empty() ? show_fleet_hosts(fleet) : show_fleet_rows(fleet);
     } else {

@@ -37,7 +37,7 @@ Table::Column site_column() {
 /// The rows of all hosts, each with its host.
 remote::Rows rows_of(const remote::FleetReplies& fleet) {
     remote::Rows all;
-    for (const auto& reply : fleet.replies) {
+    for (const auto& reply : fleet) {
         if (!reply.answer) continue;
         for (const remote::TorrentRow& row : reply.answer->rows) all.emplace_back(row).host = reply.host;
     }
@@ -63,9 +63,9 @@ json torrents_json(const remote::FleetReplies& fleet) {
     return list;
 }
 
-json host_json(const remote::Reply<remote::FleetAnswer>& reply, const std::string& site) {
+json host_json(const remote::Reply<remote::FleetAnswer>& reply) {
     json one{{"host", reply.host},
-             {"site", site.empty() ? json() : json(site)},
+             {"site", reply.site.empty() ? json() : json(reply.site)},
              {"ok", !reply.error.has_value()},
              {"result", reply.error ? failure_word(*reply.error) : reply.answer->result},
              {"error", reply.error ? json(reply.error->what()) : json()}};
@@ -129,11 +129,10 @@ void show_fleet_hosts(const remote::FleetReplies& fleet) {
                  {"UP", Table::kRight, 0, 7},
                  {"FREE", Table::kRight, 0, 4},
                  {"VERSION", Table::kLeft, 8, 3}});
-    for (std::size_t i = 0; i < fleet.replies.size(); ++i) {
-        const auto& reply = fleet.replies[i];
+    for (const auto& reply : fleet) {
         if (reply.error) {
             table.add(
-                {reply.host, fleet.sites[i], failure_word(*reply.error), "-", "-", "-", "-", "-", "-", "-"});
+                {reply.host, reply.site, failure_word(*reply.error), "-", "-", "-", "-", "-", "-", "-"});
             continue;
         }
         const remote::Rows& rows = reply.answer->rows;
@@ -141,7 +140,7 @@ void show_fleet_hosts(const remote::FleetReplies& fleet) {
         const auto complete = std::count_if(rows.begin(), rows.end(), remote::is_complete);
         const auto errors =
             std::count_if(rows.begin(), rows.end(), [](const auto& row) { return row.error != 0; });
-        table.add({reply.host, fleet.sites[i], reply.answer->result, std::to_string(rows.size()),
+        table.add({reply.host, reply.site, reply.answer->result, std::to_string(rows.size()),
                    std::to_string(complete), std::to_string(errors), remote::rate_text(state.at("rate_down")),
                    remote::rate_text(state.at("rate_up")),
                    format_size(state.at("free_bytes").get<std::uint64_t>()),
@@ -161,15 +160,13 @@ void show_fleet_rows(const remote::FleetReplies& fleet) {
                  {"STATE", Table::kLeft, 5},
                  {"NAME", Table::kLeft, 12},
                  {"ERROR", Table::kLeft, 12}});
-    for (std::size_t i = 0; i < fleet.replies.size(); ++i) {
-        const auto& reply = fleet.replies[i];
+    for (const auto& reply : fleet) {
         if (reply.error) {
-            table.add(
-                {reply.host, fleet.sites[i], "-", "-", "-", "-", "-", failure_word(*reply.error), "-", ""});
+            table.add({reply.host, reply.site, "-", "-", "-", "-", "-", failure_word(*reply.error), "-", ""});
             continue;
         }
         for (const remote::TorrentRow& row : reply.answer->rows) {
-            table.add({reply.host, fleet.sites[i], std::to_string(row.id), remote::percent_text(row.done),
+            table.add({reply.host, reply.site, std::to_string(row.id), remote::percent_text(row.done),
                        remote::rate_text(row.rate_down), remote::rate_text(row.rate_up),
                        remote::eta_text(row), remote::state_label(row), row.name, remote::error_text(row)});
         }
@@ -179,9 +176,8 @@ void show_fleet_rows(const remote::FleetReplies& fleet) {
 
 void show_fleet_results(const remote::FleetReplies& fleet) {
     Table table({host_column(), site_column(), {"RESULT", Table::kLeft}, {"TORRENTS", Table::kLeft, 12}});
-    for (std::size_t i = 0; i < fleet.replies.size(); ++i) {
-        const auto& reply = fleet.replies[i];
-        table.add({reply.host, fleet.sites[i],
+    for (const auto& reply : fleet) {
+        table.add({reply.host, reply.site,
                    reply.error ? failure_word(*reply.error) : result_label(reply.answer->result),
                    reply.answer ? names_of(*reply.answer) : "-"});
     }
@@ -189,11 +185,11 @@ void show_fleet_results(const remote::FleetReplies& fleet) {
 }
 
 void print_fleet_json(const remote::FleetReplies& fleet, const std::string& action, bool torrents) {
-    json document{{"action", action}, {"asked", fleet.replies.size()}, {"hosts", json::array()}};
+    json document{{"action", action}, {"asked", fleet.size()}, {"hosts", json::array()}};
     std::size_t failed = 0;
-    for (std::size_t i = 0; i < fleet.replies.size(); ++i) {
-        failed += fleet.replies[i].error ? 1u : 0u;
-        document["hosts"].push_back(host_json(fleet.replies[i], fleet.sites[i]));
+    for (const auto& reply : fleet) {
+        failed += reply.error ? 1u : 0u;
+        document["hosts"].push_back(host_json(reply));
     }
     document["failed"] = failed;
     if (torrents) document["torrents"] = torrents_json(fleet);
@@ -204,7 +200,7 @@ void finish_fleet(const remote::FleetReplies& fleet) {
     std::size_t failed = 0;
     std::size_t silent = 0;
     ExitCode code = ExitCode::kDone;
-    for (const auto& reply : fleet.replies) {
+    for (const auto& reply : fleet) {
         if (!reply.error) continue;
         print_error(host_prefix(reply.host) + reply.error->what());
         code = failed == 0 || code == reply.error->code() ? reply.error->code() : ExitCode::kFailed;
@@ -212,7 +208,7 @@ void finish_fleet(const remote::FleetReplies& fleet) {
         silent += unreached(*reply.error) ? 1u : 0u;
     }
     if (failed == 0) return;
-    throw Error(code, fmt::format("{} of {} hosts", failed, fleet.replies.size()),
+    throw Error(code, fmt::format("{} of {} hosts", failed, fleet.size()),
                 fmt::format("{} unreachable, {} failed", silent, failed - silent), "see above");
 }
 

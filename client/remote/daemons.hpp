@@ -41,6 +41,7 @@ constexpr std::size_t kAtOnce = 32;
 template <typename Answer>
 struct Reply {
     std::string host;
+    std::string site;  ///< empty if it is not known
     std::optional<Answer> answer;
     std::optional<Error> error;
 };
@@ -52,6 +53,7 @@ std::vector<Reply<Answer>> ask_all(const std::vector<RpcAddress>& daemons, const
     std::vector<Reply<Answer>> replies(daemons.size());
     parallel_for(daemons.size(), at_once, [&](std::size_t i, std::size_t) {
         replies[i].host = daemons[i].name;
+        replies[i].site = daemons[i].site;
         try {
             RpcClient client(daemons[i]);
             replies[i].answer = ask(client);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <functional>
 #include <map>
 
@@ -14,16 +15,12 @@ namespace shoal::remote {
 namespace {
 
 FleetReplies ask_fleet(const FleetHosts& options, const std::function<void(Rpc&, FleetAnswer&)>& ask) {
-    const std::vector<RpcAddress> hosts = chosen_hosts(options);
-    FleetReplies fleet;
-    for (const RpcAddress& host : hosts) fleet.sites.push_back(host.site);
     const auto ask_host = [&](Rpc& client) {
         FleetAnswer answer;
         ask(client, answer);
         return answer;
     };
-    fleet.replies = ask_all<FleetAnswer>(hosts, ask_host, options.parallel);
-    return fleet;
+    return ask_all<FleetAnswer>(chosen_hosts(options), ask_host, options.parallel);
 }
 
 void add_on_host(Rpc& client, FleetAnswer& answer, const std::vector<AddCall>& calls) {
@@ -53,9 +50,8 @@ void add_on_host(Rpc& client, FleetAnswer& answer, const std::vector<AddCall>& c
 }
 
 /// @param without_rows  the result of a host that has none of the torrents
-void change_on_host(Rpc& client, FleetAnswer& answer, const TorrentChange& change, const char* without_rows) {
-    change_torrents(client, answer.rows, change);
-    answer.result = answer.rows.empty() ? without_rows : change.result;
+void set_results(FleetAnswer& answer, const TorrentChange& change, const char* without_rows) {
+    answer.result = answer.rows.empty() && !change.is_for_daemon() ? without_rows : change.result;
     answer.results.assign(answer.rows.size(), change.result);
 }
 
@@ -84,8 +80,9 @@ FleetReplies fleet_add(const FleetHosts& hosts, const std::vector<AddCall>& call
 
 FleetReplies fleet_remove(const FleetHosts& hosts, const std::vector<std::string>& torrents,
                           bool delete_content) {
-    Mutex lock;  // over the two below, which the hosts' threads set
-    bool found = false;
+    const TorrentChange change = removal(delete_content);
+    std::atomic<bool> found = false;
+    Mutex lock;  // over `unknown`, which the hosts' threads set
     std::optional<Error> unknown;
     FleetReplies fleet = ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
         for (const std::string& word : torrents) {
@@ -100,15 +97,13 @@ FleetReplies fleet_remove(const FleetHosts& hosts, const std::vector<std::string
                 unknown = error;
             }
         }
-        if (!answer.rows.empty()) {
-            const Lock guard(lock);
-            found = true;
-        }
-        change_on_host(client, answer, removal(delete_content), "not there");
+        if (!answer.rows.empty()) found = true;
+        change_torrents(client, answer.rows, change);
+        set_results(answer, change, "not there");
     });
     if (!found && unknown) {
-        for (auto& reply : fleet.replies)
-            if (!reply.error) reply = {reply.host, std::nullopt, unknown};
+        for (auto& reply : fleet)
+            if (!reply.error) reply = {reply.host, reply.site, std::nullopt, unknown};
     }
     return fleet;
 }
@@ -116,18 +111,8 @@ FleetReplies fleet_remove(const FleetHosts& hosts, const std::vector<std::string
 FleetReplies fleet_change(const FleetHosts& hosts, const std::vector<std::string>& torrents,
                           const TorrentChange& change) {
     return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
-        answer.rows = find_torrents(client, torrents);
-        change_on_host(client, answer, change, "has none");
-    });
-}
-
-FleetReplies fleet_limit(const FleetHosts& hosts, const std::vector<std::string>& torrents,
-                         const RateLimits& limits) {
-    if (!torrents.empty()) return fleet_change(hosts, torrents, torrent_limits(limits));
-    const nlohmann::json arguments = session_limits(limits);
-    return ask_fleet(hosts, [&](Rpc& client, FleetAnswer& answer) {
-        client.call("session-set", arguments);
-        answer.result = "limited";
+        answer.rows = apply_change(client, torrents, change);
+        set_results(answer, change, "has none");
     });
 }
 

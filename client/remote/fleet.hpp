@@ -20,10 +20,7 @@ struct FleetAnswer {
 };
 
 /// The hosts' answers, in the order in which they were asked.
-struct FleetReplies {
-    std::vector<std::string> sites;  ///< beside `replies`; empty where not known
-    std::vector<Reply<FleetAnswer>> replies;
-};
+using FleetReplies = std::vector<Reply<FleetAnswer>>;
 
 // These throw as chosen_hosts(). The Error of a single host is in its reply.
 
@@ -38,8 +35,5 @@ FleetReplies fleet_remove(const FleetHosts& hosts, const std::vector<std::string
                           bool delete_content);
 FleetReplies fleet_change(const FleetHosts& hosts, const std::vector<std::string>& torrents,
                           const TorrentChange& change);
-/// Without torrents it limits the daemons.
-FleetReplies fleet_limit(const FleetHosts& hosts, const std::vector<std::string>& torrents,
-                         const RateLimits& limits);
 
 }  // namespace shoal::remote

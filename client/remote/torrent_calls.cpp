@@ -66,12 +66,6 @@ void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* 
     if (*rate > 0) arguments[limit] = (*rate + 999) / 1000;
 }
 
-void require_a_change(const RateLimits& limits) {
-    if (!limits.down && !limits.up)
-        throw Error(ExitCode::kUsage, "limit", "nothing to change",
-                    "pass --down, --up or both; 'unlimited' removes a limit");
-}
-
 }  // namespace
 
 Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow) {
@@ -114,6 +108,16 @@ void change_torrents(Rpc& client, const Rows& rows, const TorrentChange& change)
     client.call(change.method, arguments);
 }
 
+Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const TorrentChange& change) {
+    if (change.is_for_daemon()) {
+        client.call(change.method, change.arguments);
+        return {};
+    }
+    Rows rows = find_torrents(client, torrents);
+    change_torrents(client, rows, change);
+    return rows;
+}
+
 TorrentChange verification() {
     return {"torrent-verify", "checking"};
 }
@@ -123,21 +127,21 @@ TorrentChange removal(bool delete_content) {
     return {"torrent-remove", "deleted", {{"delete-local-data", true}}};
 }
 
-TorrentChange torrent_limits(const RateLimits& limits, std::optional<int> priority) {
-    if (!priority) require_a_change(limits);
+TorrentChange limit_change(const std::vector<std::string>& torrents, const RateLimits& limits,
+                           std::optional<int> priority) {
+    if (!limits.down && !limits.up && !priority)
+        throw Error(ExitCode::kUsage, "limit", "nothing to change",
+                    "pass --down, --up or both; 'unlimited' removes a limit");
     json arguments = json::object();
+    if (torrents.empty()) {
+        put(arguments, limits.down, "speed-limit-down", "speed-limit-down-enabled");
+        put(arguments, limits.up, "speed-limit-up", "speed-limit-up-enabled");
+        return {"session-set", "limited", arguments};
+    }
     if (priority) arguments["bandwidthPriority"] = *priority;
     put(arguments, limits.down, "downloadLimit", "downloadLimited");
     put(arguments, limits.up, "uploadLimit", "uploadLimited");
     return {"torrent-set", limits.down || limits.up ? "limited" : "changed", arguments};
-}
-
-json session_limits(const RateLimits& limits) {
-    require_a_change(limits);
-    json arguments = json::object();
-    put(arguments, limits.down, "speed-limit-down", "speed-limit-down-enabled");
-    put(arguments, limits.up, "speed-limit-up", "speed-limit-up-enabled");
-    return arguments;
 }
 
 }  // namespace shoal::remote

@@ -22,15 +22,19 @@ Rows all_rows(const Replies<Rows>& replies);
 /// How a daemon is, as `status --json` shows it. Throws Error.
 nlohmann::json daemon_state(Rpc& client);
 
-/// A request that changes torrents.
+/// A request that changes torrents, or the daemon itself.
 struct TorrentChange {
     std::string method;
     std::string result;                                   ///< what is reported for each torrent: "paused"
     nlohmann::json arguments = nlohmann::json::object();  ///< without "ids"
+
+    [[nodiscard]] bool is_for_daemon() const { return method == "session-set"; }
 };
 
 /// Does nothing if there are no rows, because the daemon takes a request without ids for all torrents.
 void change_torrents(Rpc& client, const Rows& rows, const TorrentChange& change);
+/// Changes the torrents that find_torrents() finds, and returns them. A change for the daemon returns none.
+Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const TorrentChange& change);
 
 TorrentChange verification();
 TorrentChange removal(bool delete_content);
@@ -41,10 +45,10 @@ struct RateLimits {
     std::optional<std::uint64_t> up;
 };
 
-/// Throws Error (kUsage) if there is nothing to change.
-/// @param priority  as the RPC counts it; none leaves it as it is
-TorrentChange torrent_limits(const RateLimits& limits, std::optional<int> priority = {});
-/// The arguments of session-set. Throws like torrent_limits().
-nlohmann::json session_limits(const RateLimits& limits);
+/// Limits each of the torrents, or the whole daemon if none is named. Throws Error (kUsage) if there is
+/// nothing to change.
+/// @param priority  of the torrents, as the RPC counts it; none leaves it as it is
+TorrentChange limit_change(const std::vector<std::string>& torrents, const RateLimits& limits,
+                           std::optional<int> priority = {});
 
 }  // namespace shoal::remote

@@ -12,7 +12,7 @@ namespace {
 ExitCode exit_code_of_fleet(const std::vector<ExitCode>& codes) {
     remote::FleetReplies fleet;
     for (const ExitCode code : codes) {
-        auto& reply = fleet.replies.emplace_back();
+        auto& reply = fleet.emplace_back();
         if (code != ExitCode::kDone) reply.error = Error(code, "host", "failed");
     }
     try {
@@ -30,10 +30,10 @@ TEST(FleetReport, EndsWithTheCodeThatAllFailedHostsShare) {
 }
 
 TEST(FleetReport, ShowsSitesOnlyIfOneIsKnown) {
-    remote::FleetReplies fleet{{""}, {{"node1", std::nullopt, Error(ExitCode::kNoPeer, "node1", "away")}}};
+    remote::FleetReplies fleet{{"node1", "", std::nullopt, Error(ExitCode::kNoPeer, "node1", "away")}};
     testing::internal::CaptureStdout();
     show_fleet_results(fleet);
-    fleet.sites = {"hall"};
+    fleet.front().site = "hall";
     show_fleet_results(fleet);
     EXPECT_EQ(testing::internal::GetCapturedStdout(),
               "HOST   RESULT       TORRENTS\nnode1  unreachable  -\n"
