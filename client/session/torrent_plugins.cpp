@@ -38,12 +38,10 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
     if (network.short_trips) {
-        session.add_extension([others = std::make_shared<TinyTorrents>()](Torrent torrent, Data) {
-            return FirstDial::of(torrent, others);
-        });
         // Before PlainHandshake, which would dial a wrong guess a second time.
         session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
-            return KnownSupplier::of(torrent, others);
+            const std::shared_ptr<KnownSupplier> tiny = FirstDial::of(torrent, others);
+            return tiny ? tiny : KnownSupplier::of(torrent, others);
         });
     }
     if (encryption != Encryption::kAllowed) return;

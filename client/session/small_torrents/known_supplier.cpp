@@ -22,6 +22,10 @@ class PossibleSupplier : public lt::peer_plugin {
         end_guess();
         return true;
     }
+    bool on_have_none() override {
+        if (const auto torrent = torrent_.lock()) torrent->on_empty_peer();
+        return false;
+    }
     bool on_piece(const lt::peer_request&, lt::span<const char>) override {
         if (const auto torrent = torrent_.lock()) torrent->block_came_from(connection_.remote());
         return false;
@@ -52,19 +56,25 @@ std::shared_ptr<KnownSupplier> KnownSupplier::of(const lt::torrent_handle& torre
 }
 
 KnownSupplier::KnownSupplier(lt::torrent_handle torrent, std::shared_ptr<SmallTorrents> others)
-    : torrent_(std::move(torrent)), others_(std::move(others)) {}
-
-KnownSupplier::~KnownSupplier() {
-    if (downloading_) --others_->downloading;
+    : torrent_(std::move(torrent)), others_(std::move(others)) {
+    const auto info = torrent_.torrent_file();
+    private_ = info->priv();
+    if (private_) key_ = "private ";
+    if (!info->trackers().empty()) key_ += info->trackers().front().url;
 }
 
-std::string KnownSupplier::tracker() const {
-    return torrent_.torrent_file()->trackers().front().url;
+KnownSupplier::~KnownSupplier() {
+    if (downloading_ && !private_) --others_->downloading;
+}
+
+std::optional<lt::tcp::endpoint> KnownSupplier::last_supplier() const {
+    const auto known = others_->last_suppliers.find(key_);
+    return known == others_->last_suppliers.end() ? std::nullopt : std::optional(known->second.peer);
 }
 
 void KnownSupplier::on_state(lt::torrent_status::state_t state) {
     const bool downloading = state == lt::torrent_status::downloading;
-    if (std::exchange(downloading_, downloading) == downloading) return;
+    if (std::exchange(downloading_, downloading) == downloading || private_) return;
     if (downloading) {
         ++others_->downloading;
     } else {
@@ -77,11 +87,11 @@ void KnownSupplier::on_files_checked() {
     const Clock::time_point now = Clock::now();
     std::erase_if(others_->last_suppliers,
                   [now](const auto& one) { return now - one.second.at > kRemembered; });
-    const auto known = others_->last_suppliers.find(tracker());
-    if (known == others_->last_suppliers.end()) return;
+    const auto known = last_supplier();
+    if (!known || private_) return;
     const lt::torrent_status status = torrent_.status(lt::status_flags_t{});
     // Peers that the user named, or that it had before a restart, are better than a guess.
-    if (status.list_peers == 0 && !(status.flags & lt::torrent_flags::paused)) dial_now(known->second.peer);
+    if (status.list_peers == 0 && !(status.flags & lt::torrent_flags::paused)) dial_now(*known);
 }
 
 void KnownSupplier::dial_now(const lt::tcp::endpoint& peer) {
@@ -102,7 +112,7 @@ bool KnownSupplier::end_guess(const lt::tcp::endpoint& peer) {
 }
 
 void KnownSupplier::on_piece_pass(lt::piece_index_t) {
-    if (sender_) others_->last_suppliers[tracker()] = {*std::exchange(sender_, std::nullopt), Clock::now()};
+    if (sender_) others_->last_suppliers[key_] = {*std::exchange(sender_, std::nullopt), Clock::now()};
 }
 
 std::shared_ptr<lt::peer_plugin> KnownSupplier::new_connection(const lt::peer_connection_handle& connection) {

@@ -24,8 +24,10 @@ struct SmallTorrents {
         std::chrono::steady_clock::time_point at;
     };
 
-    std::size_t downloading = 0;
-    std::map<std::string, Supplier> last_suppliers;  ///< by the URL of the torrent's first tracker
+    std::size_t downloading = 0;       ///< without the private ones
+    std::size_t tiny_downloading = 0;  ///< those with FirstDial, private or not
+    /// By the URL of the torrent's first tracker. Private torrents have entries of their own.
+    std::map<std::string, Supplier> last_suppliers;
 };
 
 /// Inside client/session only: a small torrent dials the peer that brought the last one, and does not wait
@@ -60,17 +62,26 @@ class KnownSupplier : public DialNow, public std::enable_shared_from_this<KnownS
     void block_came_from(const libtorrent::tcp::endpoint& peer) { sender_ = peer; }
     /// Was this peer dialled only because it brought another torrent? True once at most.
     bool end_guess(const libtorrent::tcp::endpoint& peer);
+    /// A peer that this torrent dialled has no piece.
+    virtual void on_empty_peer() {}
 
-  private:
+  protected:
     using Clock = std::chrono::steady_clock;
 
-    [[nodiscard]] std::string tracker() const;
+    [[nodiscard]] const libtorrent::torrent_handle& torrent() const { return torrent_; }
+    [[nodiscard]] SmallTorrents& others() const { return *others_; }
+    [[nodiscard]] bool is_downloading() const { return downloading_; }
+    [[nodiscard]] std::optional<libtorrent::tcp::endpoint> last_supplier() const;
+
+  private:
     void dial_now(const libtorrent::tcp::endpoint& peer);
 
     libtorrent::torrent_handle torrent_;
     std::shared_ptr<SmallTorrents> others_;
+    std::string key_;                                  ///< in SmallTorrents::last_suppliers
     std::optional<libtorrent::tcp::endpoint> sender_;  ///< of the last block, of the peers that were dialled
     std::optional<libtorrent::tcp::endpoint> guess_;   ///< until it has answered, or somebody names it
+    bool private_ = false;  ///< only as a FirstDial; it remembers its supplier, but never guesses
     bool downloading_ = false;
 };
 
