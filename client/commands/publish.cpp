@@ -12,6 +12,7 @@
 #include "client/commands/remote_sources.hpp"
 #include "client/output/print.hpp"
 #include "common/posix/secret_file.hpp"
+#include "common/text/dump_json.hpp"
 #include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {
@@ -76,7 +77,7 @@ void run_rollout(const RolloutCommand& options) {
         nlohmann::ordered_json out{
             {"event", event.name}, {"channel", publisher.root().name}, {"release", options.release}};
         for (const auto& [name, count] : event.counts) out[name] = count;
-        fmt::print("{}\n", options.json ? out.dump() : event.text);
+        fmt::print("{}\n", options.json ? dump_json(out) : event.text);
         std::fflush(stdout);
     };
     roll_out(publisher, options, print_event, print_warning, stop);

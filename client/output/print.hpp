@@ -9,13 +9,14 @@
 
 #include "client/output/table.hpp"
 #include "client/remote/daemons.hpp"
+#include "common/text/dump_json.hpp"
 
 namespace shoal::client {
 
 template <typename Json>
 void print_json(const Json& document) {
     // A name that is not UTF-8 must not end the program.
-    fmt::print("{}\n", document.dump(2, ' ', false, Json::error_handler_t::replace));
+    fmt::print("{}\n", dump_json(document, 2));
 }
 void print_table(const Table& table);
 

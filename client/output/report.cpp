@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/output/print.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -25,7 +26,7 @@ void say(const std::string& text) {
 
 void print(const Json& object) {
     // A name that is not UTF-8 must not end the program.
-    say(object.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n");
+    say(dump_json(object) + "\n");
 }
 
 /// @param fields  follow the name and the info-hash

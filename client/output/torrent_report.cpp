@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "client/output/print.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -151,9 +152,10 @@ void show_daemons(const remote::Replies<json>& replies, bool as_json) {
                  {"RUNNING", Table::kRight, 0, 1},
                  {"VERSION", Table::kLeft, 8, 4}});
     for (const auto& [host, state] : replies.answers) {
-        table.add({host, state.at("torrents").dump(), state.at("active").dump(), state.at("paused").dump(),
-                   remote::rate_text(state.at("rate_down")), remote::rate_text(state.at("rate_up")),
-                   size_of(state, "free_bytes"), running_for(state), state.at("version").get<std::string>()});
+        table.add({host, dump_json(state.at("torrents")), dump_json(state.at("active")),
+                   dump_json(state.at("paused")), remote::rate_text(state.at("rate_down")),
+                   remote::rate_text(state.at("rate_up")), size_of(state, "free_bytes"), running_for(state),
+                   state.at("version").get<std::string>()});
     }
     print_table(table);
 }

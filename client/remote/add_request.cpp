@@ -8,6 +8,8 @@
 #include "common/net/url.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::remote {
 namespace {
@@ -29,7 +31,7 @@ std::vector<std::size_t> unwanted_files(const std::string& manifest_bytes, const
 /// With the request that every Transmission knows. A refusal is answered as torrents-add does it.
 json add_alone(Rpc& client, const AddCall& call) {
     try {
-        return client.call("torrent-add", json::parse(call.arguments));
+        return client.call("torrent-add", try_parse_json(call.arguments));
     } catch (const Refusal& refusal) {
         return {{"error", refusal.why()}};
     }
@@ -71,7 +73,7 @@ json request_for(const AddOptions& options, const std::string& torrent) {
 json add_batch(Rpc& client, const std::vector<AddCall>& calls, std::size_t first, std::size_t end) {
     if (calls.size() > 1) {
         json torrents = json::array();
-        for (std::size_t i = first; i < end; ++i) torrents.push_back(json::parse(calls[i].arguments));
+        for (std::size_t i = first; i < end; ++i) torrents.push_back(try_parse_json(calls[i].arguments));
         try {
             return client.call("torrents-add", {{"torrents", std::move(torrents)}}).at("torrents");
         } catch (const Refusal& refusal) {
@@ -98,7 +100,7 @@ std::vector<AddCall> add_requests(const AddOptions& options, const RefusedTorren
     std::vector<AddCall> calls;
     for (const std::string& torrent : options.torrents) {
         try {
-            calls.push_back({torrent, request_for(options, torrent).dump()});
+            calls.push_back({torrent, dump_json_exactly(request_for(options, torrent))});
         } catch (const Error& error) {
             if (!refused) throw;
             refused(torrent, error);

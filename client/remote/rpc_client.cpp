@@ -12,6 +12,8 @@
 #include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/net/url.hpp"
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
 
@@ -102,7 +104,7 @@ json RpcClient::call(const std::string& method, const json& arguments) {
     request.url = address_.url;
     request.unix_socket = address_.unix_socket.string();
     request.credentials = address_.credentials;
-    request.body = json{{"method", method}, {"arguments", arguments}}.dump();
+    request.body = dump_json_exactly(json{{"method", method}, {"arguments", arguments}});
     request.route = fetch::Route::kDirect;
     request.redirects = false;
     request.may_be_silent = true;
@@ -118,7 +120,7 @@ json RpcClient::call(const std::string& method, const json& arguments) {
         if (status >= 502 && status <= 504) throw Unavailable(ExitCode::kFailed, name(), why);
         throw Error(ExitCode::kFailed, name(), why);
     }
-    const json answer = json::parse(reply.body, nullptr, false);
+    const json answer = try_parse_json(reply.body);
     if (!answer.is_object() || !answer.contains("result"))
         throw Error(ExitCode::kFailed, name(), "is not a Transmission RPC server");
     if (answer["result"] != "success")

@@ -4,6 +4,8 @@
 #include <cctype>
 
 #include "client/remote/torrent_match.hpp"
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::remote {
 namespace {
@@ -17,7 +19,7 @@ bool is_number(const std::string& text) {
 
 Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
     static const json fields =
-        json::parse(R"(["id", "name", "hashString", "downloadDir", "status", "isFinished",
+        try_parse_json(R"(["id", "name", "hashString", "downloadDir", "status", "isFinished",
         "percentDone", "recheckProgress", "sizeWhenDone", "leftUntilDone", "downloadedEver", "uploadedEver",
         "rateDownload", "rateUpload", "downloadLimit", "downloadLimited", "uploadLimit", "uploadLimited",
         "peersConnected", "eta", "uploadRatio", "error", "errorString", "labels", "addedDate",
@@ -26,7 +28,7 @@ Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
     if (slow)
         for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) arguments["fields"].push_back(ours);
     if (!ids.is_null()) arguments["ids"] = ids;
-    return read_rows(client.call("torrent-get", arguments).dump());
+    return read_rows(dump_json(client.call("torrent-get", arguments)));
 }
 
 json ids_of(const Rows& rows) {
@@ -41,7 +43,7 @@ std::string known_hash(Rpc& client, const std::string& torrent) {
     const json found =
         client.call("torrent-get", {{"ids", json::array({torrent})}, {"fields", json::array({"id"})}});
     const json& torrents = found.at("torrents");
-    return torrents.empty() ? torrent : torrents.at(0).at("id").dump();
+    return torrents.empty() ? torrent : dump_json(torrents.at(0).at("id"));
 }
 
 Rows matching(Rpc& client, std::vector<std::string> torrents) {

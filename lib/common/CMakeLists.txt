@@ -37,6 +37,7 @@ add_library(shoal_common STATIC
   text/base64.cpp
   text/bencode_writer.cpp
   text/display_width.cpp
+  text/dump_json.cpp
   text/hex.cpp
   text/nearest.cpp
   text/parse_json.cpp

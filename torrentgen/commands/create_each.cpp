@@ -9,6 +9,7 @@
 #include <string>
 
 #include "common/base/error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/units.hpp"
 #include "torrentgen/commands/output.hpp"
 
@@ -46,7 +47,7 @@ class Report {
     void add(const each::BlobResult& result) {
         ++counts_.at(static_cast<std::size_t>(result.outcome));
         if (json_) {
-            fmt::print("{}\n", to_json(result).dump(-1, ' ', false, json::error_handler_t::replace));
+            fmt::print("{}\n", dump_json(to_json(result)));
         }
         if (!result.error) return;
         line_.clear();

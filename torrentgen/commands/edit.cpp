@@ -13,6 +13,7 @@
 #include "common/base/error.hpp"
 #include "common/cli/help.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/text/dump_json.hpp"
 #include "manifest/manifest.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
@@ -128,7 +129,7 @@ void run_edit(const EditOptions& options) {
                           {"after", to_json(describe(after))},
                           {"output", output},
                           {"written", !options.dry_run}};
-        fmt::print("{}\n", out.dump(2, ' ', false, json::error_handler_t::replace));
+        fmt::print("{}\n", dump_json(out, 2));
         return;
     }
     print_difference(describe(before), describe(after));

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/posix/standard_error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/units.hpp"
 #include "manifest/manifest.hpp"
 
@@ -140,7 +141,7 @@ bool HashingProgress::operator()(const manifest::CreateProgress& progress, const
 
 void print_plan(const manifest::CreatePlan& plan, bool as_json) {
     if (as_json) {
-        fmt::print("{}\n", plan_json(plan).dump(2));
+        fmt::print("{}\n", dump_json(plan_json(plan), 2));
         return;
     }
     print_warnings(plan.warnings);
@@ -170,7 +171,7 @@ void print_created(const manifest::CreatedManifest& created, const std::string& 
                     {"warnings", created.warnings}};
         if (!manifest.info_hash_v1.empty()) out["info_hash_v1"] = manifest.info_hash_v1;
         if (!manifest.info_hash_v2.empty()) out["info_hash_v2"] = manifest.info_hash_v2;
-        fmt::print("{}\n", out.dump(2, ' ', false, json::error_handler_t::replace));
+        fmt::print("{}\n", dump_json(out, 2));
         return;
     }
     print_field("name", manifest.name);

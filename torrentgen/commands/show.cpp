@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "common/base/error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/units.hpp"
 #include "manifest/find_manifests.hpp"
 #include "manifest/lint.hpp"
@@ -157,7 +158,7 @@ void print_chunk_index(const std::string& index, const std::string& torrent) {
 }
 
 std::string one_line(const json& document) {
-    return document.dump(-1, ' ', false, json::error_handler_t::replace);
+    return dump_json(document);
 }
 
 /// The file names of manifests, by what is unusual about them.
@@ -227,7 +228,7 @@ void run_show(const ShowOptions& options) {
     if (options.chunk_index) {
         print_chunk_index(manifest::chunk_index_of(bytes, options.torrent), options.torrent);
     } else if (options.json) {
-        fmt::print("{}\n", to_json(manifest).dump(2, ' ', false, json::error_handler_t::replace));
+        fmt::print("{}\n", dump_json(to_json(manifest), 2));
     } else {
         print_human(manifest);
     }

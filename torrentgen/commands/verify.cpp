@@ -15,6 +15,7 @@
 #include "common/posix/file_io.hpp"
 #include "common/posix/live_lines.hpp"
 #include "common/posix/stop_signal.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/units.hpp"
 #include "manifest/each/verify_each.hpp"
 #include "manifest/find_manifests.hpp"
@@ -117,7 +118,7 @@ void verify_folder(const VerifyOptions& options) {
             out["manifest"] = verified.path;
             out["matches"] = matches;
             if (verified.error) out["error"] = verified.error->what();
-            fmt::print("{}\n", out.dump(-1, ' ', false, json::error_handler_t::replace));
+            fmt::print("{}\n", dump_json(out));
         }
         if (!verified.error) return;
         line.clear();
@@ -150,7 +151,7 @@ void run_verify(const VerifyOptions& options) {
     progress.clear();
     print_remark(report.manifest);
     if (options.json) {
-        fmt::print("{}\n", to_json(report).dump(2, ' ', false, json::error_handler_t::replace));
+        fmt::print("{}\n", dump_json(to_json(report), 2));
     } else {
         print_human(report);
     }

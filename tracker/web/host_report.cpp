@@ -57,7 +57,7 @@ std::int64_t report_interval(const json& from) {
 json parse_report(std::string_view body) {
     constexpr std::size_t kMaxValues = 10'000;  // Each takes up to about 100 bytes of memory.
     if (measure_json(body).values > kMaxValues) throw refused("the body", "has too many values");
-    json from = json::parse(body, nullptr, false);
+    json from = try_parse_json(body);
     if (!from.is_object()) throw refused("the body", "is not a JSON object");
     return from;
 }

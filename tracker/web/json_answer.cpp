@@ -5,10 +5,12 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/text/dump_json.hpp"
+
 namespace shoal::tracker {
 
 std::string dump_json(const nlohmann::ordered_json& value) {
-    return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return dump_json(value);
 }
 
 void answer_json(http::Response& response, std::string text) {

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "common/base/error.hpp"
+#include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/path_rules.hpp"
@@ -63,7 +64,7 @@ Registration read_json(std::string_view body) {
     constexpr std::size_t kMost = 4096;
     if (body.size() > kMost)
         refuse("it is longer than 4096 bytes of JSON", "send only the hash, name and size");
-    const json fields = json::parse(body, nullptr, false);
+    const json fields = try_parse_json(body);
     if (!fields.is_object()) refuse("it is not valid JSON", "see docs/tracker.md for an example");
     for (const auto& [key, value] : fields.items()) {
         if (key != "info_hash" && key != "info_hashes" && key != "name" && key != "size")

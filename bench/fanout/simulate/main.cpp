@@ -9,6 +9,7 @@
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
 #include "common/cli/run_cli.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/units.hpp"
 
 namespace {
@@ -101,7 +102,7 @@ void simulate(const Options& options) {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     const auto row = as_json(scenario, outcome, took.count());
     if (options.json) {
-        fmt::print("{}\n", row.dump());
+        fmt::print("{}\n", dump_json(row));
     } else {
         print(row);
     }

@@ -6,6 +6,7 @@
 
 #include "client/hooks/hook_facts.hpp"
 #include "common/base/error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
@@ -21,7 +22,7 @@ std::string write_hooks(const FollowHooks& hooks) {
                    {"on_switch", hooks.on_switch},
                    {"seconds", hooks.seconds},
                    {"mark", hooks.mark}};
-    return out.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
+    return dump_json(out, 1) + "\n";
 }
 
 FollowHooks read_hooks(const std::string& text) {

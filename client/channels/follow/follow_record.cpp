@@ -10,6 +10,7 @@
 
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::daemon {
@@ -89,7 +90,7 @@ std::string write_record(const FollowRecord& record) {
                    {"told_ended", record.told_ended},
                    {"given_up", record.given_up},
                    {"failure", record.failure}};
-    return out.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
+    return dump_json(out, 1) + "\n";
 }
 
 FollowRecord read_follow_record(const std::string& text) {

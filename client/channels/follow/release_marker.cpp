@@ -17,6 +17,7 @@
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
@@ -71,7 +72,7 @@ void write_marker(const fs::path& channel_folder, const channel::Root& root, con
                                 {"root_keys", root_key_texts(root)},
                                 {"directory", directory_stamp(channel_folder / release.folder)},
                                 {"release", release_json(release)}};
-    const std::string text = marker.dump() + "\n";
+    const std::string text = dump_json_exactly(marker) + "\n";
     const fs::path path = marker_path(channel_folder, release.folder);
     remove_marker(channel_folder, release.folder);
     FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));

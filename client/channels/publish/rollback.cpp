@@ -9,6 +9,8 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 namespace {
@@ -55,7 +57,7 @@ void note_begun(const fs::path& path, const Begun& begun, const Warn& warn) {
     nlohmann::json out{{"head", encode_base64(begun.head)}, {"after", nullptr}};
     if (begun.after) out["after"] = *begun.after;
     try {
-        write_file_atomically(path, out.dump(), Overwrite::kYes);
+        write_file_atomically(path, dump_json_exactly(out), Overwrite::kYes);
     } catch (const Error& failure) {
         warn(fmt::format(
             "{}: if this rollback is interrupted, check 'shoal channel status' before you repeat it",
@@ -67,7 +69,7 @@ void note_begun(const fs::path& path, const Begun& begun, const Warn& warn) {
 std::optional<Begun> find_begun(const fs::path& path, const std::optional<CurrentHead>& current) {
     constexpr std::size_t kMostBytes = 4096;
     if (!current || !is_there(path)) return std::nullopt;
-    const auto in = nlohmann::json::parse(read_file(path, kMostBytes), nullptr, false);
+    const auto in = try_parse_json(read_file(path, kMostBytes));
     if (!in.is_object() || !in.contains("after")) return std::nullopt;
     Begun begun{decode_base64(in.value("head", std::string())).value_or(std::string()), {}};
     if (begun.head != channel::write_head(current->said.head)) return std::nullopt;

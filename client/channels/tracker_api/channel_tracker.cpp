@@ -8,6 +8,7 @@
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/url.hpp"
+#include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::client {
@@ -17,7 +18,7 @@ constexpr std::size_t kMostBytes = kMaxManifestOfRelease + (std::size_t{64} << 1
 
 /// The tracker's own words: {"error": "..."}
 std::optional<std::string> words_of(const std::string& body) {
-    const auto answer = nlohmann::json::parse(body, nullptr, false);
+    const auto answer = try_parse_json(body);
     constexpr std::size_t kShown = 300;
     if (answer.is_object() && answer.contains("error") && answer["error"].is_string())
         return printable(answer["error"].get<std::string>(), kShown);
@@ -118,7 +119,7 @@ std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) 
     fetch::HttpRequest request = tracker_request(api + "/torrents/" + info_hash + "?limit=1");
     fleet_.authorize(request);
     const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
-    const auto swarm = nlohmann::json::parse(answer.body, nullptr, false);
+    const auto swarm = try_parse_json(answer.body);
     if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())
         return std::nullopt;
     return swarm["seeds"].get<std::int64_t>();

@@ -10,6 +10,7 @@
 
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "common/base/error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
@@ -186,7 +187,7 @@ void ChannelTrackers::report_watcher(std::string_view problem, bool stopped) con
                                 {"problem", printable(problem).substr(0, kProblemBytes)},
                                 {"stopped", stopped},
                                 {"interval", kWatcherInterval.count()}};
-    const std::string body = report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    const std::string body = dump_json(report);
     for (const ChannelTracker& tracker : trackers_) {
         try {
             tracker.send_heartbeat(root_.name, body);

@@ -8,6 +8,7 @@
 
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 namespace {
@@ -23,7 +24,7 @@ constexpr long kFound = 200;
 constexpr long kNotAMember = 401;
 
 bool read_news(std::string_view data, HeadNews& news) {
-    const auto said = nlohmann::json::parse(data, nullptr, false);
+    const auto said = try_parse_json(data);
     if (!said.is_object() || !said.contains("head")) return false;
     const auto& head = said["head"];
     if (head.is_string()) {

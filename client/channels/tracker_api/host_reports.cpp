@@ -7,6 +7,7 @@
 
 #include "channel/ed25519.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 
@@ -38,7 +39,7 @@ nlohmann::json without_download(const HostReport& report) {
 }
 
 std::string report_text(const nlohmann::json& report) {
-    return report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return dump_json(report);
 }
 
 }  // namespace

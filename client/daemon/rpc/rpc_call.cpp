@@ -7,6 +7,7 @@
 #include "client/metainfo/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::daemon {
@@ -64,7 +65,7 @@ struct RpcCall::State {
             throw Error(ExitCode::kUsage, "request",
                         "has more than " + std::to_string(kMaxValues) + " values",
                         "send several smaller requests");
-        json request = json::parse(body, nullptr, false);
+        json request = try_parse_json(body);
         if (!request.is_object()) throw Error(ExitCode::kUsage, "request", "not a JSON object");
         if (const auto found = request.find("tag"); found != request.end() && found->is_number())
             tag = *found;
@@ -141,7 +142,7 @@ std::string RpcCall::text() const {
     answer["arguments"] = state_->result.is_null() ? json::object() : state_->result;
     if (!state_->tag.is_null()) answer["tag"] = state_->tag;
     // Names of files may be any bytes; a replaced character is better than no answer.
-    return answer.dump(-1, ' ', false, json::error_handler_t::replace);
+    return dump_json(answer);
 }
 
 const std::string& RpcCall::method() const {

@@ -13,6 +13,7 @@
 #include "client/daemon/api/session_change.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "common/base/error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
 
@@ -109,9 +110,7 @@ std::string decoded(const json& value, std::string_view name) {
 /// File names are bytes, JSON is UTF-8: what is not is written in base64 beside a mark.
 json bytes_json(const std::string& text) {
     const bool ascii = std::all_of(text.begin(), text.end(), [](char c) { return (c & 0x80) == 0; });
-    const bool clean =
-        ascii || json(text).dump(-1, ' ', false, json::error_handler_t::replace).find("\xef\xbf\xbd") ==
-                     std::string::npos;
+    const bool clean = ascii || dump_json(json(text)).find("\xef\xbf\xbd") == std::string::npos;
     return clean ? json(text) : json{{"base64", encode_base64(text)}};
 }
 
@@ -195,7 +194,7 @@ auto read_json(const std::string& text, Read read) {
 
 std::string record_text(json& document) {
     document.emplace("version", kVersion);
-    return document.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
+    return dump_json(document, 1) + "\n";
 }
 
 }  // namespace

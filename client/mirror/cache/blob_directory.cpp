@@ -13,6 +13,7 @@
 #include "common/base/time_of_day.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_stamp.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::mirror {
@@ -86,9 +87,7 @@ void BlobDirectory::commit(int content) const {
     if (::fsync(content) != 0) throw file_error(path.native(), errno);
     const nlohmann::json record{{"format", kRecordFormat}, {"digest", id.digest}, {"size", id.size},
                                 {"source", source},        {"closed", closed},    {"stamp", stamp}};
-    write_file_atomically(path / kRecordName,
-                          record.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
-                          Overwrite::kYes);
+    write_file_atomically(path / kRecordName, dump_json(record), Overwrite::kYes);
 }
 
 void BlobDirectory::mark_used() {

@@ -7,6 +7,7 @@
 
 #include "common/base/log.hpp"
 #include "common/net/url.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::mirror {
 
@@ -57,7 +58,7 @@ void Leases::take_answers() {
 
 void Leases::take_answer(const std::string& key, Lease& lease, const fetch::HttpLoop::News& news) {
     lease.pending = 0;
-    const auto body = nlohmann::json::parse(news.body, nullptr, false);
+    const auto body = try_parse_json(news.body);
     if (!news.error && news.head.status == 200 && body.contains("granted")) {
         lease.answer = body["granted"] == true ? LeaseAnswer::kGranted : LeaseAnswer::kDenied;
     } else if (lease.tracker + 1 < servers_.size()) {

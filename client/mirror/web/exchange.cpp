@@ -11,6 +11,7 @@
 #include "common/base/error.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/http/response_head.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
@@ -90,9 +91,7 @@ void Exchange::refuse(long status, const std::string& message) {
     response_headers["content-type"] = "application/json";
     response_headers["x-error-message"] = text;
     const json error{{"code", status == 401 ? "UNAUTHORIZED" : "UNKNOWN"}, {"message", text}};
-    respond(
-        status,
-        json{{"errors", json::array({error})}}.dump(-1, ' ', false, json::error_handler_t::replace) + '\n');
+    respond(status, dump_json(json{{"errors", json::array({error})}}) + '\n');
 }
 
 }  // namespace shoal::mirror

@@ -6,6 +6,7 @@
 
 #include "client/mirror/web/routes.hpp"
 #include "common/net/url.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
@@ -27,13 +28,19 @@ std::size_t find_action(Components path, std::size_t first, std::string_view act
     return 0;
 }
 
+void erase_xet_hashes(nlohmann::json& value) {
+    if (value.is_object()) value.erase("xetHash");
+    if (!value.is_structured()) return;
+    for (nlohmann::json& inner : value) erase_xet_hashes(inner);
+}
+
 /// A client that sees a Xet hash downloads from the hub's own storage.
 void remove_xet_hashes(std::string& body) {
-    using nlohmann::json;
     if (body.find("\"xetHash\"") == std::string::npos || measure_json(body).depth > kMaxJsonDepth) return;
-    body = json::parse(body, [](int, json::parse_event_t event, const json& value) {
-               return event != json::parse_event_t::key || value != "xetHash";
-           }).dump();
+    nlohmann::json document = try_parse_json(body);
+    if (document.is_discarded()) return;
+    erase_xet_hashes(document);
+    body = dump_json(document);
 }
 
 void relay_api(Exchange& client, const Upstream& upstream, Components path, UpstreamClient& http) {

@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 
@@ -71,7 +73,8 @@ void RegistryTokens::issue(const std::vector<Upstream>& upstreams) {
     std::string_view credentials = authorization;
     if (!equal_ignoring_case(take_until(credentials, ' '), "Basic")) credentials = {};
     client_.response_headers["content-type"] = "application/json";
-    client_.respond(200, nlohmann::json{{"token", std::string(kOwnToken).append(credentials)}}.dump());
+    client_.respond(200,
+                    dump_json_exactly(nlohmann::json{{"token", std::string(kOwnToken).append(credentials)}}));
 }
 
 std::string RegistryTokens::upstream_authorization() const {
@@ -86,7 +89,7 @@ bool RegistryTokens::is_public(const Upstream& upstream, std::string_view reposi
     const fetch::HttpHead anonymous = http_.ask(client_, {"HEAD", url}).head;
     if (anonymous.status != 401) return anonymous.status == 200;
     const auto answer = request_token(upstream, anonymous, repository, "");
-    const auto body = nlohmann::json::parse(answer ? answer->body : "", nullptr, false);
+    const auto body = try_parse_json(answer ? answer->body : "");
     for (const char* key : {"token", "access_token"})
         if (body.contains(key) && body[key].is_string())
             return http_

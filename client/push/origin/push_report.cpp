@@ -14,6 +14,7 @@
 #include "client/output/print.hpp"
 #include "common/net/host_list.hpp"
 #include "common/posix/standard_error.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -52,7 +53,7 @@ void print_event(std::string_view name, const ContentFacts& content, const Event
     EventFields object = {{"event", name}, {"name", content.name}};
     if (!content.info_hash.empty()) object["info_hash"] = content.info_hash;
     object.update(fields);
-    print_line(object.dump(-1, ' ', false, EventFields::error_handler_t::replace));
+    print_line(dump_json(object));
 }
 
 /// Such a terminal cannot move its cursor up to redraw several lines.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::client::push {
@@ -110,7 +111,7 @@ template <typename Variant>
 std::string encode_line(Variant message, std::string_view type) {
     json object = std::visit([](auto& one) { return write_value(one); }, message);
     object["type"] = type;
-    return std::string(kMarker) + object.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
+    return std::string(kMarker) + dump_json(object) + "\n";
 }
 
 template <typename Variant, std::size_t kIndex = 0, typename Types>

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 
 #include "common/text/printable.hpp"
 
@@ -56,7 +55,7 @@ std::uint64_t open_files() {
 
 void Page::metric(std::string_view name, std::string_view type, std::string_view help) {
     name_ = name;
-    fmt::format_to(std::back_inserter(text_), "# HELP {} {}\n# TYPE {} {}\n", name, help, name, type);
+    text_ += fmt::format("# HELP {} {}\n# TYPE {} {}\n", name, help, name, type);
 }
 
 void Page::sample(Labels labels, std::uint64_t value) {
@@ -90,11 +89,11 @@ void Page::line(std::string_view suffix, Labels labels, std::string_view bound, 
     text_.append(name_).append(suffix);
     char before = '{';
     for (const auto& [name, words] : labels) {
-        fmt::format_to(std::back_inserter(text_), "{}{}=\"{}\"", before, name, escaped(words));
+        text_ += fmt::format("{}{}=\"{}\"", before, name, escaped(words));
         before = ',';
     }
     if (!bound.empty()) {
-        fmt::format_to(std::back_inserter(text_), "{}le=\"{}\"", before, bound);
+        text_ += fmt::format("{}le=\"{}\"", before, bound);
         before = ',';
     }
     if (before == ',') text_ += '}';

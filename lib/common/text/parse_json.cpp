@@ -51,4 +51,8 @@ nlohmann::json parse_json(std::string_view text) {
     return document;
 }
 
+nlohmann::json try_parse_json(std::string_view text) {
+    return nlohmann::json::parse(text, nullptr, false);
+}
+
 }  // namespace shoal

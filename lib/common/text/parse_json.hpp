@@ -22,4 +22,8 @@ JsonSize measure_json(std::string_view text);
 /// nlohmann::json::exception, also for nesting beyond kMaxJsonDepth.
 nlohmann::json parse_json(std::string_view text);
 
+/// Without those two rules. The result is_discarded() if the text is not JSON. Use this instead of
+/// json::parse(), which takes seconds to compile in each library that calls it.
+nlohmann::json try_parse_json(std::string_view text);
+
 }  // namespace shoal

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <iterator>
 #include <system_error>
 #include <utility>
 
@@ -103,12 +102,12 @@ class Finder {
         for (const manifest::WalkedFile& file : walk.files) {
             blob.size += file.size;
             newest = std::max(newest, file.modified);
-            fmt::format_to(std::back_inserter(all), "{} {} {} {} {}\n", file.path, file.size, file.modified,
-                           file.inode, file.executable);
-            if (!file.symlink.empty()) fmt::format_to(std::back_inserter(all), "-> {}\n", file.symlink);
+            all += fmt::format("{} {} {} {} {}\n", file.path, file.size, file.modified, file.inode,
+                               file.executable);
+            if (!file.symlink.empty()) all += fmt::format("-> {}\n", file.symlink);
         }
         for (const manifest::TreeEntry& one : walk.tree_entries)
-            fmt::format_to(std::back_inserter(all), "{} => {}\n", one.path, one.link);
+            all += fmt::format("{} => {}\n", one.path, one.link);
         if (walk.single_file) {
             blob.executable = walk.files.front().executable;
             blob.modified = walk.files.front().modified;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <iterator>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -38,9 +37,9 @@ std::string none_to_empty(std::string_view text) {
 std::string write_record(const MadeRecord& record, std::string_view settings) {
     std::string text = fmt::format("{}{}\n", kTitle, settings);
     for (const auto& [name, made] : record) {
-        fmt::format_to(std::back_inserter(text), "{} {} {} {} {} {} {}\n", made.stamp, made.manifest.size,
-                       made.manifest.modified_ns, made.size, or_none(made.info_hash_v1),
-                       or_none(made.info_hash_v2), name);
+        text +=
+            fmt::format("{} {} {} {} {} {} {}\n", made.stamp, made.manifest.size, made.manifest.modified_ns,
+                        made.size, or_none(made.info_hash_v1), or_none(made.info_hash_v2), name);
     }
     return text;
 }
