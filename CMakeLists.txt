@@ -1,7 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 
-# As Debian builds its packages. -O3 takes a quarter longer to compile and is faster in the tracker's announce path alone, which
-# has it (tracker/CMakeLists.txt).
+# As Debian builds its packages. cmake/Optimisation.cmake changes the level for some targets.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Flags of a release build")
 
 project(shoal
@@ -13,7 +12,6 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 
 option(SHOAL_WERROR "Treat compiler warnings as errors (CI does; a user's build need not)" OFF)
 option(SHOAL_BUILD_TESTS "Build the tests and what the benchmarks need" ON)
-option(SHOAL_QUICK_BUILD "Compile sooner by fully optimising only the code that hashes, transfers and answers announces" OFF)
 set(SHOAL_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined or thread")
 
 set(CMAKE_CXX_STANDARD 20)
@@ -28,13 +26,6 @@ if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo" FORCE)
 endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
-
-# Sources that read options and print tables: nobody waits for them to run, but for them to be compiled.
-set(SHOAL_FRONT_END $<$<CONFIG:Release>:-O1>)
-if(SHOAL_QUICK_BUILD)
-  add_compile_options(-Og)
-  set(SHOAL_FRONT_END "")
-endif()
 
 include(GNUInstallDirs)
 include(CompilerCache)
@@ -51,11 +42,7 @@ add_subdirectory(torrentgen)
 add_subdirectory(tracker)
 add_subdirectory(client)
 
-if(SHOAL_QUICK_BUILD)
-  foreach(target IN ITEMS shoal_hashing shoal_chunks shoal_disk shoal_session_plugins shoal_policy)
-    target_compile_options(${target} PRIVATE -O2)
-  endforeach()
-endif()
+include(Optimisation)
 shoal_share_headers(shoal_shared_headers)
 
 add_subdirectory(packaging)

@@ -51,7 +51,6 @@ add_executable(shoal
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal
   PRIVATE shoal_doctor shoal_each shoal_init shoal_portable shoal_preheat shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
-target_compile_options(shoal PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 shoal_manual(shoal)

@@ -36,8 +36,11 @@ step "Installing missing dependencies"
 "$repo/packaging/install-deps.sh"
 
 step "Building"
-build=$repo/build/quickstart
-cmake -S "$repo" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_QUICK_BUILD=ON >/dev/null
+# tests/run.sh continues this build. A warning is an error only on the systems that the tests support.
+build=$repo/build/release
+strict=OFF
+if grep -qs '^1[23]\.' /etc/debian_version && [ "$(uname -m)" = x86_64 ]; then strict=ON; fi
+cmake -S "$repo" --preset release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_WERROR=$strict >/dev/null
 cmake --build "$build"
 PATH=$build/bin:$PATH
 
@@ -140,6 +143,8 @@ step "Comparing SHA-256"
 digest() { # PATH: of a file, or of all files below a folder
     if [ -d "$1" ]; then
         (cd "$1" && find . -xtype f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -d ' ' -f 1)
+    elif command -v openssl >/dev/null; then # several times faster
+        openssl dgst -sha256 -r <"$1" | cut -d ' ' -f 1
     else
         sha256sum <"$1" | cut -d ' ' -f 1
     fi

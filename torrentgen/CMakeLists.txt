@@ -11,7 +11,6 @@ add_executable(torrentgen
   commands/verify.cpp)
 target_link_libraries(torrentgen
   PRIVATE shoal_each shoal_sources shoal_manifest shoal_tree_options shoal_cli nlohmann_json::nlohmann_json shoal_warnings)
-target_compile_options(torrentgen PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(torrentgen PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS torrentgen RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 shoal_manual(torrentgen)

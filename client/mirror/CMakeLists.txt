@@ -23,4 +23,3 @@ add_library(shoal_mirror STATIC
 target_link_libraries(shoal_mirror
   PUBLIC shoal_common shoal_fetch shoal_http shoal_receive shoal_sources
   PRIVATE shoal_metrics shoal_url shoal_warnings nlohmann_json::nlohmann_json)
-target_compile_options(shoal_mirror PRIVATE ${SHOAL_FRONT_END})

@@ -41,4 +41,3 @@ add_library(shoal_push STATIC
   source/source_tree.cpp
   source/stall_guard.cpp)
 target_link_libraries(shoal_push PUBLIC shoal_receive shoal_replacement shoal_output PRIVATE shoal_portable shoal_hashing OpenSSL::Crypto ZLIB::ZLIB shoal_warnings)
-target_compile_options(shoal_push PRIVATE ${SHOAL_FRONT_END})

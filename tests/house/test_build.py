@@ -34,7 +34,15 @@ class Build(unittest.TestCase):
         self.assertGreater(sum(map(len, tested.values())), 300)
         self.assertEqual([name for name in tested if re.search(r"unity_[1-9]", name)], [], "a target has a second batch")
         self.assertEqual(self.units("-DSHOAL_BUILD_TESTS=OFF"), tested)
-        self.assertEqual(self.units("-DSHOAL_BUILD_TESTS=OFF", "-DSHOAL_QUICK_BUILD=ON"), tested)
+
+    def test_the_tests_do_not_compile_again_what_the_quickstart_has_built(self):
+        def commands(*options):
+            build, _ = self.configure("--preset", "release", *options)
+            return {entry["command"].replace(str(build), "") for entry in json.loads((build / "compile_commands.json").read_text())}
+
+        quickstart = commands("-DSHOAL_BUILD_TESTS=OFF")
+        self.assertGreater(len(quickstart), 40)
+        self.assertEqual(quickstart - commands(), set())
 
     def test_ci_runs_the_first_two_commands_of_the_readme(self):
         commands = re.findall(r"^    (\S+)", (house.ROOT / "README.md").read_text(), re.MULTILINE)[:2]

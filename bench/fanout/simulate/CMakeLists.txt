@@ -4,3 +4,4 @@ target_link_libraries(shoal_simulate PUBLIC shoal_policy PRIVATE shoal_common sh
 
 add_executable(shoal-simulate main.cpp)
 target_link_libraries(shoal-simulate PRIVATE shoal_simulate shoal_cli nlohmann_json::nlohmann_json shoal_warnings)
+target_compile_options(shoal-simulate PRIVATE $<$<CONFIG:Release>:-Og>)  # it only parses options

@@ -3,4 +3,3 @@ add_library(shoal_publish STATIC
   release_content.cpp rollback.cpp rollout.cpp settled_files.cpp
   playlist.cpp selection_snapshot.cpp served_releases.cpp source_mounts.cpp watch_directory.cpp)
 target_link_libraries(shoal_publish PUBLIC shoal_client_channels shoal_output PRIVATE shoal_client_fleet shoal_swarm_engine shoal_warnings)
-target_compile_options(shoal_publish PRIVATE ${SHOAL_FRONT_END})

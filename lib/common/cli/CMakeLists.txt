@@ -3,5 +3,4 @@ target_link_libraries(shoal_cli PUBLIC shoal_common CLI11::CLI11 PRIVATE Libtorr
 # Used as headers alone: one source needs them, and the programs no further library.
 target_include_directories(shoal_cli SYSTEM PRIVATE
   $<TARGET_PROPERTY:tomlplusplus::tomlplusplus,INTERFACE_INCLUDE_DIRECTORIES>)
-target_compile_options(shoal_cli PRIVATE ${SHOAL_FRONT_END})
 target_precompile_headers(shoal_cli PRIVATE <CLI/CLI.hpp>)

@@ -1,3 +1,2 @@
 add_library(shoal_tree_options STATIC tree_options.cpp)
 target_link_libraries(shoal_tree_options PUBLIC shoal_manifest PRIVATE shoal_cli shoal_warnings)
-target_compile_options(shoal_tree_options PRIVATE ${SHOAL_FRONT_END})
