@@ -35,7 +35,7 @@ include(Dependencies)
 include(ManualAndCompletions)
 include(SharedHeaders)
 
-include_directories(. lib)
+include_directories("${PROJECT_SOURCE_DIR}" lib)
 
 add_subdirectory(lib)
 add_subdirectory(torrentgen)
