@@ -160,8 +160,12 @@ shoal_unit_test(send_tests
   LIBRARIES shoal_publish
   SOURCES
     channels/publish/release_content_test.cpp
+    channels/publish/release_rule_test.cpp
+    channels/publish/scan_pace_test.cpp
     channels/publish/served_releases_test.cpp
     channels/publish/settled_files_test.cpp
+    channels/publish/upkeep_schedule_test.cpp
+    channels/publish/watch_warnings_test.cpp
     send/content_snapshot_test.cpp
     send/prepare_test.cpp
     send/read_ahead_test.cpp)
