@@ -6,7 +6,9 @@
 #include <chrono>
 #include <thread>
 #include <utility>
+#include <vector>
 
+#include "common/net/url.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 
@@ -86,13 +88,6 @@ std::string advice_for(const RemoteFile& file, long status, const std::string& c
     return "check the URL and its access permissions";
 }
 
-fetch::HttpRequest request_for(const RemoteFile& file) {
-    fetch::HttpRequest request;
-    request.url = file.url;
-    if (file.authorize) file.authorize(request);
-    return request;
-}
-
 /// Each thread keeps its connections, so that ranges and small files need no new handshake.
 fetch::HttpHead send_reusing_connection(const RemoteFile& file, const fetch::HttpRequest& request,
                                         const fetch::HttpSink& sink) try {
@@ -108,8 +103,38 @@ fetch::HttpHead send_reusing_connection(const RemoteFile& file, const fetch::Htt
     throw Error(failure.code(), file.label, message.substr(url.size() + 2));
 }
 
+/// Returns an empty string if the response is no redirect to an HTTP URL or to an absolute path.
+std::string redirect_target(const fetch::HttpHead& head) {
+    if (head.status / 100 != 3) return {};
+    const std::string location = head.field("location");
+    const UrlText from = split_url(head.url).value_or(UrlText{});
+    if (location.starts_with("//")) return fmt::format("{}:{}", from.scheme, location);
+    if (location.starts_with('/')) return fmt::format("{}{}", from.server, location);
+    return fetch::is_http(location) ? location : std::string();
+}
+
+/// Makes one attempt, with its redirects; see RemoteFile::authorize.
+fetch::HttpHead send_authorized(const RemoteFile& file, const std::vector<std::string>& headers,
+                                const fetch::HttpSink& sink) {
+    const auto server = [](const std::string& url) { return split_url(url).value_or(UrlText{}).server; };
+    std::string next = file.url;
+    for (long redirects = 0;; ++redirects) {
+        fetch::HttpRequest request;
+        request.url = std::exchange(next, {});
+        request.headers = headers;
+        if (file.authorize && server(request.url) == server(file.url)) file.authorize(request);
+        fetch::HttpSink unless_redirected = sink;
+        unless_redirected.head = [&](const fetch::HttpHead& head) {
+            if (!request.redirects && redirects < fetch::kMaxRedirects) next = redirect_target(head);
+            return next.empty() && (!sink.head || sink.head(head));
+        };
+        fetch::HttpHead head = send_reusing_connection(file, request, unless_redirected);
+        if (next.empty()) return head;
+    }
+}
+
 /// Returns the last response, whatever its status is. Its body is cut off once it has `max_bytes`.
-fetch::HttpAnswer ask(const RemoteFile& file, const fetch::HttpRequest& request, std::size_t max_bytes,
+fetch::HttpAnswer ask(const RemoteFile& file, const std::vector<std::string>& headers, std::size_t max_bytes,
                       const Stopped& stopped) {
     fetch::HttpAnswer answer;
     fetch::HttpSink sink;
@@ -117,7 +142,7 @@ fetch::HttpAnswer ask(const RemoteFile& file, const fetch::HttpRequest& request,
     sink.body = [&](std::string_view bytes) { return answer.body.append(bytes).size() < max_bytes; };
     for (Retries retries(file, stopped);; answer.body.clear()) {
         try {
-            answer.head = send_reusing_connection(file, request, sink);
+            answer.head = send_authorized(file, headers, sink);
         } catch (const Error& failure) {
             constexpr int kForConnections = 2;  // fewer: most often the address is wrong
             if (failure.code() == ExitCode::kNoPeer && retries.wait({}, kForConnections)) continue;
@@ -186,7 +211,7 @@ Refused::Refused(const RemoteFile& file, const fetch::HttpHead& head, const std:
 
 fetch::HttpAnswer read_document(const RemoteFile& file, const Stopped& stopped) {
     constexpr std::size_t kMaxBytes = 64U << 20;
-    fetch::HttpAnswer answer = ask(file, request_for(file), kMaxBytes, stopped);
+    fetch::HttpAnswer answer = ask(file, {}, kMaxBytes, stopped);
     if (answer.head.status != kOk) throw Refused(file, answer.head, answer.body);
     if (answer.body.size() >= kMaxBytes)
         throw Error(ExitCode::kFailed, file.label, "the server's response is too large");
@@ -204,9 +229,7 @@ std::optional<std::string> next_page_query(const fetch::HttpHead& head) {
 }
 
 Version look(const RemoteFile& file, const Stopped& stopped) {
-    fetch::HttpRequest request = request_for(file);
-    request.headers.emplace_back("Range: bytes=0-0");
-    const auto [head, body] = ask(file, request, kMaxErrorBytes, stopped);
+    const auto [head, body] = ask(file, {"Range: bytes=0-0"}, kMaxErrorBytes, stopped);
     if (head.status == kNoRange)
         throw Error(ExitCode::kFailed, file.label,
                     "the file is empty, or the server does not support Range requests",
@@ -241,12 +264,12 @@ void download(const RemoteFile& file, const Version& expected, std::uint64_t beg
     std::uint64_t received = begin;
     const bool bounded = end < expected.length;
     for (Retries retries(file, stopped);;) {
-        fetch::HttpRequest request = request_for(file);
+        std::vector<std::string> headers;
         if (received > 0 || bounded) {
-            request.headers.push_back(
+            headers.push_back(
                 fmt::format("Range: bytes={}-{}", received, bounded ? std::to_string(end - 1) : ""));
             // A weak ETag matches nothing (RFC 9110, 13.1.1).
-            if (expected.etag.starts_with('"')) request.headers.push_back("If-Match: " + expected.etag);
+            if (expected.etag.starts_with('"')) headers.push_back("If-Match: " + expected.etag);
         }
         std::uint64_t repeated = 0;  // bytes that come again, from a server that has ignored the range
         bool has_content = false;
@@ -279,7 +302,7 @@ void download(const RemoteFile& file, const Version& expected, std::uint64_t beg
         };
         fetch::HttpHead head;
         try {
-            head = send_reusing_connection(file, request, sink);
+            head = send_authorized(file, headers, sink);
         } catch (const Error& failure) {
             if (in_sink || failure.code() == ExitCode::kInterrupted) throw;
             if (received == end) return;

@@ -15,8 +15,10 @@ namespace shoal::sources {
 struct RemoteFile {
     std::string label;  ///< as the user wrote it, for messages
     std::string url;
-    std::string no_key_advice{};                           ///< for status 401 and 403; may be empty
-    std::function<void(fetch::HttpRequest&)> authorize{};  ///< adds credentials; may be null
+    std::string no_key_advice{};  ///< for status 401 and 403; may be empty
+    /// Adds credentials to each attempt; may be null. If it turns libcurl's redirects off, each redirect
+    /// becomes a new request, for which it is called only if the scheme, host and port are those of `url`.
+    std::function<void(fetch::HttpRequest&)> authorize{};
     /// Its Version comes from a listing, so only the length and a listed ETag are compared.
     bool listed = false;
     /// Sees the head of each response with content; may be null.

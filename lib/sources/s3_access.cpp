@@ -1,30 +1,17 @@
 #include "sources/s3_access.hpp"
 
-#include <fmt/format.h>
-
 #include <ctime>
+#include <utility>
+
+#include "sources/s3_signature.hpp"
 
 namespace shoal::sources {
 namespace {
 
-void sign_request(const S3Store& store, fetch::HttpRequest& request) {
+void sign_with_current_key(S3Store store, fetch::HttpRequest& request) {
     // Temporary credentials in a file get renewed, and the file is empty while it is rewritten.
-    S3Key key = s3_store_of_environment().key;
-    if (key.id.empty()) key = store.key;
-    if (request.url.find("%2B", request.url.find('?')) != std::string::npos) {
-        // libcurl 8.14 signs a plus sign in a query as a space, and a listing's continuation token may have
-        // one.
-        S3Store renewed = store;
-        renewed.key = key;
-        request.url = presigned_url(request.url, renewed, std::time(nullptr), std::chrono::minutes(15));
-        return;
-    }
-    request.sigv4 = fmt::format("aws:amz:{}:s3", store.region);
-    request.credentials = key.id + ":" + key.secret;
-    request.headers.emplace_back("x-amz-content-sha256: UNSIGNED-PAYLOAD");
-    if (key.session_token.empty()) return;
-    request.headers.push_back("x-amz-security-token: " + key.session_token);
-    request.redirects = false;  // libcurl would send that header to any server
+    if (S3Key key = s3_store_of_environment().key; !key.id.empty()) store.key = std::move(key);
+    sign_request(request, store, std::time(nullptr));
 }
 
 }  // namespace
@@ -39,7 +26,7 @@ S3Store chosen_store(const S3Options& options) {
 
 RemoteFile store_file(const std::string& label, const S3Object& object, const S3Store& store) {
     RemoteFile file{label, object_url(object, store), store.no_key_advice};
-    if (!store.key.id.empty()) file.authorize = std::bind_front(sign_request, store);
+    if (!store.key.id.empty()) file.authorize = std::bind_front(sign_with_current_key, store);
     return file;
 }
 

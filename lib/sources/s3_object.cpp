@@ -1,43 +1,18 @@
 #include "sources/s3_object.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
-#include <array>
-#include <ctime>
 #include <string_view>
 
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/url.hpp"
-#include "common/text/hex.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "sources/aws_profile.hpp"
-#include "sources/remote_file.hpp"
 #include "sources/variables.hpp"
 
 namespace shoal::sources {
 namespace {
-
-std::string sha256(std::string_view text) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    if (EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha256(), nullptr) != 1)
-        throw Error(ExitCode::kFailed, "SHA-256", "the OpenSSL call failed");
-    return {reinterpret_cast<const char*>(digest.data()), size};
-}
-
-std::string hmac(const std::string& key, std::string_view text) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-             reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data(),
-             &size) == nullptr)
-        throw Error(ExitCode::kFailed, "HMAC", "the OpenSSL call failed");
-    return {reinterpret_cast<const char*>(digest.data()), size};
-}
 
 /// Empty where there is neither the variable nor a home directory.
 std::string aws_file(const char* variable_name, const char* name) {
@@ -149,29 +124,6 @@ std::string object_url(const S3Object& object, const S3Store& store) {
         throw Error(ExitCode::kUsage, "the S3 endpoint " + store.endpoint, "not an HTTP or HTTPS URL",
                     "use a URL such as https://minio.fleet:9000");
     return fmt::format("{}/{}/{}", endpoint, object.bucket, key);
-}
-
-std::string presigned_url(const std::string& url, const S3Store& store, std::int64_t now,
-                          std::chrono::seconds valid) {
-    const std::string time = fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(static_cast<std::time_t>(now)));
-    const std::string day = time.substr(0, 8);
-    const std::string scope = fmt::format("{}/{}/s3/aws4_request", day, store.region);
-    std::string query =
-        fmt::format("X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential={}&X-Amz-Date={}&X-Amz-Expires={}",
-                    percent_encoded(store.key.id + "/" + scope), time, valid.count());
-    if (!store.key.session_token.empty())
-        query += "&X-Amz-Security-Token=" + percent_encoded(store.key.session_token);
-    query += "&X-Amz-SignedHeaders=host";
-    const std::string base = without_query(url);
-    if (base.size() < url.size()) query += "&" + url.substr(base.size() + 1);
-    const UrlText parts = split_url(base).value();
-    const std::string request =
-        fmt::format("GET\n{}\n{}\nhost:{}\n\nhost\nUNSIGNED-PAYLOAD", parts.target, query, parts.authority);
-    const std::string text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, hex(sha256(request)));
-    std::string key = "AWS4" + store.key.secret;
-    for (const std::string& part : {day, store.region, std::string("s3"), std::string("aws4_request")})
-        key = hmac(key, part);
-    return fmt::format("{}?{}&X-Amz-Signature={}", base, query, hex(hmac(key, text)));
 }
 
 }  // namespace shoal::sources

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <chrono>
-#include <cstdint>
 #include <string>
 
 /// Objects of stores that speak Amazon's S3.
@@ -43,13 +41,5 @@ S3Object parse_s3_prefix(const std::string& url);
 /// The object's URL without a signature: below an endpoint of one's own ENDPOINT/BUCKET/KEY, at Amazon
 /// https://BUCKET.s3.REGION.amazonaws.com/KEY. Throws Error (kUsage) for an endpoint that is no HTTP URL.
 std::string object_url(const S3Object& object, const S3Store& store);
-
-/// The URL with a signature in its query (Signature Version 4), with which whoever has it may read the object
-/// for `valid`, counted from `now`.
-/// @param url    as object_url makes it; a query must be escaped and sorted, with lower-case names
-/// @param now    seconds since 1970
-/// @param valid  1 second to 7 days, the most that the signature allows
-std::string presigned_url(const std::string& url, const S3Store& store, std::int64_t now,
-                          std::chrono::seconds valid);
 
 }  // namespace shoal::sources

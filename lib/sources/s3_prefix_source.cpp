@@ -24,7 +24,7 @@ std::vector<manifest::WalkedFile> S3PrefixSource::list_objects(const S3Store& st
     std::vector<manifest::WalkedFile> files;
     std::set<std::string> asked;
     for (std::string token; asked.insert(token).second;) {
-        // libcurl 7.88 signs the query as it is written, so it must be sorted and escaped here.
+        // The query is signed as it is written, so it must be sorted and escaped here.
         RemoteFile request = store_file(url_, {prefix_.bucket, {}}, store);
         request.url += token.empty() ? "?" : "?continuation-token=" + percent_encoded(token) + "&";
         request.url += "encoding-type=url&list-type=2";

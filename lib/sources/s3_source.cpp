@@ -4,6 +4,7 @@
 
 #include "common/net/url.hpp"
 #include "common/text/units.hpp"
+#include "sources/s3_signature.hpp"
 
 namespace shoal::sources {
 namespace {

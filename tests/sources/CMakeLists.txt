@@ -2,4 +2,5 @@ shoal_unit_test(source_tests
   LIBRARIES shoal_sources shoal_http
   SOURCES
     content_source_test.cpp
-    s3_object_test.cpp)
+    s3_object_test.cpp
+    s3_signature_test.cpp)

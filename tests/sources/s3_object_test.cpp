@@ -44,21 +44,6 @@ std::string refused(const std::string& url) {
     return "taken";
 }
 
-// The example of Amazon's "Authenticating Requests: Using Query Parameters (AWS Signature Version 4)".
-TEST(PresignedUrl, IsThatOfTheSpecification) {
-    S3Store store;
-    store.key.id = "AKIAIOSFODNN7EXAMPLE";
-    store.key.secret = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";
-    constexpr std::int64_t kNow = 1369353600;  // 2013-05-24 00:00 UTC
-    EXPECT_EQ(
-        presigned_url("https://examplebucket.s3.amazonaws.com/test.txt", store, kNow,
-                      std::chrono::seconds(86400)),
-        "https://examplebucket.s3.amazonaws.com/test.txt?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential="
-        "AKIAIOSFODNN7EXAMPLE%2F20130524%2Fus-east-1%2Fs3%2Faws4_request&X-Amz-Date=20130524T000000Z&"
-        "X-Amz-Expires=86400&X-Amz-SignedHeaders=host&X-Amz-Signature="
-        "aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404");
-}
-
 TEST(ObjectUrl, IsTheStoresOwn) {
     S3Store store;
     const S3Object object = parse_s3_url("s3://models/nightly/model v2+.bin");

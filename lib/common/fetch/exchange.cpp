@@ -81,7 +81,6 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
         set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_.body.size()));
         set(CURLOPT_POSTFIELDS, request_.body.data());
     }
-    if (!request_.sigv4.empty()) set(CURLOPT_AWS_SIGV4, request_.sigv4.c_str());
     if (!request_.credentials.empty()) set(CURLOPT_USERPWD, request_.credentials.c_str());
     if (!request_.source.empty()) set(CURLOPT_INTERFACE, ("host!" + request_.source).c_str());
     // While there is a limit libcurl looks at the speed of each connection once a second, and then at all

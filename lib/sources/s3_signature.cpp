@@ -1,0 +1,118 @@
+#include "sources/s3_signature.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+
+#include <array>
+#include <ctime>
+#include <map>
+#include <string_view>
+
+#include "common/base/error.hpp"
+#include "common/net/url.hpp"
+#include "common/text/hex.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/text.hpp"
+
+namespace shoal::sources {
+namespace {
+
+using SignedHeaders = std::map<std::string, std::string>;  ///< by lower-case name
+
+std::string sha256(std::string_view text) {
+    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+    unsigned size = 0;
+    if (EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha256(), nullptr) != 1)
+        throw Error(ExitCode::kFailed, "SHA-256", "the OpenSSL call failed");
+    return {reinterpret_cast<const char*>(digest.data()), size};
+}
+
+std::string hmac(const std::string& key, std::string_view text) {
+    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+    unsigned size = 0;
+    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
+             reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data(),
+             &size) == nullptr)
+        throw Error(ExitCode::kFailed, "HMAC", "the OpenSSL call failed");
+    return {reinterpret_cast<const char*>(digest.data()), size};
+}
+
+std::string amz_date(std::int64_t now) {
+    return fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(static_cast<std::time_t>(now)));
+}
+
+std::string credential_scope(const S3Store& store, const std::string& time) {
+    return fmt::format("{}/{}/s3/aws4_request", time.substr(0, 8), store.region);
+}
+
+std::string header_names(const SignedHeaders& headers) {
+    std::string names;
+    for (const auto& header : headers) names += (names.empty() ? "" : ";") + header.first;
+    return names;
+}
+
+/// The value of a Host header, which has no user and no default port.
+std::string host_header(const UrlText& url) {
+    std::string_view host = url.authority.substr(url.authority.rfind('@') + 1);
+    const std::string_view default_port = url.scheme == "https" ? ":443" : ":80";
+    if (host.ends_with(default_port)) host.remove_suffix(default_port.size());
+    return std::string(host);
+}
+
+/// @param target  the path and the query
+std::string signature_v4(const S3Store& store, const std::string& time, std::string_view target,
+                         const SignedHeaders& headers, std::string_view payload_hash) {
+    const std::string_view path = take_until(target, '?');
+    std::string request = fmt::format("GET\n{}\n{}\n", path, target);
+    for (const auto& [name, value] : headers) request += fmt::format("{}:{}\n", name, value);
+    request += fmt::format("\n{}\n{}", header_names(headers), payload_hash);
+
+    const std::string scope = credential_scope(store, time);
+    std::string key = "AWS4" + store.key.secret;
+    for (const std::string_view part : split_at(scope, '/')) key = hmac(key, part);
+    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, hex(sha256(request)))));
+}
+
+}  // namespace
+
+void sign_request(fetch::HttpRequest& request, const S3Store& store, std::int64_t now) {
+    const UrlText url = split_url(request.url).value();
+    const std::string time = amz_date(now);
+    const std::string payload_hash = hex(sha256(""));
+    // The host is stated, because libcurl may spell it differently.
+    request.headers.push_back("Host: " + host_header(url));
+    request.headers.push_back("x-amz-content-sha256: " + payload_hash);
+    request.headers.push_back("x-amz-date: " + time);
+    if (!store.key.session_token.empty())
+        request.headers.push_back("x-amz-security-token: " + store.key.session_token);
+    SignedHeaders headers;
+    for (std::string_view line : request.headers) {
+        const std::string name = lower_case(take_until(line, ':'));
+        headers[name] = trimmed(line);
+    }
+    request.headers.push_back(
+        fmt::format("Authorization: AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
+                    store.key.id, credential_scope(store, time), header_names(headers),
+                    signature_v4(store, time, url.target, headers, payload_hash)));
+    request.redirects = false;
+}
+
+std::string presigned_url(const std::string& url, const S3Store& store, std::int64_t now,
+                          std::chrono::seconds valid) {
+    const UrlText parts = split_url(url).value();
+    const std::string time = amz_date(now);
+    std::string target =
+        fmt::format("{}?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential={}&X-Amz-Date={}&X-Amz-Expires={}",
+                    parts.target, percent_encoded(store.key.id + "/" + credential_scope(store, time)), time,
+                    valid.count());
+    if (!store.key.session_token.empty())
+        target += "&X-Amz-Security-Token=" + percent_encoded(store.key.session_token);
+    target += "&X-Amz-SignedHeaders=host";
+    const SignedHeaders headers{{"host", host_header(parts)}};
+    return fmt::format("{}{}&X-Amz-Signature={}", parts.server, target,
+                       signature_v4(store, time, target, headers, "UNSIGNED-PAYLOAD"));
+}
+
+}  // namespace shoal::sources
