@@ -70,7 +70,6 @@ else()
   list(APPEND SHOAL_MISSING_PACKAGES libspdlog-dev)
 endif()
 
-# Earlier versions ignore the header x-amz-content-sha256 when they sign a request for S3.
 shoal_require(CURL libcurl4-openssl-dev MIN 7.87 VERSION CURL_VERSION_STRING)
 
 shoal_require(ZLIB zlib1g-dev)

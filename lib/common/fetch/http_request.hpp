@@ -25,12 +25,10 @@ inline constexpr long kMaxRedirects = 5;  ///< as libtorrent
 
 struct HttpRequest {
     std::string method = "GET";
-    std::string body;                  ///< sent along where the method is not GET
-    std::string url;                   ///< http or https
-    std::vector<std::string> headers;  ///< "Name: value", beside the usual ones
-    /// "aws:amz:REGION:SERVICE": signed with AWS's Signature Version 4; empty: not.
-    std::string sigv4;
-    std::string credentials;                              ///< "ID:SECRET", for `sigv4` or Basic auth
+    std::string body;                                     ///< sent along where the method is not GET
+    std::string url;                                      ///< http or https
+    std::vector<std::string> headers;                     ///< "Name: value", beside the usual ones
+    std::string credentials;                              ///< "USER:PASSWORD", for Basic auth
     std::string advice = "check the URL and its server";  ///< where that cannot be reached
     bool redirects = true;                                ///< followed, to http and https only
     std::string source;                                   ///< own address that it comes from; empty: any
