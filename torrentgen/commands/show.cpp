@@ -157,10 +157,6 @@ void print_chunk_index(const std::string& index, const std::string& torrent) {
     write_to_stdout(index);
 }
 
-std::string one_line(const json& document) {
-    return dump_json(document);
-}
-
 /// The file names of manifests, by what is unusual about them.
 using Unusual = std::map<std::string, std::vector<std::string>>;
 
@@ -204,7 +200,7 @@ void show_folder(const ShowOptions& options) {
             if (options.json) {
                 json out = to_json(manifest);
                 out["manifest"] = path.string();
-                fmt::print("{}\n", one_line(out));
+                fmt::print("{}\n", dump_json(out));
                 continue;
             }
             fmt::print("{}  {:>11}  {}\n", manifest.info_hash(), format_size(manifest.total_size),

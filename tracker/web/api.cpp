@@ -11,6 +11,7 @@
 #include "channel/release.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/fleet.hpp"
+#include "common/text/dump_json.hpp"
 #include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/swarm/swarm_table.hpp"

@@ -10,6 +10,7 @@
 #include "channel/ed25519.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
+#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"

@@ -9,10 +9,6 @@
 
 namespace shoal::tracker {
 
-std::string dump_json(const nlohmann::ordered_json& value) {
-    return dump_json(value);
-}
-
 void answer_json(http::Response& response, std::string text) {
     response.content_type = "application/json";
     response.headers.emplace_back("Cache-Control", "no-store");
@@ -22,7 +18,7 @@ void answer_json(http::Response& response, std::string text) {
 
 void answer_error(http::Response& response, int status, std::string_view text) {
     response.status = status;
-    answer_json(response, dump_json({{"error", text}}));
+    answer_json(response, dump_json(nlohmann::json{{"error", text}}));
 }
 
 void answer_method_not_allowed(http::Response& response, std::string_view allowed) {

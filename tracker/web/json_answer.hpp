@@ -1,15 +1,11 @@
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
 #include "common/http/message.hpp"
 
 namespace shoal::tracker {
-
-/// Bytes of a stranger's name that are no UTF-8 are replaced.
-std::string dump_json(const nlohmann::ordered_json& value);
 
 void answer_json(http::Response& response, std::string text);
 /// {"error": text}

@@ -11,6 +11,7 @@
 
 #include "common/base/version.hpp"
 #include "common/net/ip_address.hpp"
+#include "common/text/dump_json.hpp"
 #include "tracker/web/json_answer.hpp"
 
 namespace shoal::tracker {
