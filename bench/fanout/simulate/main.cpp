@@ -102,7 +102,7 @@ void simulate(const Options& options) {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     const auto row = as_json(scenario, outcome, took.count());
     if (options.json) {
-        fmt::print("{}\n", dump_json(row));
+        fmt::print("{}\n", shoal::dump_json(row));
     } else {
         print(row);
     }
