@@ -75,14 +75,17 @@ def run(args, host=None, timeout=3 * PATIENCE, **options):
 
 def wait_until(condition, what, timeout=PATIENCE):
     """The first true value of `condition`."""
-    deadline = time.monotonic() + timeout
+    start = time.monotonic()
     while True:
+        asked = time.monotonic()
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
+        now = time.monotonic()
+        if now > start + timeout:
             raise AssertionError(f"never happened: {what}")
-        time.sleep(0.05)
+        # A costly condition, such as one that starts a program, is tried less often as the wait grows.
+        time.sleep(max(0.05, min(20 * (now - asked), (now - start) / 5, 0.3)))
 
 
 def free_port():
