@@ -18,7 +18,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench"))
 
-from harness import command, options, results, table  # noqa: E402
+from harness import command, options, results, table, units  # noqa: E402
 from loads import LOADS, growth  # noqa: E402
 from shoal_testing.processes import PATIENCE  # noqa: E402
 
@@ -27,8 +27,8 @@ def percentile(times, share):
     return sorted(times)[min(len(times) - 1, int(len(times) * share))]
 
 
-def measure(kind, size, seconds, folder):
-    with kind(folder, size) as load, growth.Watch(load.pid, seconds) as watch:
+def measure(kind, size, seconds, folder, **settings):
+    with kind(folder, size, **settings) as load, growth.Watch(load.pid, seconds) as watch:
         end = time.monotonic() + seconds
         times = []
         while time.monotonic() < end or not times:  # a busy machine may be late with the first one
@@ -51,11 +51,14 @@ def main(arguments):
     parser.add_argument("load", choices=list(LOADS))
     parser.add_argument("--minutes", type=float, default=10, help="(%(default)s)")
     parser.add_argument("--size", type=options.checked(options.whole), help="peers, torrents or clients, unless as many as above")
+    parser.add_argument("--content", type=options.checked(units.size), metavar="SIZE", help="of each download of the load 'clients' (8MiB)")
     asked = options.parse(parser, arguments)
+    if asked.content and asked.load != "clients":
+        parser.error("--content applies only to the load 'clients'")
     kind = LOADS[asked.load]
     record = {**results.begin(), "load": asked.load}
     with options.folder(asked) as folder:
-        record |= measure(kind, asked.size or kind.SIZE, 60 * asked.minutes, folder)
+        record |= measure(kind, asked.size or kind.SIZE, 60 * asked.minutes, folder, **({"content": asked.content} if asked.content else {}))
     print(f"{asked.load}: {record['size']:,} {kind.UNIT}, {asked.minutes:g} minutes, {record['done']}\n")
     print(table.draw([["", "started", "first", "last"],
                       *([name, *(growth.show(name, record[when][name]) for when in ("started", "first", "last"))] for name in growth.ROOM),

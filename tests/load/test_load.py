@@ -15,10 +15,11 @@ from loads import growth  # noqa: E402
 
 
 class Load(unittest.TestCase):
-    def load(self, name, size):
+    def load(self, name, size, *options):
         with tempfile.TemporaryDirectory(prefix="shoal-load-test-") as folder:
             report = pathlib.Path(folder) / "report.json"
-            done = run([sys.executable, "-B", FOLDER / "run.py", name, "--minutes", "0.04", "--size", size, "--dir", folder, "--json", report])
+            done = run([sys.executable, "-B", FOLDER / "run.py", name, "--minutes", "0.04", "--size", size, "--dir", folder, "--json", report,
+                        *options])
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             record = json.loads(report.read_text())
         self.assertGreater(record["requests"], 0)
@@ -36,7 +37,7 @@ class Load(unittest.TestCase):
         self.load("torrents", 20)
 
     def test_an_origin_with_many_clients(self):
-        self.load("clients", 3)
+        self.load("clients", 3, "--content", "512KiB")
 
     def test_a_daemon_to_which_torrents_come_and_go(self):
         self.assertRegex(self.load("turnover", 5), r"removed: \d+\.\d\d days' worth at 17,280 a day")

@@ -18,15 +18,15 @@ class Transfer(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
 
-    def test_small_files_by_every_client(self):
+    def test_small_files_by_shoal_and_by_plain_copies(self):
         result = self.folder / "result.json"
+        clients = ["shoal", "curl", "bare"]  # tests/interop runs the other BitTorrent clients
         done = run([*_RUN, "--dir", self.folder, "--json", result, "--size", "16MiB", "--piece-size", "1MiB", "--leechers",
-                    "1,2"])
+                    "1,2", "--clients", ",".join(clients)])
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         figures = json.loads(result.read_text())
-        clients = ["shoal", "qbittorrent", "aria2", "transmission"]
         self.assertEqual([(row["leechers"], row["client"]) for row in figures["transfers"]],
-                         [(count, name) for count in (1, 2) for name in [*clients, "curl", "bare"]])
+                         [(count, name) for count in (1, 2) for name in clients])
         for row in figures["transfers"]:
             self.assertGreater(row["seconds"], 0)
             self.assertGreater(row["machine_cpu_s_per_gb"], 0)

@@ -14,13 +14,14 @@ class Clients:
     CONTENT = 8 << 20
     RATE = "200kB/s"  # of each, so that they are there for a while
 
-    def __init__(self, folder, size):
+    def __init__(self, folder, size, content=CONTENT):
         self._folder = folder
+        self._content = content
         self._size = size
 
     def __enter__(self):
         self._tracker, announce = local_tracker(self._folder, "--interval", "5s")
-        content = large_file(self._folder / "model.bin", self.CONTENT)
+        content = large_file(self._folder / "model.bin", self._content)
         self._torrent = self._folder / "model.torrent"
         make_torrent(content, self._torrent, "--announce", announce, "--piece-size", "256KiB")
         self._origin = Background([program("shoal"), "seed", self._torrent, content, *self._network(0)], self._folder / "origin.log")
