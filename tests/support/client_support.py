@@ -17,6 +17,7 @@ import urllib.request
 
 from shoal_testing.processes import PATIENCE, Background, run
 from shoal_testing.tools import program
+from shoal_testing.withholding import WithholdingSeed
 
 MIB = 1024 * 1024
 # Of a `get` that nobody serves, which waits for its end: it has the time to learn why also on a busy machine.
@@ -61,7 +62,7 @@ class _Server:
     def __init__(self, handler):
         self.httpd = _QuietServer(("127.0.0.1", 0), handler)
         self.port = self.httpd.server_address[1]
-        threading.Thread(target=self.httpd.serve_forever, daemon=True).start()
+        threading.Thread(target=self.httpd.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
 
     def close(self):
         self.httpd.shutdown()
@@ -72,12 +73,14 @@ class Tracker(_Server):
     """Keeps every announce in `heard`. What it claims to count can be set by the test.
 
     @param peers_for_seeds  without, only leechers can find the others, as where they are behind a NAT
+    @param min_interval  seconds; without it, libtorrent leaves 30 between regular announces
     """
 
-    def __init__(self, failure=None, interval=5, peers_for_seeds=True):
+    def __init__(self, failure=None, interval=5, peers_for_seeds=True, min_interval=None):
         self.heard = []
         self.peers_for_seeds = peers_for_seeds
         self.interval = interval
+        self.min_interval = min_interval
         self.swarm = {}
         self.claimed_seeds = self.claimed_leechers = None
         tracker = self
@@ -108,7 +111,7 @@ class Tracker(_Server):
         found = [p for p in self.swarm if p != port and (left or self.peers_for_seeds)]
         peers = b"".join(socket.inet_aton("127.0.0.1") + p.to_bytes(2, "big") for p in found)
         return bencode({
-            "interval": self.interval, "peers": peers,
+            "interval": self.interval, **({"min interval": self.min_interval} if self.min_interval else {}), "peers": peers,
             "complete": len(self.swarm) - leechers if self.claimed_seeds is None else self.claimed_seeds,
             "incomplete": leechers if self.claimed_leechers is None else self.claimed_leechers,
         })
@@ -188,6 +191,9 @@ class ClientTest(unittest.TestCase):
         process = self.start("seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options)
         return process, process.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
 
+    def withholding_seed(self, torrent, content, *options, **allowed):
+        return self.enterContext(WithholdingSeed(torrent, content, self.folder, *options, **allowed))
+
     def daemon(self, *options):
         """A running `shoal daemon`; `port` is its control port."""
         process = self.start("daemon", "--state-dir", self.folder / "state", "--download-dir", self.folder / "downloads",
@@ -215,6 +221,14 @@ class ClientTest(unittest.TestCase):
         done = run([program("shoal"), *self.get_args(torrent, target, *options)],
                    env={**os.environ, **(env or {})})
         return done.returncode, [json.loads(line) for line in done.stdout.splitlines()], done.stderr
+
+    def get_in_vain(self, torrent, target, *options, reason):
+        """A `get` that times out with `reason` in its message. A short timeout suffices unless the machine is busy."""
+        result = self.get(torrent, target, "--timeout", "1s", *options)
+        if reason not in result[2]:
+            result = self.get(torrent, target, *IN_VAIN, *options)
+        self.assertIn(reason, result[2])
+        return result
 
     def assert_got(self, result):
         """It ended well; its `done` event."""

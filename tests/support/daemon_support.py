@@ -15,6 +15,7 @@ from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import PATIENCE, Background, run, wait_until
 from shoal_testing.tools import program, tool
+from shoal_testing.withholding import WithholdingSeed
 
 # For the tests, beside what is here.
 __all__ = ["DaemonTest", "wait_until"]
@@ -44,6 +45,9 @@ class DaemonTest(unittest.TestCase):
                           self.folder / f"seed-{content.name}.log")
         self.addCleanup(seed.stop)
         return seed
+
+    def withholding_seed(self, torrent, content, *options, **allowed):
+        return self.enterContext(WithholdingSeed(torrent, content, self.folder, *options, **allowed))
 
     def daemon(self, *options, environment=None, log="daemon.log", **more):
         """A daemon on this test's folders; `port` is its control port."""
@@ -125,6 +129,12 @@ class DaemonTest(unittest.TestCase):
 
     def wait_for_saved_pieces(self, torrent=1):
         wait_until(lambda: (self.saved(torrent) or {"have": ""})["have"].strip("A="), "some pieces in the state folder")
+
+    def save_pieces(self, daemon, torrent=1):
+        """Like wait_for_saved_pieces, but without the wait for the periodic save: the daemon saves a torrent whose settings change."""
+        wait_until(lambda: self.get(daemon, torrent, "haveValid") > 0, "a verified piece")
+        self.call(daemon, "torrent-set", ids=torrent, labels=["saved"])
+        self.wait_for_saved_pieces(torrent)
 
     def page(self, daemon, path):
         """The HTTP status and the text of a page of the control port."""

@@ -12,6 +12,7 @@ from channel_support import QUICK, REFUSED, FollowingCase, Machine
 from client_support import random_file
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program, tool
+from shoal_testing.withholding import WithholdingSeed
 
 
 class OtherClients(FollowingCase):
@@ -138,9 +139,20 @@ class Following(FollowingCase):
         wait_until(lambda: not any(children.read_text() for children in threads.glob("*/children")), "the check was ended")
 
     def test_a_new_release_ends_the_download_of_the_last(self):
+        random_file(self.content, 6_000_000)  # more than one piece
+        self.publish()
+        torrent = self.folder / "release.torrent"
+        torrent.write_bytes(self.call("GET", "?part=manifest")[1])
+        self.enterContext(WithholdingSeed(torrent, self.content, self.folder, pieces=1))
+        self.assert_the_first_release_is_abandoned()
+
+    def test_a_new_release_ends_a_download_that_advances_too_slowly(self):
+        self.release(1, "--limit-up", "20kB/s", size=10_000_000)  # a download that needs less than 30 s would be finished
+        self.assert_the_first_release_is_abandoned()
+
+    def assert_the_first_release_is_abandoned(self):
         machine = Machine(self, "one")
         machine.follow()
-        self.release(1, "--limit-up", "20kB/s", size=10_000_000)  # a download that needs less than 30 s would be finished
         wait_until(lambda: machine.wait("fetching", 1)["progress"] > 0, "the first data")
         content = self.release(2)
         self.assertEqual(machine.wait("healthy", 2)["kept"], [2])

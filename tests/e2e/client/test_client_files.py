@@ -88,9 +88,9 @@ class SomeFiles(ClientTest):
         for how, second in ((signal.SIGINT, ["z.bin"]), (signal.SIGKILL, ["z.bin"]), (signal.SIGINT, ["train/*", "z.bin"])):
             with self.subTest(how=how, second=second):
                 self.target = self.folder / f"target-{how}-{len(second)}"
-                process = self.start(*self.get_args(self.torrent, self.target, "--peer", self.address, "--files", "z.bin",
-                                                    "--limit-down", "1MB/s"))
-                process.wait_for(r'"pieces_done":([5-9]|1[0-6]),')
+                seed = self.withholding_seed(self.torrent, self.content, pieces=8)
+                process = self.start(*self.get_args(self.torrent, self.target, "--peer", seed.address, "--files", "z.bin"))
+                process.wait_for('"pieces_done":8,')
                 process.stop(how)
                 self.assert_got(self.get_files(*second))
                 self.expect(*(["train/b.bin", "train/c.json"] if len(second) > 1 else []), "z.bin")

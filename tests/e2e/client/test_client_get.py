@@ -20,15 +20,16 @@ class FromASeed(ClientTest):
         self.target = self.folder / "target"
 
     def test_a_terminal_that_is_closed_does_not_end_it(self):
-        _, address = self.seed(self.torrent, self.content)
+        seed = self.withholding_seed(self.torrent, self.content, pieces=1)
         ours, its = pty.openpty()
-        process = subprocess.Popen([program("shoal"), "get", self.torrent, "-o", self.target, "--peer", address, "--limit-down", "6MB/s",
+        process = subprocess.Popen([program("shoal"), "get", self.torrent, "-o", self.target, "--peer", seed.address,
                                     "--seed-for", "0", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], stdin=its, stdout=its, stderr=its)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         os.close(its)
         os.read(ours, 1)  # its progress
         os.close(ours)
+        seed.release()
         self.assertEqual(process.wait(PATIENCE), 0)
         self.assertEqual(tree(self.target), {"model.bin": digest(self.content)})
 

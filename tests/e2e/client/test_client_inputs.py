@@ -87,8 +87,7 @@ class OddBytes(ClientTest):
         for url, words in ((page.url, "not bencoded"), (missing.url + "/announce", "returned HTTP 404 Not Found"),
                            (page.url.replace("/announce", "/key/announce"), "not bencoded")):
             with self.subTest(url=url):
-                _, _, errors = self.get(self.torrent, self.folder / "target", "--tracker", url, *IN_VAIN)
-                self.assertIn(words, errors)
+                self.get_in_vain(self.torrent, self.folder / "target", "--tracker", url, reason=words)
 
     def test_a_tracker_of_this_machine_is_asked_unless_manifests_are_strangers(self):
         tracker = self.serve(Tracker())
@@ -96,8 +95,7 @@ class OddBytes(ClientTest):
         asks = self.start(*self.get_args(self.torrent, self.folder / "target", "--tracker", url))
         wait_until(lambda: "started" in tracker.events(), "the tracker is asked")
         asks.stop()
-        _, _, errors = self.get(self.torrent, self.folder / "target", "--tracker", url, *IN_VAIN, "--profile", "internet")
-        self.assertIn("must begin with /announce", errors)
+        self.get_in_vain(self.torrent, self.folder / "target", "--tracker", url, "--profile", "internet", reason="must begin with /announce")
 
     def test_content_that_is_cut_short_under_a_seed(self):
         process, address = self.seed(self.torrent, self.content)

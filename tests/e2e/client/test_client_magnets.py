@@ -6,7 +6,7 @@ import json
 import shutil
 import sqlite3
 
-from client_support import IN_VAIN, MIB, ClientTest, random_file, tree
+from client_support import MIB, ClientTest, random_file, tree
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
@@ -83,19 +83,15 @@ class ByGet(MagnetTest):
                 self.assertEqual(tree(second), self.wanted)
 
     def test_a_v2_magnet_goes_on_after_a_kill(self):
-        # The layer of a file with few pieces can arrive at the very end, when it is too late to kill the download.
-        for seed, name in enumerate(("a.bin", "sub/b.bin")):
-            random_file(self.content / name, 16 * MIB + 1, seed)
-        _, address, shown = self.torrent("v2")
+        torrent, address, shown = self.torrent("v2")
         target = self.folder / "target"
-        args = self.get_args(shown["magnet"], target, "--peer", address)
-        first = self.start(*args, "--limit-down", "700kB/s")
+        first = self.start(*self.get_args(shown["magnet"], target, "--peer", self.withholding_seed(torrent, self.content, pieces=8).address))
         wait_until(lambda: list(target.glob(".shoal-*/manifest")) and
                    b"12:piece layers" in next(target.glob(".shoal-*/manifest")).read_bytes(), "the piece layers are kept")
         first.process.kill()
         first.process.wait()
         self.assert_got(self.get(shown["magnet"], target, "--peer", address, "--seed-for", "0"))
-        self.assertEqual(tree(target), {f"dir/{path}": of for path, of in tree(self.content).items()})
+        self.assertEqual(tree(target), self.wanted)
 
     def test_links_as_people_write_them(self):
         _, address, shown = self.torrent("v1")
@@ -142,7 +138,7 @@ class ByGet(MagnetTest):
     def test_hashes_of_two_torrents(self):
         _, address, shown = self.torrent("hybrid")
         link = f"magnet:?xt=urn:btih:{shown['info_hash_v1']}&xt=urn:btmh:1220{'ab' * 32}&x.pe={address}"
-        self.assert_failed(self.get(link, self.folder / "target", *IN_VAIN), 3, "magnet:", "different torrents")
+        self.assert_failed(self.get_in_vain(link, self.folder / "target", reason="different torrents"), 3, "magnet:")
 
 
 class ByDaemon(MagnetTest):

@@ -4,7 +4,7 @@ import json
 import socket
 import unittest
 
-from client_support import IN_VAIN, MIB, ClientTest, FileServer, Redirector, Tracker, random_file
+from client_support import MIB, ClientTest, FileServer, Redirector, Tracker, random_file
 from shoal_testing.processes import Background, run
 from shoal_testing.tools import program
 
@@ -64,8 +64,7 @@ class Doctor(ClientTest):
                            (loop, "too many redirects, or an invalid one")):
             with self.subTest(url=url):
                 self.assertIn(words, self.doctor("--tracker", url, expect=1)[f"tracker {url}"]["found"])
-                _, _, errors = self.get(torrent, self.folder / "target", "--tracker", url, *IN_VAIN)
-                self.assertIn(words, errors)
+                self.get_in_vain(torrent, self.folder / "target", "--tracker", url, reason=words)
         moved = self.serve(Redirector(lambda path: tracker.url + path[len("/announce"):]))
         self.assertEqual(self.doctor("--tracker", moved.url + "/announce")[f"tracker {moved.url}/announce"]["state"], "ok")
         self.assertTrue(tracker.heard)

@@ -130,11 +130,10 @@ class WebSeeds(ClientTest):
         random_file(self.origin / "set" / "large.dat", 200_000, seed=2)
         torrent = self.make_torrent(self.origin / "set", "--piece-size", "64KiB", "--format", "v2", "--web-seed",
                                     self.server.url + "/wrong/", "--force")
-        code, events, errors = self.get(torrent, self.folder / "got", *IN_VAIN)
+        code, events, errors = self.get_in_vain(torrent, self.folder / "got", reason=REASONS["wrong"])
         self.assertEqual(code, 4, errors)
         told = [event["why"] for event in events if event["event"] == "web_seed_failed"]
         self.assertTrue(any(REASONS["wrong"] in why for why in told), told)
-        self.assertIn(REASONS["wrong"], errors)
         right = self.make_torrent(self.origin / "set", "--piece-size", "64KiB", "--format", "v2", "--web-seed",
                                   self.server.url + "/good/", "--force")
         code, events, errors = self.get(right, self.folder / "got", "--timeout", "150s")

@@ -20,7 +20,6 @@ from shoal_testing.tools import program
 QUOTA = "Disk quota exceeded"
 IO_ERROR = "Input/output error"
 PIECES = ("--piece-size", "256KiB")
-SLOWLY = ("--limit-up", "50kB/s")
 
 
 def mount(case, mount_point):
@@ -56,10 +55,11 @@ class Get(ClientTest):
         return done
 
     def start_losing(self):
-        """Returns a slow download that has verified a lost piece."""
-        self.start_seed(*SLOWLY)
+        """Returns an unfinished download that has verified a lost piece."""
+        self.torrent = self.make_torrent(self.content, *PIECES)
+        seed = self.withholding_seed(self.torrent, self.content, pieces=2)
         self.disk.lose(names="*.bin")
-        get = self.start(*self.get_args(self.torrent, self.target, *self.peer))
+        get = self.start(*self.get_args(self.torrent, self.target, "--peer", seed.address, "--seed-for", "0s"))
         wait_until(lambda: list(self.disk.stored.glob(".shoal-*/resume")), "a piece is recorded")
         return get
 
@@ -216,14 +216,14 @@ class Daemon(DaemonTest):
         self.assertEqual(tree(folder / "set"), tree(self.content))
 
     def lose_some_pieces(self):
-        """Leaves the files open, and the torrent without a seed."""
+        """Leaves the files open, and returns a seed that withholds the other pieces."""
         self.origin.stop()
-        slow = self.seed(self.manifest, self.content, *SLOWLY)
+        seed = self.withholding_seed(self.manifest, self.content, pieces=2)
         self.disk.lose(names="*.bin")
         self.add()
-        self.wait_for_saved_pieces()
-        slow.stop()
+        self.save_pieces(self.running)
         self.disk.heal()
+        return seed
 
     def test_resume_downloads_the_lost_file_again(self):
         self.disk.lose(MIB, "b.bin", error=errno.EIO)
@@ -238,9 +238,9 @@ class Daemon(DaemonTest):
         self.assert_delivered(self.disk.stored)
 
     def test_a_killed_daemon_does_not_trust_its_saved_pieces(self):
-        self.lose_some_pieces()
+        seed = self.lose_some_pieces()
         self.running.stop(signal.SIGKILL)
-        self.seed(self.manifest, self.content)
+        seed.release()
         self.running = self.daemon()
         self.assert_delivered(self.disk.stored)
 
@@ -298,10 +298,10 @@ class Daemon(DaemonTest):
         self.assert_delivered(self.disk.stored)
 
     def test_a_move_finds_earlier_lost_writes(self):
-        self.lose_some_pieces()
+        seed = self.lose_some_pieces()
         self.move(self.folder / "local")
         self.wait_for_error(f".bin: {QUOTA}")
-        self.seed(self.manifest, self.content)
+        seed.release()
         self.resume()
         self.assert_delivered(self.folder / "local")
 

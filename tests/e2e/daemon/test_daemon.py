@@ -102,9 +102,9 @@ class Daemon(DaemonTest):
         self.assertIn("a.bin, b.bin, c.bin", self.shoal(daemon, "add", str(torrent), "--files", "d.*", expect=2))
 
     def test_a_killed_daemon_goes_on_where_it_was(self):
-        content, torrent = self.torrent(24 << 20)
+        content, torrent = self.torrent()
         other, other_torrent = self.torrent(1 << 20, "other.bin")
-        self.seed(torrent, content, "--limit-up", "1MB/s")  # longer than the daemon waits before it saves
+        seed = self.withholding_seed(torrent, content, pieces=12)
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent, "--label", "kept")
         self.shoal(daemon, "add", other_torrent, "--paused")
@@ -113,6 +113,7 @@ class Daemon(DaemonTest):
         daemon.process.kill()
         daemon.process.wait()
         self.assertFalse((self.folder / "downloads" / "content.bin").exists(), "half of it must not look like all")
+        seed.release()
 
         again = self.daemon(log="again.log")
         rows = {row["id"]: row for row in self.rows(again)}

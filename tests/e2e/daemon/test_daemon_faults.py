@@ -147,15 +147,16 @@ class FullDisks(DaemonTest):
         self.assertEqual(digest(self.downloads / content.name), digest(content))
 
     def test_of_the_state(self):
-        content, torrent = self.torrent(12 * MIB)
+        content, torrent = self.torrent()
         _, other = self.torrent(MIB, "other.bin")
-        self.seed(torrent, content, "--limit-up", "300kB/s")
+        seed = self.withholding_seed(torrent, content, pieces=4)
         disk = self.small_disk("disk", "1m")
         self.state = disk
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
-        self.wait_for_saved_pieces()
+        self.save_pieces(daemon)
         filler = self.fill(disk)
+        seed.allow(4)  # for the next periodic save to fail
 
         def complaint():
             self.fill(disk)  # also what SQLite gives back when it has to

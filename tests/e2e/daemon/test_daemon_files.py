@@ -6,7 +6,7 @@ import threading
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.content import digest, large_file
+from shoal_testing.content import digest, large_file, stamp
 from shoal_testing.processes import PATIENCE
 
 MIB = 1 << 20
@@ -24,10 +24,12 @@ class SizeWatch:
         self._thread.start()
 
     def _run(self):
-        while not self._stop.is_set():
+        stamps = {}
+        while not self._stop.wait(0.002):
             for name, right in self.whole.items():
                 with contextlib.suppress(FileNotFoundError):
-                    if hashlib.sha256((self.place / name).read_bytes()).hexdigest() != right:
+                    before, stamps[name] = stamps.get(name), stamp(self.place / name)
+                    if stamps[name] != before and hashlib.sha256((self.place / name).read_bytes()).hexdigest() != right:
                         self.wrong.add(name)
 
     def stop(self):
@@ -52,14 +54,14 @@ class Choices(DaemonTest):
         self.addCleanup(self.watch.stop)
 
     def with_first_file(self):
-        """A daemon that has a.bin, and a seed that is slow enough to be watched."""
+        """A daemon that has a.bin, and `withholding`, a seed that gives only a part of another file."""
         seed = self.seed(self.torrent_file, self.origin)
         daemon = self.daemon()
         self.shoal(daemon, "add", self.torrent_file, "--files", "a.bin")
         wait_until((self.place / "a.bin").exists, "the first file")
         wait_until(lambda: self.rows(daemon)[0]["state"] == "seeding", "a seed of it")
         seed.stop()
-        self.seed(self.torrent_file, self.origin, "--limit-up", "1MB/s")
+        self.withholding = self.withholding_seed(self.torrent_file, self.origin, pieces=4)
         return daemon
 
     def choose(self, daemon, *numbers, wanted=True):
@@ -81,6 +83,7 @@ class Choices(DaemonTest):
         daemon = self.with_first_file()
         self.choose(daemon, 1)
         wait_until(self.hidden, "the file in the hidden folder")
+        self.withholding.release()
         self.expect("a.bin", "b.bin")
         self.settled(daemon)
         # A stop and a start, and a check, find it as it is.
@@ -102,6 +105,7 @@ class Choices(DaemonTest):
         daemon.process.kill()
         daemon.process.wait()
         self.assertEqual([p.name for p in self.place.iterdir()], ["a.bin"])
+        self.withholding.release()
         again = self.daemon(log="again.log")
         self.expect("a.bin", "b.bin")
         self.settled(again)
@@ -112,6 +116,7 @@ class Choices(DaemonTest):
         self.watch.stop()
         (self.place / "b.bin").write_text("mine")
         self.choose(daemon, 1)
+        self.withholding.release()
         wait_until(lambda: "b.bin appeared while" in self.rows(daemon)[0]["error"], "the reason")
         self.assertEqual((self.place / "b.bin").read_text(), "mine")
         self.shoal(daemon, "resume", "1")
@@ -120,11 +125,12 @@ class Choices(DaemonTest):
         self.settled(daemon)
 
     def test_a_file_that_is_not_wanted_any_more_is_not_put_into_place(self):
-        self.seed(self.torrent_file, self.origin, "--limit-up", "2MB/s")
+        seed = self.withholding_seed(self.torrent_file, self.origin, pieces=30)  # more than two files, and less than three
         daemon = self.daemon()
         self.shoal(daemon, "add", self.torrent_file)
         wait_until(lambda: "c.bin" in [p.name for p in self.hidden()], "all files under way")
         self.choose(daemon, 2, wanted=False)
+        seed.release()
         self.expect("a.bin", "b.bin")
         self.settled(daemon)
         # Others get what the pieces of a.bin and b.bin hold, of the third file's bytes too.
@@ -136,6 +142,7 @@ class Choices(DaemonTest):
 
     def test_a_file_that_was_lost_comes_under_a_hidden_name_too(self):
         daemon = self.with_first_file()
+        self.withholding.release()
         self.choose(daemon, 1)
         self.expect("a.bin", "b.bin")
         self.settled(daemon)
@@ -154,6 +161,7 @@ class Choices(DaemonTest):
         wait_until(self.hidden, "the file in the hidden folder")
         other = self.folder / "other"
         self.call(daemon, "torrent-set-location", ids=1, location=str(other), move=True)
+        self.withholding.release()
         wait_until((other / "set" / "b.bin").exists, "the file in the other folder")
         self.assertEqual({name: digest(other / "set" / name) for name in NAMES[:2]}, {n: self.whole[n] for n in NAMES[:2]})
         wait_until(lambda: not list(other.glob(".shoal-*")), "the hidden folder gone")

@@ -211,7 +211,7 @@ class Torrents(RpcTest):
 
     def test_remove_what_is_not_complete(self):
         content, torrent = self.torrent()
-        self.seed(torrent, content, "--limit-up", "500kB/s")
+        self.withholding_seed(torrent, content, pieces=4)
         daemon = self.daemon()
         self.add(daemon, torrent)
         wait_until(lambda: self.get(daemon, 1, "haveValid") > 0, "a part of it")

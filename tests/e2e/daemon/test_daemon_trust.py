@@ -180,9 +180,9 @@ class Links(DaemonTest):
     def assert_untouched(self):
         self.assertEqual(tree(self.outside), self.before)
 
-    def seeded(self, *options, size=6 << 20):
-        content, torrent = self.torrent(size)
-        self.seed(torrent, content, *options).wait_for("listening on")
+    def seeded(self):
+        content, torrent = self.torrent()
+        self.seed(torrent, content).wait_for("listening on")
         return content, torrent
 
     def wait_for_error(self, daemon, words):
@@ -266,12 +266,14 @@ class Links(DaemonTest):
         self.assertFalse((self.outside / content.name).exists())
 
     def test_put_into_the_hidden_folder_while_the_daemon_was_dead(self):
-        content, torrent = self.seeded("--limit-up", "1MB/s", size=24 << 20)
+        content, torrent = self.torrent()
+        seed = self.withholding_seed(torrent, content, pieces=12)
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
-        self.wait_for_saved_pieces()
+        self.save_pieces(daemon)
         daemon.process.kill()
         daemon.process.wait()
+        seed.release()
         hidden = next(p for p in self.downloads.iterdir() if p.name.startswith(".shoal-"))
         partial = hidden / "content" / content.name
         there = partial.rename(self.outside / "moved.bin")

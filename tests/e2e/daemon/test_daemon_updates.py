@@ -7,7 +7,7 @@ import unittest
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.content import digest
+from shoal_testing.content import digest, stamp
 from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
@@ -15,7 +15,7 @@ MIB = 1 << 20
 
 
 class Reader:
-    """Reads a path in a loop, as whoever uses the content does, and keeps the digests that it saw."""
+    """Reads a path whenever it has changed, as whoever uses the content does, and keeps the digests that it saw."""
 
     def __init__(self, path):
         self.seen = []
@@ -25,9 +25,12 @@ class Reader:
         self._thread.start()
 
     def _run(self):
-        last = False
+        last, read = False, None
         while not last:
-            last = self._stop.is_set()  # one reading begins after the stop
+            last = self._stop.wait(0.002)  # one reading begins after the stop
+            before, read = read, stamp(self._path)
+            if read == before and not last:
+                continue
             found = digest(self._path)
             if found not in self.seen:
                 self.seen.append(found)
@@ -146,7 +149,7 @@ class Updates(UpdateTest):
         self.assertFalse((watch / "refused").exists())
 
     def test_a_kill_on_the_way_leaves_the_old_version_and_goes_on(self):
-        slow = self.seed(self.new_torrent, self.new, "--limit-up", "100kB/s")
+        seed = self.withholding_seed(self.new_torrent, self.new)
         reader = Reader(self.place)
         daemon = self.daemon()
         self.shoal(daemon, "add", self.new_torrent, "--force")
@@ -154,8 +157,7 @@ class Updates(UpdateTest):
         daemon.process.kill()
         daemon.process.wait()
         self.assertEqual(digest(self.place), self.versions[0])
-        slow.stop()
-        self.seed(self.new_torrent, self.new)
+        seed.release()
         again = self.daemon(log="again.log")
         self.wait_for_state(again, 1, "seeding")
         self.assertEqual(reader.stop(), self.versions)

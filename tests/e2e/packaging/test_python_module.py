@@ -29,7 +29,7 @@ class Module(DaemonTest):
 
     def test_a_download_from_add_to_remove(self):
         content, torrent = self.torrent()
-        self.seed(torrent, content, "--limit-up", "3MB/s").wait_for("listening on")
+        seed = self.withholding_seed(torrent, content, pieces=4)
         remote = self.remote(self.daemon())
         self.assertTrue(remote.healthy())
         self.assertEqual(remote.torrents(), [])
@@ -37,7 +37,11 @@ class Module(DaemonTest):
         self.assertEqual((added.name, added.labels, added.complete, added.folder), (content.name, ("nightly", "eu"), False, str(self.folder / "there")))
         self.assertEqual(remote.add(torrent).id, added.id)  # which it has already
         looks = []
-        done = remote.wait(added.hash, timeout=PATIENCE, every=0.05, progress=looks.append)
+
+        def look(torrent):
+            looks.append(torrent)
+            seed.release()
+        done = remote.wait(added.hash, timeout=PATIENCE, every=0.05, progress=look)
         self.assertEqual((done.complete, done.progress, done.left, done.size, done.error), (True, 1.0, 0, content.stat().st_size, ""))
         self.assertGreater(done.done, 0)
         self.assertEqual(digest(self.folder / "there" / content.name), digest(content))

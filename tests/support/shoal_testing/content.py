@@ -84,6 +84,12 @@ def torrents_of_holes(folder, count, pieces, announce):
     return downloads, torrents
 
 
+def stamp(path):
+    """Changes whenever the file is written or replaced, and costs far less than its digest."""
+    status = os.stat(path)
+    return status.st_ino, status.st_size, status.st_ctime_ns
+
+
 def digest(path):
     """SHA-256 of a file, or of every file's relative path and content below a folder: equal means byte for byte."""
     path = pathlib.Path(path)
