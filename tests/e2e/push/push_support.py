@@ -1,5 +1,6 @@
 """What the tests of `shoal push` share."""
 
+import contextlib
 import hashlib
 import json
 import os
@@ -12,6 +13,7 @@ from shoal_testing import namespaces
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program
+from shoal_testing.withholding import withheld_data
 
 
 def events(output, kind):
@@ -53,9 +55,12 @@ class PushCase(unittest.TestCase):
 
     def start_slow_push(self, hosts, *options, to="out", rate="200kB/s"):
         """Returns a push that takes minutes at the default rate, once its hosts have a verified piece."""
+        return self.start_large_push(hosts, to, ["--limit-up", rate, *options])
+
+    def start_large_push(self, hosts, to, options):
         random_file(self.source / "large.bin", 24 * MIB, seed=3)
         self.size += 24 * MIB
-        push = self.enterContext(Background(self.command(hosts, to, ["--json", "--limit-up", rate, *options]),
+        push = self.enterContext(Background(self.command(hosts, to, ["--json", *options]),
                                             self.folder / "push.log", self.origin, env=self.environment))
         wait_until(lambda: push.process.poll() is not None or any(
             event["slowest"] and all(host["bytes_done"] > 400_000 for host in event["slowest"])
@@ -82,6 +87,12 @@ class LauncherCase(PushCase):
         script = self.folder / "launch"
         script.write_text(f'#!/bin/sh\nmkdir -p {self.folder}/hosts/$1 && cd {self.folder}/hosts/$1\ncase $1 in\n{cases}esac\nexec sh -c "$2"\n')
         script.chmod(0o755)
+
+    @contextlib.contextmanager
+    def withheld_push(self, hosts, *options):
+        """Yields a push whose hosts have a verified piece. It cannot finish before the end of the block."""
+        with withheld_data(self.origin, after=2 * MIB):
+            yield self.start_large_push(hosts, "out", ["--network-threads", "1", *options])
 
     def out(self, host):
         return self.folder / "hosts" / host / "out"

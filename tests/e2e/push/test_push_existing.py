@@ -84,8 +84,8 @@ class ExtraFiles(ExistingCase):
 
     def test_a_file_written_during_the_transfer_survives(self):
         self.push("a")
-        push = self.start_slow_push("a", rate="4MB/s")
-        self.own("late")
+        with self.withheld_push("a") as push:
+            self.own("late")
         self.assertEqual(push.wait(), 0, push.output())
         self.assertEqual([path.read_text() for path in self.out("a").rglob("late")], ["late"])
 

@@ -146,9 +146,10 @@ class ChangingSource(LauncherCase):
 
     def test_a_touch_causes_one_recheck_and_an_empty_log_none(self):
         (self.source / "log").touch()
-        push = self.start_slow_push("a,b", "--timeout", "30s", rate="2MB/s")
-        (self.source / "log").write_text("a line")
-        (self.source / "large.bin").touch()
+        with self.withheld_push("a,b", "--timeout", "30s") as push:
+            (self.source / "log").write_text("a line")
+            (self.source / "large.bin").touch()
+            push.wait_for("rechecked")
         self.assertEqual(push.wait(), 0, push.output())
         self.assertEqual(push.output().count("rechecked"), 1, push.output())
         (self.source / "log").write_text("")

@@ -126,7 +126,8 @@ class StalledSource(StorageCase):
         push.wait_for(f"{self.source}: the source has not responded")
 
     def test_the_hosts_wait_for_longer_than_the_timeout(self):
-        push = self.start_slow_push("a,b", "--timeout", "6s", rate="4MB/s")
+        with self.withheld_push("a,b", "--timeout", "6s") as push:
+            self.server.send_signal(signal.SIGSTOP)
         self.stall(push)
         stalled_at = events(push.output(), "progress")[-1]["elapsed"]
         wait_until(lambda: push.process.poll() is not None or events(push.output(), "progress")[-1]["elapsed"] > stalled_at + 7, "the timeout passes")

@@ -124,8 +124,8 @@ class Update(LauncherCase):
 
     def test_a_file_that_the_host_edits_during_the_update_is_replaced(self):
         self.push("a")
-        push = self.start_slow_push("a", rate="4MB/s")
-        edit_keeping_time(self.weights)
+        with self.withheld_push("a") as push:
+            edit_keeping_time(self.weights)
         self.assertEqual(push.wait(), 0, push.output())
         self.assertIn("changed during the update", events(push.output(), "warning")[0]["message"])
         self.assert_same()
