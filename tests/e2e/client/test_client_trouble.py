@@ -6,26 +6,28 @@ import signal
 import subprocess
 import unittest
 
-from client_support import IN_VAIN, MIB, ClientTest, Tracker, bencode, digest, random_file, tree
+from client_support import MIB, ClientTest, Tracker, bencode, digest, random_file, tree
 from shoal_testing.processes import wait_until
 
 
 class Interrupted(ClientTest):
-    SIZE = 48 * MIB  # ten seconds at the rate below: nobody misses the middle
+    PIECE = MIB // 4
+    SIZE = 24 * PIECE
 
     def setUp(self):
         super().setUp()
         self.content = random_file(self.folder / "origin" / "model.bin", self.SIZE)
-        self.torrent = self.make_torrent(self.content, "--piece-size", "1MiB")
+        self.torrent = self.make_torrent(self.content, "--piece-size", "256KiB")
         self.target = self.folder / "target"
-        _, self.address = self.seed(self.torrent, self.content)
+        self.origin = self.withholding_seed(self.torrent, self.content, pieces=12)
+        self.address = self.origin.address
 
     def stop_half_way(self, how):
         """A get that was ended by `how` after some of the content; its exit code."""
-        process = self.start(*self.get_args(self.torrent, self.target, "--peer", self.address, "--limit-down", "4MB/s"))
-        # At 4 MB/s the second report comes after about 8 MiB, and a save comes after 5 s.
-        process.wait_for(r'"pieces_done":[1-4]\d,' if how == signal.SIGINT else r'"pieces_done":(1[2-9]|[2-4]\d),')
+        process = self.start(*self.get_args(self.torrent, self.target, "--peer", self.address))
+        process.wait_for('"pieces_done":12,')
         code = process.stop(how)
+        self.origin.release()
         self.assertFalse((self.target / "model.bin").exists())
         return code
 
@@ -40,7 +42,7 @@ class Interrupted(ClientTest):
 
     def test_goes_on_after_ctrl_c(self):
         self.assertEqual(self.stop_half_way(signal.SIGINT), 130)
-        self.assertLess(self.finish()["downloaded"], self.SIZE - 8 * MIB)
+        self.assertLess(self.finish()["downloaded"], self.SIZE - 8 * self.PIECE)
 
     def test_goes_on_after_sigterm(self):
         self.assertEqual(self.stop_half_way(signal.SIGTERM), 130)
@@ -48,7 +50,7 @@ class Interrupted(ClientTest):
 
     def test_goes_on_after_kill_9(self):
         self.assertEqual(self.stop_half_way(signal.SIGKILL), -signal.SIGKILL)
-        self.assertLess(self.finish()["downloaded"], self.SIZE - 8 * MIB)
+        self.assertLess(self.finish()["downloaded"], self.SIZE - 8 * self.PIECE)
 
     def test_a_clean_stop_needs_no_check(self):
         self.stop_half_way(signal.SIGINT)
@@ -59,7 +61,7 @@ class Interrupted(ClientTest):
     def damage(self):
         partial = self.partial()
         with open(partial, "r+b") as file:
-            for offset in range(0, self.SIZE, MIB // 2):
+            for offset in range(0, self.SIZE, self.PIECE // 2):
                 file.seek(offset)
                 file.write(b"damage")
 
@@ -87,7 +89,7 @@ class Interrupted(ClientTest):
 
     def test_cut_data_is_found(self):
         self.stop_half_way(signal.SIGINT)
-        os.truncate(self.partial(), MIB)
+        os.truncate(self.partial(), self.PIECE)
         self.finish()
 
     def test_a_damaged_resume_record_is_not_believed(self):
@@ -163,18 +165,16 @@ class NobodyThere(ClientTest):
 
     def test_an_unreachable_tracker_is_named(self):
         torrent = self.make_torrent(self.content, "-a", "http://127.0.0.1:1/announce")
-        self.assert_failed(self.get(torrent, self.target, *IN_VAIN), 4,
-                           "no peers found", "http://127.0.0.1:1/announce", "Connection refused")
+        self.assert_failed(self.get_in_vain(torrent, self.target, reason="Connection refused"), 4, "no peers found", "http://127.0.0.1:1/announce")
 
     def test_the_tracker_is_quoted(self):
         tracker = self.serve(Tracker(failure="this torrent is not for you"))
         torrent = self.make_torrent(self.content, "-a", tracker.url)
-        self.assert_failed(self.get(torrent, self.target, *IN_VAIN), 4, "this torrent is not for you")
+        self.assert_failed(self.get_in_vain(torrent, self.target, reason="this torrent is not for you"), 4)
 
     def test_a_peer_that_does_not_answer(self):
         torrent = self.make_torrent(self.content)
-        self.assert_failed(self.get(torrent, self.target, *IN_VAIN, "--peer", "127.0.0.1:2"), 4,
-                           "the only known peer can't be reached")
+        self.assert_failed(self.get_in_vain(torrent, self.target, "--peer", "127.0.0.1:2", reason="the only known peer can't be reached"), 4)
 
     def test_without_a_timeout_it_keeps_trying_and_says_why(self):
         torrent = self.make_torrent(self.content, "-a", "http://127.0.0.1:1/announce")
@@ -200,25 +200,27 @@ class FullDisk(ClientTest):
         self.disk.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m", "none", self.disk], check=True)
         self.addCleanup(subprocess.run, ["umount", "-l", self.disk], check=True)
-        _, self.address = self.seed(self.torrent, self.content)
 
     def test_too_little_space_is_said_before_the_download(self):
+        _, address = self.seed(self.torrent, self.content)
         random_file(self.disk / "other", 20 * MIB)
-        self.assert_failed(self.get(self.torrent, self.disk, "--peer", self.address), 5, "No space left")
+        self.assert_failed(self.get(self.torrent, self.disk, "--peer", address), 5, "No space left")
         (self.disk / "other").unlink()
-        self.assert_got(self.get(self.torrent, self.disk, "--peer", self.address))
+        self.assert_got(self.get(self.torrent, self.disk, "--peer", address))
         self.assertEqual(tree(self.disk), {"model.bin": digest(self.content)})
 
     def test_a_disk_that_fills_up_on_the_way(self):
-        process = self.start(*self.get_args(self.torrent, self.disk, "--peer", self.address, "--limit-down", "4MB/s"))
+        seed = self.withholding_seed(self.torrent, self.content, pieces=4)
+        process = self.start(*self.get_args(self.torrent, self.disk, "--peer", seed.address))
         process.wait_for(r'"pieces_done":[1-9]')
         with self.assertRaises(OSError):
             (self.disk / "other").write_bytes(bytes(40 * MIB))
+        seed.release()
         self.assertEqual(process.wait(), 5, process.output())
         self.assertIn("No space left on device", process.output())
         self.assertIn('"event":"error"', process.output())
         (self.disk / "other").unlink()
-        done = self.assert_got(self.get(self.torrent, self.disk, "--peer", self.address))
+        done = self.assert_got(self.get(self.torrent, self.disk, "--peer", self.seed(self.torrent, self.content)[1]))
         self.assertLess(done["downloaded"], 24 * MIB)
         self.assertEqual(tree(self.disk), {"model.bin": digest(self.content)})
 

@@ -42,6 +42,14 @@ class StripesTest(ClientTest):
         self.ports = ExtraPorts(self, threads)
         self.origin, self.address = self.seed(self.torrent, self.content, *self.ports.options, *limit, *options)
 
+    def start_withheld(self, pieces):
+        """Returns a withholding seed, and a get that has received so many pieces over each stripe."""
+        seed = self.withholding_seed(self.torrent, self.content, *THREADS, stripe_pieces=pieces)
+        self.origin, self.address = seed.process, seed.address
+        get = self.start(*self.striped_args())
+        get.wait_for(f'"pieces_done":{4 * pieces},')
+        return seed, get
+
     def striped_args(self, *options, target=None):
         return self.get_args(self.torrent, target or self.target, "--peer", self.address, *THREADS, "--seed-for", "0", *options)
 
@@ -139,7 +147,7 @@ class Transfers(StripesTest):
 class Swarms(StripesTest):
     def setUp(self):
         super().setUp()
-        self.tracker = self.serve(Tracker(interval=2))
+        self.tracker = self.serve(Tracker(interval=2, min_interval=1))
         self.torrent = self.make_torrent(self.content, *PIECES, "-a", self.tracker.url, name="tracked.torrent")
 
     def aria2(self, target, *options):
@@ -365,10 +373,9 @@ class Trust(StripesTest):
 
 class Interruptions(StripesTest):
     def stop_half_way(self, how):
-        self.striped_seed(limit=("--limit-up", "4MB/s"))
-        get = self.start(*self.striped_args())
-        self.ports.wait_for_transfer(3 * MIB // 2)
+        seed, get = self.start_withheld(6)
         code = get.stop(how)
+        seed.release()
         self.assertFalse((self.target / "model.bin").exists())
         return code
 
@@ -401,10 +408,9 @@ class Interruptions(StripesTest):
 
 class Damage(StripesTest):
     def assert_seed_fails_after(self, change):
-        self.striped_seed(limit=("--limit-up", "2MB/s"))
-        self.start(*self.striped_args())
-        self.ports.wait_for_transfer()
+        seed, _ = self.start_withheld(1)
         change()
+        seed.allow(stripe_pieces=8)
         self.assertEqual(self.origin.wait(), 6, self.origin.output())
         self.assertRegex(self.origin.output(), r"model\.bin.*changed while it was being seeded")
         self.assertFalse((self.target / "model.bin").exists())
@@ -454,14 +460,14 @@ class Damage(StripesTest):
         self.target.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=24m", "none", self.target], check=True)
         self.addCleanup(subprocess.run, ["umount", "-l", self.target], check=True)
-        self.striped_seed(limit=("--limit-up", "4MB/s"))
-        get = self.start(*self.striped_args())
-        self.ports.wait_for_transfer()
+        seed, get = self.start_withheld(1)
         with self.assertRaises(OSError):
             (self.target / "other").write_bytes(bytes(24 * MIB))
+        seed.release()
         self.assertEqual(get.wait(), 5, get.output())
         self.assertIn("No space left on device", get.output())
         (self.target / "other").unlink()
+        self.striped_seed(limit=())
         self.download()
 
 

@@ -13,8 +13,7 @@ from shoal_testing.tools import program
 
 MIB = 1 << 20
 SIZE = 16 * MIB  # enough for four stripes
-# Stripes share a rate limit unevenly at first. None of them may be complete when the slowest has begun.
-DOWNLOAD_SIZE = 48 * MIB
+PIECE = MIB // 4
 THREADS = ("--network-threads", "4")
 
 
@@ -26,21 +25,37 @@ class StripesTest(DaemonTest):
         return self.get(self.running, 1, *names)
 
 
-class Downloads(StripesTest):
-    """Each test begins while all stripes transfer slowly."""
+class DownloadTest(StripesTest):
+    """Each test begins when each stripe has received two pieces, and the seed withholds the rest."""
+
+    LIMIT = "unlimited"
 
     def setUp(self):
         super().setUp()
-        self.content, self.manifest = self.torrent(DOWNLOAD_SIZE)
+        self.content, self.manifest = self.torrent(SIZE)
         self.ports = ExtraPorts(self, 4)
-        self.seed(self.manifest, self.content, *self.ports.options).wait_for("listening on")
+        self.origin = self.withholding_seed(self.manifest, self.content, *self.ports.options, stripe_pieces=2)
+        self.spare_pieces = SIZE // PIECE // 4 - 3  # of each stripe, so that its last one stays withheld
         self.running = self.daemon(*THREADS)
-        self.shoal(self.running, "limit", "--down", "2MB/s")
+        self.shoal(self.running, "limit", "--down", self.LIMIT)
         self.shoal(self.running, "add", self.manifest)
-        self.ports.wait_for_transfer(MIB // 2)
+        wait_until(lambda: self.field("haveValid") == 8 * PIECE and min(self.ports.sent()) >= 2 * PIECE, "two pieces of each stripe")
+
+    def transfer_on_every_stripe(self, pieces=1):
+        """Allows pieces one by one, because a connection that is about to close may use some up."""
+        before = self.ports.sent()
+
+        def transferred():
+            if self.spare_pieces:
+                self.spare_pieces -= 1
+                self.origin.allow(stripe_pieces=1)
+                time.sleep(0.3)
+            return all(now - then >= pieces * PIECE for now, then in zip(self.ports.sent(), before))
+        wait_until(transferred, "a transfer on every extra port")
 
     def finish(self, folder=None):
         self.shoal(self.running, "limit", "--down", "20MB/s")
+        self.origin.release()
         place = (folder or self.downloads) / self.content.name
         wait_until(lambda: place.exists() and self.field("status", "leftUntilDone") == [6, 0], "the end of the download")
         self.assertEqual(digest(place), digest(self.content))
@@ -51,27 +66,43 @@ class Downloads(StripesTest):
     def assert_totals(self):
         """All three totals agree, and count each byte once. A few pieces may arrive twice."""
         # The state changes at the delivery, and the totals follow with the next sample.
-        wait_until(lambda: self.field("downloadedEver") >= DOWNLOAD_SIZE, "all bytes are counted")
+        wait_until(lambda: self.field("downloadedEver") >= SIZE, "all bytes are counted")
         total = self.field("downloadedEver")
-        self.assertLess(total, DOWNLOAD_SIZE + 4.8 * MIB)
+        self.assertLess(total, 1.3 * SIZE)
         self.assertEqual(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], total)
         self.assertEqual(self.metric("shoal_downloaded_bytes_total"), total)
+
+
+class LimitedDownloads(DownloadTest):
+    LIMIT = "2MB/s"
 
     def test_peers_rates_and_totals(self):
         def one_peer():
             peers, connected, rate = self.field("peers", "peersConnected", "rateDownload")
             return (len(peers), connected, self.metric("shoal_peers")) == (1, 1, 1) and rate > 1_000_000 and peers[0]["rateToClient"] > 1_000_000
+        self.origin.allow(stripe_pieces=self.spare_pieces)
         wait_until(one_peer, "one peer with more than the rate of two stripes")
         self.assertEqual([(row["state"], row["peers"]) for row in self.rows(self.running)], [("downloading", 1)])
         self.finish()
         self.assert_totals()
 
+    def test_a_limit_of_the_torrent_holds_for_the_sum(self):
+        rate = 3_000_000
+        self.shoal(self.running, "limit", "1", "--down", f"{rate}B/s")
+        start, left = time.monotonic(), SIZE - sum(self.ports.sent())
+        self.finish()
+        # Sockets hold some bytes, and a limit lets through up to a second's worth at the start.
+        self.assertGreater(time.monotonic() - start, left / rate - 1.5)
+        self.assertEqual(self.field("downloadLimit"), rate // 1000)
+
+
+class Downloads(DownloadTest):
     def test_pause_and_resume(self):
         self.shoal(self.running, "pause", "1")
         self.wait_for_no_connection()
         wait_until(lambda: self.field("status", "peersConnected", "rateDownload") == [0, 0, 0], "a torrent at rest")
         self.shoal(self.running, "resume", "1")
-        self.ports.wait_for_transfer()
+        self.transfer_on_every_stripe()
         self.finish()
         self.assert_totals()
 
@@ -80,15 +111,6 @@ class Downloads(StripesTest):
         self.call(self.running, "torrent-start", ids=1)
         self.finish()
         self.assert_totals()
-
-    def test_a_limit_of_the_torrent_holds_for_the_sum(self):
-        rate = 6_000_000
-        self.shoal(self.running, "limit", "1", "--down", f"{rate}B/s")
-        start, left = time.monotonic(), DOWNLOAD_SIZE - sum(self.ports.sent())
-        self.finish()
-        # Sockets hold some bytes, and a limit lets through up to a second's worth at the start.
-        self.assertGreater(time.monotonic() - start, left / rate - 1.5)
-        self.assertEqual(self.field("downloadLimit"), rate // 1000)
 
     def test_move(self):
         self.move_to(self.folder / "elsewhere")
@@ -99,20 +121,19 @@ class Downloads(StripesTest):
     def move_to(self, folder):
         self.call(self.running, "torrent-set-location", ids=1, location=str(folder), move=True)
         wait_until(lambda: self.field("downloadDir") == str(folder), "the move")
-        self.ports.wait_for_transfer()
+        self.transfer_on_every_stripe()
         self.finish(folder)
         self.assertEqual([path for path in self.downloads.rglob("*") if path.is_file()], [])
 
     def test_verify_finds_damage(self):
-        wait_until(lambda: self.field("haveValid") > MIB, "some pieces")
         with open(next(self.downloads.glob(".shoal-*/**/content.bin")), "r+b") as file:
-            file.write(bytes(DOWNLOAD_SIZE))
+            file.write(bytes(SIZE))
         self.shoal(self.running, "verify", "1")
         self.finish()
 
     def test_verify_keeps_the_totals(self):
         self.shoal(self.running, "verify", "1")
-        self.ports.wait_for_transfer(MIB // 2)
+        self.transfer_on_every_stripe(2)
         self.finish()
         self.assert_totals()
 
@@ -121,17 +142,16 @@ class Downloads(StripesTest):
         self.wait_for_no_connection()
         wait_until(lambda: not list(self.downloads.iterdir()), "an empty download directory")
         self.shoal(self.running, "add", self.manifest)
-        self.ports.wait_for_transfer()
+        self.transfer_on_every_stripe()
         self.shoal(self.running, "remove", "all", "--delete-content")
         wait_until(lambda: not list(self.downloads.iterdir()), "an empty download directory again")
 
     def test_a_restart_keeps_the_pieces(self):
-        wait_until(lambda: self.field("haveValid") > MIB, "some pieces")
         self.assertEqual(self.running.stop(), 0)
         self.running = self.daemon(*THREADS, log="again.log")
-        self.ports.wait_for_transfer()
+        self.transfer_on_every_stripe()
         self.finish()
-        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], DOWNLOAD_SIZE)
+        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], SIZE)
 
 
 class Uploads(StripesTest):
