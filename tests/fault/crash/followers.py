@@ -21,7 +21,8 @@ class Channel:
         token.chmod(0o600)
         port = free_port()
         self.announce, self.url = f"http://127.0.0.1:{port}/announce", f"http://127.0.0.1:{port}/api/v1/channels/camera"
-        self.processes = [Background([program("shoal-tracker"), "--listen", f"127.0.0.1:{port}", "--db", ":memory:",
+        # Killed followers stay listed for 2.5 intervals. If more than 20 are listed, the tracker's answer may leave out the publisher.
+        self.processes = [Background([program("shoal-tracker"), "--listen", f"127.0.0.1:{port}", "--db", ":memory:", "--interval", "5s",
                                       "--admin-token-file", token], self.folder / "tracker.log")]
         self.processes[0].wait_for("listening")
         for name in ("root", "camera"):
