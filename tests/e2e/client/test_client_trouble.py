@@ -220,7 +220,7 @@ class FullDisk(ClientTest):
         self.assertIn("No space left on device", process.output())
         self.assertIn('"event":"error"', process.output())
         (self.disk / "other").unlink()
-        done = self.assert_got(self.get(self.torrent, self.disk, "--peer", self.seed(self.torrent, self.content)[1]))
+        done = self.assert_got(self.get(self.torrent, self.disk, "--peer", seed.address))
         self.assertLess(done["downloaded"], 24 * MIB)
         self.assertEqual(tree(self.disk), {"model.bin": digest(self.content)})
 

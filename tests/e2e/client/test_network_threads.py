@@ -467,7 +467,6 @@ class Damage(StripesTest):
         self.assertEqual(get.wait(), 5, get.output())
         self.assertIn("No space left on device", get.output())
         (self.target / "other").unlink()
-        self.striped_seed(limit=())
         self.download()
 
 
