@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/session/fanout/receive_window.hpp"
+#include "client/session/fanout/receive_buffer.hpp"
 #include "client/session/internals/connection_state.hpp"
 #include "client/session/internals/send_hold.hpp"
 #include "client/session/wire/connection.hpp"

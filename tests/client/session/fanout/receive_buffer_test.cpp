@@ -1,4 +1,4 @@
-#include "client/session/fanout/receive_window.hpp"
+#include "client/session/fanout/receive_buffer.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>

@@ -1,4 +1,4 @@
-#include "client/session/fanout/receive_window.hpp"
+#include "client/session/fanout/receive_buffer.hpp"
 
 // The C library's tcp_info lacks the shortest round trip. Its header and this one cannot be in one unit.
 #include <linux/tcp.h>
