@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <thread>
+#include <utility>
 
 #include "common/base/error.hpp"
 #include "hashing/kernel_choice.hpp"

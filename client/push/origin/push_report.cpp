@@ -16,6 +16,7 @@
 #include "common/posix/standard_error.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
+#include "common/text/text.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal::client::push {
