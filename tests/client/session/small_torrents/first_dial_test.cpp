@@ -41,10 +41,12 @@ class FirstDialTest : public testing::Test {
         tiny_->last_suppliers[""] = {peer, std::chrono::steady_clock::now()};
     }
 
-    /// As a tracker's answer does it: all of them before any is dialled.
+    /// As a tracker's answer does it: all of them before any is dialled, and without the flag that
+    /// asks for an encrypted handshake, which sometimes fails in libtorrent.
     void tracker_names(const std::vector<lt::tcp::endpoint>& peers) {
         host_.torrent.add_extension([peers](const lt::torrent_handle& torrent, lt::client_data_t) {
-            for (const lt::tcp::endpoint& peer : peers) torrent.connect_peer(peer, lt::peer_info::tracker);
+            for (const lt::tcp::endpoint& peer : peers)
+                torrent.connect_peer(peer, lt::peer_info::tracker, {});
             return std::shared_ptr<lt::torrent_plugin>();
         });
     }
