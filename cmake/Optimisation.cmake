@@ -1,7 +1,7 @@
 # The optimisation of each target in a release build. The quickstart, the tests and the packages all use these levels, so the tests
 # do not compile the programs again. Include this file after the targets are defined.
 
-# Code that runs for each block of content, or for each request to a server, keeps -O2.
+# Code that runs for each block of content, or for each announce, keeps -O2.
 set(data_path portable_launcher shoal_chunks shoal_common shoal_disk shoal_hashing shoal_http shoal_policy shoal_reuse
   shoal_session_plugins shoal_session_private shoal_tracker_web)
 # g++ 12 inlines what runs for each peer of an announce only with -O3.
