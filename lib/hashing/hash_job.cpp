@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "hashing/lane_kernel.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -39,11 +40,15 @@ HashJob::HashJob(const Content& content, const HashOptions& options, unsigned th
 
 std::optional<Group> HashJob::take(const std::function<std::size_t(std::size_t)>& wanted, std::uint64_t end) {
     const Lock lock(mutex_);
+    for (; next_ < piece_count_ && is_skipped(next_); ++next_) bytes_done += piece_bytes(next_);
+    if (next_ == piece_count_) piece_taken_.notify_all();
     if (stopping() || next_ == piece_count_) return std::nullopt;
     const auto full = static_cast<std::size_t>(end / options_.piece_size);
     if (next_ >= full && end < content_.size()) return std::nullopt;
     const std::size_t left = next_ < full ? full - next_ : 1;
-    const std::size_t fair = (left + threads_ - 1) / threads_;
+    std::size_t fair = (left + threads_ - 1) / threads_;
+    for (std::size_t count = 1; count < std::min<std::size_t>(fair, kMaxLanes); ++count)
+        if (is_skipped(next_ + count)) fair = count;
     const Group group{next_, static_cast<unsigned>(std::clamp<std::size_t>(wanted(fair), 1, fair))};
     next_ += group.count;
     piece_taken_.notify_all();

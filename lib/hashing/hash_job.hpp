@@ -31,6 +31,9 @@ class HashJob {
     /// @param wanted  how many to take of so many: near the end fewer, so that every thread gets some
     std::optional<Group> take(const std::function<std::size_t(std::size_t)>& wanted, std::uint64_t end);
 
+    [[nodiscard]] bool is_skipped(std::size_t piece) const {
+        return piece < options_.skipped.size() && options_.skipped[piece];
+    }
     [[nodiscard]] std::uint64_t piece_start(std::size_t piece) const;
     [[nodiscard]] std::size_t piece_bytes(std::size_t piece) const;
     /// The bytes of a piece that belong to its file and not to padding. Aligned content only.

@@ -21,6 +21,7 @@ struct HashOptions {
     OnUnreadable on_unreadable = OnUnreadable::kThrow;
     const KernelChoice* sha1_kernels = nullptr;  ///< null: KernelChoice::measured
     const KernelChoice* sha256_kernels = nullptr;
+    std::vector<bool> skipped{};  ///< pieces that are not read, and get a hash of zeros; empty: none
 };
 
 struct PieceHashes {

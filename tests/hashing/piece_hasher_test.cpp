@@ -77,6 +77,24 @@ std::vector<KernelChoice> choices(Algorithm algorithm) {
     return out;
 }
 
+TEST(HashPieces, SkipsTheChosenPieces) {
+    Fixture fixture;
+    fixture.add(100 * kPiece + 5);
+    std::vector<Sha1Digest> expected = reference_pieces(fixture.stream, kPiece);
+    HashOptions some = options(kPiece, 2);
+    for (std::size_t piece = 0; piece < expected.size(); ++piece) {
+        some.skipped.push_back(piece % 7 == 0 || piece > 90);
+        if (some.skipped.back()) expected[piece] = {};
+    }
+    std::uint64_t reported = 0;
+    const auto progress = [&](std::uint64_t done) {
+        reported = done;
+        return true;
+    };
+    EXPECT_EQ(hash_pieces(Content(fixture.files), some, progress).sha1, expected);
+    EXPECT_EQ(reported, fixture.stream.size());
+}
+
 TEST(HashPieces, OfOneFileOfAnyLengthAroundAPiecesEdges) {
     const auto kernels = choices(Algorithm::kSha1);
     for (const unsigned pieces : {0u, 1u, 2u, 5u, 8u, 15u, 16u, 17u, 33u}) {
