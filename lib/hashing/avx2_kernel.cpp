@@ -2,6 +2,7 @@
 #include <immintrin.h>
 
 #include "hashing/vector_sha.hpp"
+#include "hashing/vector_sha512.hpp"
 #include "hashing/x86_kernels.hpp"
 
 namespace shoal::hashing {
@@ -75,6 +76,10 @@ struct Words8 {
     }
 };
 
+struct LongWords4 {
+    using Vector = std::uint64_t __attribute__((vector_size(32)));
+};
+
 }  // namespace
 
 void compress_sha1_avx2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
@@ -83,6 +88,10 @@ void compress_sha1_avx2(std::uint32_t* states, const std::byte* const* data, std
 
 void compress_sha256_avx2(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
     sha256_compress<Words8>(states, data, blocks);
+}
+
+void compress_sha512_avx2(std::uint64_t* states, const std::byte* const* data, std::size_t blocks) {
+    VectorSha512<LongWords4>::compress(states, data, blocks);
 }
 
 }  // namespace shoal::hashing

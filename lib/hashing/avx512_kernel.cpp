@@ -2,6 +2,7 @@
 #include <immintrin.h>
 
 #include "hashing/vector_sha.hpp"
+#include "hashing/vector_sha512.hpp"
 #include "hashing/x86_kernels.hpp"
 
 namespace shoal::hashing {
@@ -58,6 +59,10 @@ struct Words16 {
     }
 };
 
+struct LongWords8 {
+    using Vector = std::uint64_t __attribute__((vector_size(64)));
+};
+
 }  // namespace
 
 void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
@@ -66,6 +71,10 @@ void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, s
 
 void compress_sha256_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
     sha256_compress<Words16>(states, data, blocks);
+}
+
+void compress_sha512_avx512(std::uint64_t* states, const std::byte* const* data, std::size_t blocks) {
+    VectorSha512<LongWords8>::compress(states, data, blocks);
 }
 
 }  // namespace shoal::hashing

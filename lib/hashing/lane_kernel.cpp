@@ -93,4 +93,13 @@ const LaneKernel& portable_kernel(Algorithm algorithm) {
     return usable_kernels(algorithm).front();
 }
 
+std::optional<Sha512Kernel> sha512_kernel() {
+#ifdef SHOAL_X86_KERNELS
+    if (__builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw"))
+        return Sha512Kernel{kAvx512Lanes / 2, compress_sha512_avx512};
+    if (__builtin_cpu_supports("avx2")) return Sha512Kernel{kAvx2Lanes / 2, compress_sha512_avx2};
+#endif
+    return std::nullopt;
+}
+
 }  // namespace shoal::hashing

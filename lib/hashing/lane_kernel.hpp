@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -26,5 +27,14 @@ std::span<const LaneKernel> usable_kernels(Algorithm algorithm);
 
 /// The portable kernel: OpenSSL, which itself uses the processor's SHA instructions where there are any.
 const LaneKernel& portable_kernel(Algorithm algorithm);
+
+/// As LaneKernel, with words of 64 bits and blocks of 128 bytes.
+struct Sha512Kernel {
+    unsigned lanes;
+    void (*compress)(std::uint64_t* states, const std::byte* const* data, std::size_t blocks);
+};
+
+/// Returns the widest that this processor runs, or nothing if none is faster than OpenSSL.
+std::optional<Sha512Kernel> sha512_kernel();
 
 }  // namespace shoal::hashing

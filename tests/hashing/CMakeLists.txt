@@ -12,6 +12,8 @@ shoal_unit_test(hashing_tests
 shoal_unit_test(chunks_tests
   LIBRARIES shoal_chunks OpenSSL::Crypto
   SOURCES
+    chunks/chunk_ids_test.cpp
     chunks/chunk_index_test.cpp
     chunks/chunker_test.cpp
-    chunks/cut_content_test.cpp)
+    chunks/cut_content_test.cpp
+    chunks/sample_test.cpp)

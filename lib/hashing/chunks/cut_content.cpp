@@ -9,6 +9,7 @@
 #include <span>
 
 #include "common/base/error.hpp"
+#include "hashing/chunks/chunk_ids.hpp"
 #include "hashing/hash_worker.hpp"
 
 namespace shoal::chunks {
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::uint64_t kRead = 1u << 20;      // what stays in a processor's cache while it is cut
 constexpr std::uint64_t kSection = 64u << 20;  // what a thread takes at a time
+constexpr std::uint64_t kMinChunksForLanes = 16;
 
 /// Where a chunk ends whatever the content is: both ends of each file that is long enough, and the end of
 /// all.
@@ -39,6 +41,7 @@ class Cutter {
           edges_(edges),
           options_(options),
           chunker_(options.sizes),
+          policy_(policy),
           reader_(content, policy),
           buffer_(std::make_unique_for_overwrite<std::byte[]>(std::max(kRead, options.sizes.most))) {}
 
@@ -49,6 +52,13 @@ class Cutter {
         reader_.seek(begin);
         held_begin_ = held_end_ = begin;
         const std::uint64_t most = std::min(content_.size(), end + options_.sizes.most);
+        // Hashing in lanes reads the chunks again, which does not pay for a few chunks or for small files.
+        const std::uint64_t usual = (end - begin) / options_.sizes.average;
+        const auto kernel =
+            usual >= kMinChunksForLanes && content_.file_at(end - 1) - content_.file_at(begin) < usual
+                ? hashing::sha512_kernel()
+                : std::nullopt;
+        std::vector<std::size_t> postponed;
         for (std::uint64_t at = begin; at < end && !stop;) {
             const std::uint64_t edge = *std::upper_bound(edges_.begin(), edges_.end(), at);
             const std::uint64_t longest = std::min(options_.sizes.most, edge - at);
@@ -56,10 +66,13 @@ class Cutter {
             const std::span<const std::byte> data(buffer_.get() + (at - held_begin_), longest);
             const std::size_t size = chunker_.cut(data);
             Chunk& chunk = chunks.emplace_back(Chunk{at, size, {}});
-            if (!options_.wants || options_.wants(size)) chunk.id = id_of(data.first(size));
+            const bool wanted = !options_.wants || options_.wants(size);
+            if (wanted && kernel) postponed.push_back(chunks.size() - 1);
+            if (wanted && !kernel) chunk.id = id_of(data.first(size));
             at += size;
             done += size;
         }
+        if (kernel && !stop) set_ids(chunks, std::move(postponed), content_, policy_, *kernel);
         return chunks;
     }
 
@@ -77,6 +90,7 @@ class Cutter {
     const std::vector<std::uint64_t>& edges_;
     const CutOptions& options_;
     Chunker chunker_;
+    hashing::ReadPolicy& policy_;
     hashing::ContentReader reader_;
     std::unique_ptr<std::byte[]> buffer_;
     std::uint64_t held_begin_ = 0;
