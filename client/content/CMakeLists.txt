@@ -9,6 +9,7 @@ add_library(shoal_content STATIC
   open_writers.cpp
   private_directory.cpp
   resume_record.cpp
+  rewritten_files.cpp
   verified_note.cpp)
 target_link_libraries(shoal_content
   PUBLIC shoal_metainfo shoal_manifest shoal_chunks shoal_common

@@ -28,42 +28,6 @@ std::string summarise(const std::vector<manifest::FileDifference>& differences) 
                                    : fmt::format("{}, and {} more differ", first, differences.size() - 1);
 }
 
-/// Hashes the runs of files between two piece boundaries that have an unknown piece and a file on disk.
-std::vector<bool> check_unknown_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                                       const fs::path& root, std::vector<bool> good,
-                                       const manifest::CreateProgressFunction& progress) {
-    std::vector<hashing::ContentFile> files;
-    std::vector<std::size_t> pieces;
-    for (const auto& [first_file, end_file, first_piece, end_piece] : piece_groups(manifest)) {
-        bool unknown = false;
-        for (std::size_t piece = first_piece; piece < end_piece; ++piece) unknown = unknown || !good[piece];
-        const std::size_t before = files.size();
-        bool present = false;
-        for (std::size_t one = first_file; unknown && one < end_file; ++one) {
-            const manifest::FileEntry& file = manifest.files[one];
-            files.push_back({file_path_text(manifest, file, root), file.size, file.pad});
-            present = present || (!file.pad && is_there(files.back().path));
-        }
-        if (!present) files.resize(before);
-        for (std::size_t piece = first_piece; present && piece < end_piece; ++piece) pieces.push_back(piece);
-    }
-    if (pieces.empty()) return good;
-    const hashing::Content content(std::move(files));
-    hashing::HashOptions options;
-    options.piece_size = manifest.piece_size;
-    options.on_unreadable = hashing::OnUnreadable::kMark;
-    const hashing::PieceHashes found = hashing::hash_pieces(content, options, [&](std::uint64_t done) {
-        return !progress || progress({done, content.size()});
-    });
-    const std::string_view expected = manifest::v1_hashes_of(manifest_bytes);
-    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
-    for (std::size_t i = 0; i < pieces.size(); ++i)
-        if (!found.unreadable[i] &&
-            std::memcmp(found.sha1[i].data(), &expected.at(pieces[i] * kHash), kHash) == 0)
-            good[pieces[i]] = true;
-    return good;
-}
-
 }  // namespace
 
 bool is_there(const fs::path& path) {
@@ -130,11 +94,58 @@ std::vector<PieceGroup> piece_groups(const manifest::Manifest& manifest) {
     return groups;
 }
 
+hashing::Content content_of(const manifest::Manifest& manifest, const fs::path& root) {
+    std::vector<hashing::ContentFile> files;
+    files.reserve(manifest.files.size());
+    for (const manifest::FileEntry& file : manifest.files)
+        files.push_back({file_path_text(manifest, file, root), file.size, file.pad});
+    return hashing::Content(std::move(files));
+}
+
+std::vector<bool> matching_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
+                                  const fs::path& root, std::vector<bool> skipped,
+                                  const manifest::CreateProgressFunction& progress) {
+    // Only the groups with a piece to read become part of the content, which may have few of many files.
+    std::vector<hashing::ContentFile> files;
+    std::vector<std::size_t> pieces;
+    hashing::HashOptions options;
+    for (const auto& [first_file, end_file, first_piece, end_piece] : piece_groups(manifest)) {
+        const auto at = [&](std::size_t piece) {
+            return skipped.begin() + static_cast<std::ptrdiff_t>(piece);
+        };
+        if (std::find(at(first_piece), at(end_piece), false) == at(end_piece)) continue;
+        std::uint64_t end = first_piece * std::uint64_t{manifest.piece_size};
+        for (std::size_t one = first_file; one < end_file; ++one) {
+            const manifest::FileEntry& file = manifest.files[one];
+            const std::uint64_t begin = std::exchange(end, end + file.size);
+            files.push_back({file_path_text(manifest, file, root), file.size, file.pad});
+            if (file.size > 0 && !file.pad && !is_there(files.back().path))
+                std::fill(at(begin / manifest.piece_size), at((end - 1) / manifest.piece_size + 1), true);
+        }
+        for (std::size_t piece = first_piece; piece < end_piece; ++piece) pieces.push_back(piece);
+        options.skipped.insert(options.skipped.end(), at(first_piece), at(end_piece));
+    }
+    std::vector<bool> matching(manifest.piece_count, false);
+    if (std::find(skipped.begin(), skipped.end(), false) == skipped.end()) return matching;
+    const hashing::Content content(std::move(files));
+    options.piece_size = manifest.piece_size;
+    options.on_unreadable = hashing::OnUnreadable::kMark;
+    const hashing::PieceHashes found = hashing::hash_pieces(content, options, [&](std::uint64_t done) {
+        return !progress || progress({done, content.size()});
+    });
+    const std::string_view expected = manifest::v1_hashes_of(manifest_bytes);
+    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
+    for (std::size_t i = 0; i < pieces.size(); ++i)
+        matching[pieces[i]] = !options.skipped[i] && !found.unreadable[i] &&
+                              std::memcmp(found.sha1[i].data(), &expected.at(pieces[i] * kHash), kHash) == 0;
+    return matching;
+}
+
 std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
                               const fs::path& path, const manifest::CreateProgressFunction& progress,
                               const std::vector<bool>& known) {
     if (!known.empty() && manifest.info_hash_v2.empty())
-        return check_unknown_pieces(manifest_bytes, manifest, path, known, progress);
+        return either(known, matching_pieces(manifest_bytes, manifest, path, known, progress));
     std::vector<bool> good(manifest.piece_count, false);
     if (!is_there(path)) return good;
     const auto report = manifest::verify_content(manifest_bytes, manifest.name, path, kAllCores, progress,
@@ -146,6 +157,12 @@ std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest:
         }
     }
     return good;
+}
+
+std::vector<bool> either(std::vector<bool> pieces, const std::vector<bool>& others) {
+    for (std::size_t piece = 0; piece < others.size(); ++piece)
+        if (others[piece]) pieces[piece] = true;
+    return pieces;
 }
 
 std::uint64_t missing_space(const manifest::Manifest& manifest, const fs::path& path) {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hashing/content.hpp"
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
@@ -38,6 +39,18 @@ struct PieceGroup {
 };
 /// Returns the shortest such runs that have a piece.
 std::vector<PieceGroup> piece_groups(const manifest::Manifest& manifest);
+
+/// Returns the files of a v1 manifest below `root`, with its padding.
+hashing::Content content_of(const manifest::Manifest& manifest, const std::filesystem::path& root);
+
+/// Returns for each piece of a v1 manifest whether it was read and matches. It reads neither the `skipped`
+/// pieces nor those of a missing file.
+std::vector<bool> matching_pieces(const std::string& manifest_bytes, const manifest::Manifest& manifest,
+                                  const std::filesystem::path& root, std::vector<bool> skipped,
+                                  const manifest::CreateProgressFunction& progress);
+
+/// Returns the union of two sets of pieces. The second may be shorter.
+std::vector<bool> either(std::vector<bool> pieces, const std::vector<bool>& others);
 
 /// One element a piece: does it match? All false where nothing is there.
 /// @param known  pieces of a v1 manifest that need not be read; empty: none

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/rewritten_files.hpp"
 #include "client/content/verified_note.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/mount_points.hpp"
@@ -73,8 +74,14 @@ DeliveryMethod::Finding ExactDelivery::inspect(const Manifest& manifest, const I
         std::string differs =
             tree_difference(manifest, root, record_.may_replace() ? Match::kExact : Match::kTree);
         const bool trust_note = inspection.trust_note || inspection.after_waiting;
-        if (differs.empty() && !(trust_note && is_noted_verified(manifest, root)))
-            differs = compare(manifest, Match::kBytes);
+        if (!differs.empty() || (trust_note && is_noted_verified(manifest, root)))
+            return {differs.empty(), differs};
+        // A replacement needs no description of all that differs.
+        if (record_.may_replace() &&
+            !find_rewritten_files(inspection.manifest_bytes, manifest, root, {}, inspection.progress)
+                 .paths.empty())
+            return {false, "a file was rewritten"};
+        differs = compare(manifest, Match::kBytes);
         return {differs.empty(), differs};
     }
     std::vector<std::int8_t> absent = record_.file_choices;

@@ -69,10 +69,7 @@ bool Seeder::is_intact(TorrentId torrent, std::uint32_t piece) const {
     const Seed& seed = served_.at(torrent).seed;
     if (seed.reader || piece >= seed.facts.pieces) return true;
     const manifest::Manifest parsed = manifest::parse_manifest(seed.manifest, seed.facts.name);
-    std::vector<hashing::ContentFile> files;
-    for (const manifest::FileEntry& file : parsed.files)
-        files.push_back({file_path_text(parsed, file, seed.content), file.size, file.pad});
-    const hashing::Content content(std::move(files));
+    const hashing::Content content = content_of(parsed, seed.content);
     const std::uint64_t offset = std::uint64_t{piece} * parsed.piece_size;
     std::string bytes(std::min<std::uint64_t>(parsed.piece_size, content.size() - offset), '\0');
     hashing::ReadPolicy policy;

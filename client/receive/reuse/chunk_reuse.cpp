@@ -1,8 +1,10 @@
 #include "client/receive/reuse/chunk_reuse.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <span>
 #include <system_error>
 #include <unordered_set>
@@ -14,6 +16,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/chunks/cut_content.hpp"
+#include "hashing/chunks/sample.hpp"
 #include "manifest/content_walk.hpp"
 
 namespace shoal::client {
@@ -29,21 +32,6 @@ std::optional<chunks::ChunkIndex> index_of(const std::string& manifest_bytes,
     return index;
 }
 
-/// All files of the older version, in the order in which a manifest has them.
-hashing::Content older_content(const fs::path& from, const KnownContent& known) {
-    manifest::WalkOptions all;
-    all.filter.hidden = true;
-    if (std::error_code missing; fs::is_directory(from, missing)) all.only = known.older_files;
-    std::vector<hashing::ContentFile> files;
-    try {
-        for (const manifest::WalkedFile& file : manifest::walk_content(from, all).files)
-            files.push_back({file.on_disk, file.size, false});
-    } catch (const Error&) {
-        files.clear();  // it cannot be read, or was never a torrent's: it helps nobody
-    }
-    return hashing::Content(std::move(files));
-}
-
 struct Copy {
     std::uint64_t from = 0;
     std::uint64_t to = 0;
@@ -55,6 +43,30 @@ struct OlderChunks {
     std::vector<Chunk> chunks;  ///< at least those that have the size of a missing one
 };
 
+/// Returns false if probes of the older version find none of the missing chunks. They are dense enough to
+/// find a run of a sixteenth of the missing bytes.
+bool may_have_chunks(const hashing::Content& older, const std::vector<Chunk>& missing,
+                     const chunks::ChunkSizes& sizes, const chunks::CutProgress& progress) {
+    constexpr std::uint64_t kProbesPerMissing = 16;
+    std::set<chunks::ChunkId> ids;
+    std::uint64_t missing_bytes = 0;
+    for (const Chunk& chunk : missing) {
+        ids.insert(chunk.id);
+        missing_bytes += chunk.size;
+    }
+    const std::uint64_t count = kProbesPerMissing * (older.size() / missing_bytes + 1);
+    const std::uint64_t probe_bytes = 2 * sizes.most;
+    if (count > older.size() / 4 / probe_bytes) return true;  // they would save little of the whole search
+    std::atomic<bool> found = false;
+    chunks::probe_chunks(
+        older, sizes, count, probe_bytes,
+        [&](std::span<const std::byte> chunk) {
+            if (!found && ids.contains(chunks::id_of(chunk))) found = true;
+        },
+        progress);
+    return found;
+}
+
 /// Takes the chunks from its manifest if they are comparable, and otherwise reads all of it.
 OlderChunks older_version(const fs::path& from, const KnownContent& known, const std::vector<Chunk>& missing,
                           const chunks::ChunkSizes& sizes, const manifest::CreateProgressFunction& progress) {
@@ -63,16 +75,16 @@ OlderChunks older_version(const fs::path& from, const KnownContent& known, const
         if (auto index = index_of(manifest_bytes, manifest); index && index->sizes == sizes)
             return {ChunkLayout(manifest, manifest, from).content(), std::move(index->chunks)};
     }
-    OlderChunks older{older_content(from, known), {}};
+    OlderChunks older{older_content(from, known.older_files), {}};
+    const auto report = [&](std::uint64_t done) { return progress({done, older.content.size()}); };
+    if (!may_have_chunks(older.content, missing, sizes, report)) return older;
     std::unordered_set<std::uint64_t> lengths;
     for (const Chunk& chunk : missing) lengths.insert(chunk.size);
     chunks::CutOptions options;
     options.sizes = sizes;
     options.on_unreadable = hashing::OnUnreadable::kMark;
     options.wants = [&](std::uint64_t size) { return lengths.contains(size); };
-    older.chunks = chunks::cut_content(older.content, options, [&](std::uint64_t done) {
-        return progress({done, older.content.size()});
-    });
+    older.chunks = chunks::cut_content(older.content, options, report);
     std::erase_if(older.chunks, [&](const Chunk& chunk) { return !lengths.contains(chunk.size); });
     return older;
 }
@@ -137,6 +149,20 @@ bool has_whole_piece(const HeldBlocks& blocks) {
 
 }  // namespace
 
+hashing::Content older_content(const fs::path& from, const std::optional<std::vector<std::string>>& only) {
+    manifest::WalkOptions all;
+    all.filter.hidden = true;
+    if (std::error_code missing; fs::is_directory(from, missing)) all.only = only;
+    std::vector<hashing::ContentFile> files;
+    try {
+        for (const manifest::WalkedFile& file : manifest::walk_content(from, all).files)
+            files.push_back({file.on_disk, file.size, false});
+    } catch (const Error&) {
+        files.clear();  // it cannot be read, or was never a torrent's: it helps nobody
+    }
+    return hashing::Content(std::move(files));
+}
+
 std::optional<std::uint64_t> bytes_to_fetch(const std::string& manifest_bytes,
                                             const std::string& older_manifest_bytes) {
     const auto newer = index_of(manifest_bytes, manifest::parse_manifest(manifest_bytes, "the new version"));
@@ -150,7 +176,8 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
                          const manifest::CreateProgressFunction& progress, const KnownContent& known) {
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, wanted.name);
     HeldContent held;
-    held.pieces = good_pieces(manifest_bytes, manifest, to, progress, known.pieces);
+    held.pieces = good_pieces(manifest_bytes, manifest, to, progress,
+                              either(std::vector<bool>(manifest.piece_count), known.pieces));
     if (from.empty() && !known.has_partial) return held;
     const auto index = index_of(manifest_bytes, manifest);
     if (!index) return held;
@@ -189,7 +216,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
     }
     held.blocks = layout.blocks(held.pieces);
     if (!has_whole_piece(held.blocks)) return held;
-    held.pieces = good_pieces(manifest_bytes, manifest, to, progress, known.pieces);
+    held.pieces = good_pieces(manifest_bytes, manifest, to, progress, held.pieces);
     held.blocks = layout.blocks(held.pieces);
     // Then the index is wrong, or somebody changed the older version meanwhile.
     if (has_whole_piece(held.blocks)) held.blocks.clear();

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "hashing/content.hpp"
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
 
@@ -29,6 +30,10 @@ struct KnownContent {
     std::optional<std::vector<std::string>> older_files = std::nullopt;
     bool has_partial = false;  ///< the new files may hold chunks that an abandoned download received
 };
+
+/// Returns the files of an older version, or `only` those, in the order in which a manifest has them.
+hashing::Content older_content(const std::filesystem::path& from,
+                               const std::optional<std::vector<std::string>>& only);
 
 /// What a machine with the older version fetches of this one, in bytes; blocks that are new only in part add
 /// a little. Nothing where the chunk indexes of the two do not tell.

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <thread>
@@ -11,6 +12,7 @@
 #include "client/content/file_copy.hpp"
 #include "client/content/hard_links.hpp"
 #include "client/content/open_writers.hpp"
+#include "client/content/rewritten_files.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
 
@@ -97,6 +99,18 @@ void protect_copies(const manifest::Manifest& wanted, const fs::path& older, con
         change_mode(staging, info.st_mode & ALLPERMS & ~denied);
 }
 
+/// Returns the remaining files without those that were rewritten entirely.
+manifest::Manifest worth_copying(const std::string& manifest_bytes, const SharedFiles& shared,
+                                 const fs::path& from, const manifest::CreateProgressFunction& progress) {
+    manifest::Manifest files = shared.rest;
+    const auto is_large = [&](const manifest::FileEntry& file) { return file.size > files.piece_size; };
+    if (std::ranges::none_of(files.files, is_large)) return files;
+    const RewrittenFiles rewritten = find_rewritten_files(
+        manifest_bytes, manifest::parse_manifest(manifest_bytes, files.name), from, shared.pieces, progress);
+    std::erase_if(files.files, [&](const auto& file) { return rewritten.paths.contains(file.path); });
+    return files;
+}
+
 }  // namespace
 
 ReusedContent reuse_older_version(const std::string& manifest_bytes, const manifest::Manifest& wanted,
@@ -111,10 +125,11 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
     const SharedFiles shared = older.release.verified
                                    ? share_files(manifest_bytes, older.release, to, progress)
                                    : SharedFiles{.rest = wanted, .pieces = older.pieces};
-    const fs::path from = is_there(older.path) ? older.path : older.release.root;
+    const bool has_older = is_there(older.path) && (!older.files || !older.files->empty());
+    const fs::path from = has_older ? older.path : older.release.root;
     if (is_there(from)) {
         protect_copies(shared.rest, from, to.parent_path());
-        copy_content(shared.rest, from, to, progress);
+        copy_content(worth_copying(manifest_bytes, shared, from, progress), from, to, progress);
     }
     const bool described = shared.earlier_is_intact && from == older.release.root;
     const KnownContent known{shared.pieces, described ? older.release.manifest : "", older.files,
