@@ -203,6 +203,12 @@ bool Ration::State::stalled(const Peer& peer, const HandOut& out, TimePoint now)
            now - out.at >= std::max(2 * options_.stall_at_most, 8 * usual);
 }
 
+void Ration::State::excuse(Peer& peer, TimePoint now) {
+    progressed(peer, now);
+    for (HandOut& out : peer.hand_outs) out.at = now;
+    stuck_since_ = now;
+}
+
 void Ration::State::sweep(TimePoint now) {
     swept_ = now;
     late_ = 0;
@@ -215,6 +221,10 @@ void Ration::State::sweep(TimePoint now) {
         std::vector<PieceIndex> stuck;
         for (const HandOut& out : peer.hand_outs) {
             if (stalled(peer, out, now)) stuck.push_back(out.piece);
+        }
+        if (!stuck.empty() && options_.reads_for && options_.reads_for(id)) {
+            excuse(peer, now);
+            continue;
         }
         for (const PieceIndex piece : stuck) take_back(peer, piece, now);
         for (const HandOut& out : peer.hand_outs) late_ += is_late(peer, out, now) ? 1U : 0U;

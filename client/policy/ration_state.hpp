@@ -70,6 +70,8 @@ class Ration::State final : private LinkWindow::Torrent {
     void unclaim_all(const Peer& peer);
     void hand_out(Peer& peer, PieceIndex piece, TimePoint now);
     void go_on(TimePoint now);
+    /// Restarts the timeouts of a peer that is waiting for this origin's source.
+    void excuse(Peer& peer, TimePoint now);
     /// Looks at all peers: who has rested, fallen silent or stalled.
     void sweep(TimePoint now);
     /// Nothing of it has moved for as long as a whole piece takes. Its peer keeps it, but another piece may

@@ -5,11 +5,7 @@
 namespace shoal::client::push {
 
 void HostTimers::observe(const SourceState& source, std::vector<HostStatus>& hosts, Clock::time_point now) {
-    // The session takes a stall of the source for one of its peers, and offers them nothing for up to so
-    // long.
-    constexpr std::chrono::minutes kMaxPauseAfterStall{1};
-    if (source.reading) excused_until_ = std::max(excused_until_, now + timeouts_.progress);
-    if (source.stalled) excused_until_ = now + kMaxPauseAfterStall + timeouts_.progress;
+    if (source.reading || source.stalled) excused_until_ = now + timeouts_.progress;
     if (!source.rechecking && !source.stalled) return;
     any_progressed_ = now;
     for (HostStatus& host : hosts) host.progressed = now;

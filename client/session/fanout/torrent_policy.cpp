@@ -87,8 +87,12 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
             // The origin of a draft is still reading the content, from its start.
             const bool draft = !info->v2() && info->hash_for_piece(lt::piece_index_t(0)).to_string() ==
                                                   manifest::kPlaceholderHash;
+            policy::RationOptions rationing = options_->rationing;
+            rationing.reads_for = [this](policy::PeerId peer) {
+                return peers_.contains(peer) && waits_for_reads(peers_.at(peer).connection);
+            };
             ration_ = std::make_unique<policy::Ration>(
-                layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_, options_->rationing,
+                layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_, std::move(rationing),
                 uplink_->window, [this] { send_decisions(); });
             publish();
         }

@@ -1,5 +1,7 @@
 #include "client/session/wire/connection.hpp"
 
+#include <libtorrent/peer_info.hpp>
+
 #include "client/session/wire/wire.hpp"
 
 namespace shoal::client {
@@ -24,6 +26,13 @@ void unchoke(const lt::peer_connection_handle& peer) {
     }
     auto copy = peer;
     copy.maybe_unchoke_this_peer();
+}
+
+bool waits_for_reads(const libtorrent::peer_connection_handle& peer) {
+    if (peer.native_handle() == nullptr) return false;
+    libtorrent::peer_info info;
+    peer.get_peer_info(info);
+    return info.pending_disk_read_bytes > 0;
 }
 
 void hang_up(const lt::peer_connection_handle& on, lt::errors::error_code_enum why) {

@@ -19,5 +19,7 @@ void send(const libtorrent::peer_connection_handle& to, const std::string& messa
 /// waits for its next tick, or does nothing where it is interested already, in a piece that it has asked
 /// others for.
 void unchoke(const libtorrent::peer_connection_handle& peer);
+/// Returns whether blocks that the peer has requested are still being read from the disk.
+bool waits_for_reads(const libtorrent::peer_connection_handle& peer);
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
 }  // namespace shoal::client

@@ -145,6 +145,23 @@ TEST(Ration, DoesNotTakeBackWhatOnlyASlowLinkDelays) {
     EXPECT_EQ(origin.withdrawn, 0);
 }
 
+TEST(Ration, APauseOfTheSourceIsNoStallOfThePeer) {
+    bool reading = true;
+    RationOptions options = Origin::options(1);
+    options.reads_for = [&](PeerId) { return reading; };
+    Ration ration({64, kPieceSize, 0}, 1, 1, options);
+    TimePoint now;
+    ration.peer_joined(1, Ration::Kind::kShoal, 0, now);
+    const PieceIndex piece = ration.take_actions().at(0).piece;
+    ASSERT_EQ(ration.request(1, piece, now), Ration::Answer::kYes);
+    for (int second = 0; second < 300; ++second) ration.tick(now += 1s);
+    EXPECT_THAT(ration.take_actions(), IsEmpty());
+    EXPECT_FALSE(ration.released());
+    reading = false;
+    for (int second = 0; second < 31; ++second) ration.tick(now += 1s);
+    EXPECT_EQ(ration.status().taken_back, 1U);
+}
+
 TEST(Ration, RestsLongerAfterEachStall) {
     Origin origin(64, 1);
     origin.join(1);

@@ -154,11 +154,10 @@ TEST_F(HostTimersTest, TheTimeoutBeginsAfterARecheck) {
     EXPECT_TRUE(times_out_at(160));
 }
 
-TEST_F(HostTimersTest, AStallAddsThePauseOfTheSession) {
+TEST_F(HostTimersTest, TheTimeoutBeginsAfterAStallOfTheSource) {
     timers.observe({.stalled = true}, hosts, at_second(100));
-    timers.observe({.reading = true}, hosts, at_second(101));
-    EXPECT_FALSE(times_out_at(219));
-    EXPECT_TRUE(times_out_at(220));
+    EXPECT_FALSE(times_out_at(159));
+    EXPECT_TRUE(times_out_at(160));
 }
 
 TEST_F(HostTimersTest, ASilentHostIsNeverExcused) {
