@@ -54,9 +54,9 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
         "Start shoal with PROGRAM HOST COMMAND; the default is srun for nodes of the current Slurm job, "
         "and ssh otherwise")
         ->check(not_empty());
-    add_value(command, "--parallel", options.push.parallel, "N", "Maximum number of launches in progress")
-        ->check(CLI::Range(std::size_t{1}, kMaxHosts))
-        ->capture_default_str();
+    add_value(command, "--parallel", options.push.parallel, "N",
+              "Maximum number of launches in progress; the default is 128 for each core, if memory allows")
+        ->check(CLI::Range(std::size_t{1}, kMaxHosts));
     add_duration(command, "--connect-timeout", launcher.connect_timeout,
                  "Give up on a host where shoal has not started after this long");
 }

@@ -1,8 +1,26 @@
 #include "client/push/launch/launch_queue.hpp"
 
+#include <unistd.h>
+#include <algorithm>
+
+#include "common/posix/usable_cores.hpp"
+
 #include <chrono>
 
 namespace shoal::client::push {
+
+std::size_t affordable_launches(std::size_t cores, std::uint64_t memory_bytes) {
+    constexpr std::size_t kMinLaunches = 64;
+    constexpr std::size_t kPerCore = 128;
+    constexpr std::uint64_t kBytesPerLaunch = 16U << 20;
+    return std::max(kMinLaunches, std::min<std::size_t>(cores * kPerCore, memory_bytes / kBytesPerLaunch));
+}
+
+std::size_t affordable_launches() {
+    const long pages = std::max(::sysconf(_SC_PHYS_PAGES), 0L);
+    return affordable_launches(static_cast<std::size_t>(usable_cores()),
+                               static_cast<std::uint64_t>(pages * ::sysconf(_SC_PAGESIZE)));
+}
 
 LaunchQueue::LaunchQueue(std::size_t hosts, std::size_t parallel, std::uint32_t seed)
     : retries_(hosts), parallel_(parallel), random_(seed) {

@@ -9,6 +9,12 @@
 
 namespace shoal::client::push {
 
+/// Returns how many launches an origin can have in progress. A login mostly waits, but its key exchange takes
+/// up to a tenth of a second of processor time, and all of them must end well within the connect timeout.
+std::size_t affordable_launches(std::size_t cores, std::uint64_t memory_bytes);
+/// The same for this machine.
+std::size_t affordable_launches();
+
 /// Decides when each host is launched. Hosts are numbers, and all are due at first. It does no I/O.
 class LaunchQueue {
   public:

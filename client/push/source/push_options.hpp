@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "client/push/launch/launch_queue.hpp"
 #include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "client/push/source/chmod_rules.hpp"
@@ -40,8 +41,8 @@ struct PushOptions {
     std::vector<Host> hosts;
     Launcher launcher;
     NetworkSettings network;
-    std::vector<Endpoint> listen;  ///< of the origin alone
-    std::size_t parallel = 64;     ///< launches in progress
+    std::vector<Endpoint> listen;                  ///< of the origin alone
+    std::size_t parallel = affordable_launches();  ///< launches in progress
     /// A host fails after so long without a message or without progress.
     std::chrono::milliseconds timeout = std::chrono::minutes(1);
     ExtraFiles extra = ExtraFiles::kMove;

@@ -28,6 +28,21 @@ TEST(LaunchQueue, RetriesLaterAndNotForever) {
     EXPECT_FALSE(queue.retry(0, now));
 }
 
+TEST(LaunchQueue, TheDefaultFollowsProcessorsAndMemory) {
+    constexpr std::uint64_t kGiB = 1U << 30;
+    EXPECT_EQ(affordable_launches(2, 24 * kGiB), 256U);
+    EXPECT_EQ(affordable_launches(32, 256 * kGiB), 4096U);
+    EXPECT_EQ(affordable_launches(32, 2 * kGiB), 128U);
+    EXPECT_EQ(affordable_launches(1, 0), 64U);
+}
+
+TEST(LaunchQueue, BacksOffAsFarFromALargeDefault) {
+    LaunchQueue queue(2000, 1000, 1);
+    EXPECT_EQ(queue.take(0, {}).size(), 1000U);
+    for (std::size_t host = 0; host < 60; ++host) queue.retry(host, {});
+    EXPECT_EQ(queue.take(0, {}).size(), 8U);
+}
+
 TEST(LaunchQueue, LaunchesFewerAtOnceAfterManyDrops) {
     LaunchQueue queue(200, 64, 1);
     EXPECT_EQ(queue.take(4, {}).size(), 60U);
