@@ -46,6 +46,8 @@ struct DraftHooks {
     std::function<Buffered(std::uint64_t offset, std::span<char> out, bool wait)> read;
     /// Is told of each piece once it can be read from the files.
     std::function<void(std::uint32_t piece)> on_stored{};
+    /// Each verified piece starts on its way to the disk at once, because the content will be synced.
+    bool write_back = false;
 };
 
 }  // namespace shoal::client

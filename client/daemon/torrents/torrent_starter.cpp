@@ -215,6 +215,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     spec.label = record.name;
     spec.paused = !record.started;
     spec.read_only = torrent.is_source();
+    spec.draft.write_back = record.role == TorrentRole::kRelease;
     const client::Magnet magnet =
         record.magnet.empty() ? client::Magnet{} : client::parse_magnet(record.magnet);
     std::vector<std::string> hosts;

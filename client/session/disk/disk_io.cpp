@@ -297,6 +297,7 @@ class DiskIo final : public Disk {
 
     // The threads last: they end before what they use.
     ThreadPool files_;
+    ThreadPool write_back_{1, "write-back"};  ///< a full queue of the device blocks it
     BlockReader reader_;
     BlockWriter writer_;
     HashQueue hashes_;
@@ -341,6 +342,11 @@ void DiskIo::async_hash(
         handler(piece, done.digest, slot.reported(done.error));
         if (const auto& on_stored = slot.storage->draft().on_stored; on_stored && !done.error)
             on_stored(static_cast<std::uint32_t>(static_cast<int>(done.piece)));
+        if (slot.storage->draft().write_back && !done.in_order)
+            write_back_.add(
+                [storage = slot.storage, offset = done.offset, bytes = slot.storage->piece_size(done.piece)] {
+                    storage->write_back(offset, bytes);
+                });
     };
     hash(slot, std::move(job));
 }

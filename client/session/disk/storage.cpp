@@ -308,6 +308,17 @@ void Storage::will_read(std::int64_t offset, std::int64_t bytes) {
     });
 }
 
+void Storage::write_back(std::int64_t offset, std::int64_t bytes) {
+    lt::storage_error retired;
+    const auto lock = enter(Wait::kYes, retired);
+    if (!lock) return;
+    for_each_extent(offset, bytes, [&](const Extent& extent) {
+        if (const OpenFiles::File file = open_files_.find(this, static_cast<int>(extent.file), true))
+            ::sync_file_range(file->descriptor(), extent.in_file, extent.bytes, SYNC_FILE_RANGE_WRITE);
+        return true;
+    });
+}
+
 void Storage::close_files() {
     open_files_.close_all(this);
 }

@@ -66,6 +66,8 @@ class Storage {
     /// Tells the kernel that this will be read soon and in order.
     void will_read(std::int64_t offset, std::int64_t bytes);
 
+    /// Starts writing these bytes of the open files to the disk. Errors are left for a later sync to report.
+    void write_back(std::int64_t offset, std::int64_t bytes);
     void close_files();
     /// Returns false and sets `error` if a file has lost writes.
     bool intact(lt::storage_error& error) const;
