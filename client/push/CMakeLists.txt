@@ -2,6 +2,7 @@ add_library(shoal_push STATIC
   agent/agent.cpp
   agent/agent_link.cpp
   agent/dry_run.cpp
+  agent/reuse_estimate.cpp
   launch/host_connection.cpp
   launch/hosts.cpp
   launch/inventory.cpp
@@ -37,6 +38,7 @@ add_library(shoal_push STATIC
   source/mount_record.cpp
   source/origin.cpp
   source/source_content.cpp
+  source/source_samples.cpp
   source/source_server.cpp
   source/source_tree.cpp
   source/stall_guard.cpp)

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_check.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client {
 namespace {
@@ -45,8 +47,7 @@ void apply_piece_size(const PrepareOptions& options, const manifest::Walk& walk,
 /// Returns false if a draft is not wanted, or would save no time.
 bool wants_draft(const PrepareOptions& options, const manifest::CreateOptions& create,
                  const manifest::Walk& walk) {
-    constexpr std::uint64_t kMinBytes = 32U << 20;
-    return options.on_draft && listed_bytes(walk) >= kMinBytes &&
+    return options.on_draft && listed_bytes(walk) >= manifest::kMinDraftBytes &&
            manifest::choose_piece_size(create) <= ReadAhead::kMaxPieceSize;
 }
 
@@ -55,11 +56,16 @@ manifest::DraftHasher draft_hasher(const PrepareOptions& options, const manifest
                                    const manifest::Walk& walk,
                                    const std::shared_ptr<RangeFetcher>& fetcher = nullptr) {
     return [&, fetcher](std::string draft, hashing::Content content, const hashing::HashProgress& progress) {
+        const std::string known(manifest::v1_hashes_of(draft));
+        draft = manifest::draft_of(std::move(draft));
         manifest::Manifest parsed = manifest::parse_manifest(draft, create.content.string());
+        hashing::HashOptions hash = manifest::hash_options(create);
+        for (std::size_t piece = 0; piece < parsed.piece_count; ++piece)
+            hash.skipped.push_back(!manifest::is_placeholder(known, piece));
         const manifest::Walk unwatched;
         Seed seed(std::move(draft), parsed, create.content, fetcher ? &unwatched : &walk);
-        const auto reader = seed.reader =
-            std::make_shared<ReadAhead>(std::move(content), manifest::hash_options(create));
+        if (std::ranges::count(hash.skipped, true) > 0) seed.known_hashes = known;
+        const auto reader = seed.reader = std::make_shared<ReadAhead>(std::move(content), hash);
         if (fetcher) reader->follow(std::bind_front(&RangeFetcher::has, fetcher));
         options.on_draft(std::move(seed), std::move(parsed), walk);
         hashing::PieceHashes hashes = reader->hash(progress);

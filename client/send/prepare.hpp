@@ -21,8 +21,8 @@ struct PrepareOptions {
     /// Takes a snapshot of the listed files. If it is null or returns null, they are served in place.
     std::function<std::shared_ptr<ContentSnapshot>(const manifest::Walk&)> snapshot{};
     std::function<std::uint64_t(std::uint64_t bytes)> piece_size{};  ///< overrides that of `create`
-    /// Gets a draft (manifest/draft.hpp) before large content is hashed, if `record` has none of it. Hashing
-    /// may then wait until the draft is served, or until its reader is told to finish.
+    /// Gets a draft (manifest/draft.hpp) before large content is hashed, if `record` lacks much of it.
+    /// Hashing may then wait until the draft is served, or until its reader is told to finish.
     std::function<void(Seed, manifest::Manifest, const manifest::Walk&)> on_draft{};
     /// Gets the walk of a local source before any of it is hashed.
     std::function<void(const manifest::Walk&)> on_listed{};

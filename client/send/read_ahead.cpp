@@ -17,6 +17,11 @@ ReadAhead::ReadAhead(hashing::Content content, const hashing::HashOptions& optio
       max_ahead_(std::max<std::size_t>(limit / options.piece_size, 1)),
       states_((content_.size() + options.piece_size - 1) / options.piece_size) {
     hashes_.sha1.resize(states_.size());
+    for (std::size_t piece = 0; piece < options.skipped.size(); ++piece) {
+        if (!options.skipped[piece]) continue;
+        states_[piece] = State::kHashed;
+        ++hashed_;
+    }
     constexpr std::size_t kSamples = 16;
     hashing::ContentReader reader(content_, policy_);
     for (std::size_t sample = 0; sample < kSamples && !policy_.cold; ++sample) {

@@ -25,6 +25,9 @@ class ReadAhead {
 
     /// The files are still being written. Call it before any other function.
     void follow(Arrived arrived);
+    [[nodiscard]] bool is_following() const { return arrived_ != nullptr; }
+    /// After follow(): waits until these bytes have been written. It throws once hashing has failed.
+    void await_arrival(std::uint64_t begin, std::uint64_t end);
 
     /// Returns when all pieces are hashed. It throws as hashing::hash_pieces() does.
     hashing::PieceHashes hash(const hashing::HashProgress& progress);
@@ -47,7 +50,6 @@ class ReadAhead {
     /// Reads and hashes a piece that the caller has claimed. If it is not `requested`, it is kept only within
     /// the limit.
     void load(std::size_t piece, bool requested);
-    void await_arrival(std::uint64_t begin, std::uint64_t end);
     /// For bytes that are not kept. The session would refuse a file that was written to since it opened it.
     Buffered read_from_files(std::uint64_t offset, std::span<char> out, bool wait);
     /// Returns the piece, or null if it is not kept.

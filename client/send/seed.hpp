@@ -28,6 +28,8 @@ struct Seed {
     ContentWatch watch;
     std::shared_ptr<ContentSnapshot> snapshot;  ///< that holds the content; may be null
     std::shared_ptr<ReadAhead> reader;          ///< null unless the manifest is a draft
+    /// Of a draft: the cached piece hashes, with placeholders for the others. Empty: none is cached.
+    std::string known_hashes;
 };
 
 }  // namespace shoal::client

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -12,5 +13,10 @@ inline constexpr std::string_view kPlaceholderHash = "shoal: not yet known";
 /// Replaces the hashes of a valid v1 manifest by as many others.
 std::string with_piece_hashes(std::string manifest, std::string_view hashes);
 std::string draft_of(std::string manifest);
+
+/// @param hashes  of all pieces
+inline bool is_placeholder(std::string_view hashes, std::size_t piece) {
+    return hashes.substr(piece * kPlaceholderHash.size()).starts_with(kPlaceholderHash);
+}
 
 }  // namespace shoal::manifest

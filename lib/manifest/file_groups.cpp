@@ -91,7 +91,8 @@ ContentHashes hash_missing(const std::vector<FileGroup>& groups, const Walk& wal
 }
 
 ContentHashes hash_with_draft(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
-                              const DraftHasher& hasher, const CreateProgressFunction& progress) {
+                              const std::vector<FileGroup>& groups, const DraftHasher& hasher,
+                              const CreateProgressFunction& progress) {
     std::vector<hashing::ContentFile> files;
     files.reserve(plan.files.size());
     for (auto walked = walk.files.begin(); const FileEntry& file : plan.files)
@@ -99,13 +100,29 @@ ContentHashes hash_with_draft(const CreateOptions& options, const CreatePlan& pl
     std::erase_if(files, [](const hashing::ContentFile& file) { return file.size == 0; });
     hashing::Content content(std::move(files));
     const std::uint64_t size = content.size();
-    hashing::PieceHashes unknown;
-    unknown.sha1.resize(plan.piece_count);
-    return {hasher(draft_of(write_manifest(options, plan, unknown, {})), std::move(content),
-                   [&](std::uint64_t done) {
-                       return !progress || progress({done, size});
-                   }),
-            {}};
+    hashing::Sha1Digest placeholder{};
+    std::ranges::copy(kPlaceholderHash, placeholder.begin());
+    hashing::PieceHashes known;
+    for (const FileGroup& group : groups) {
+        known.sha1.insert(known.sha1.end(), group.hashes.pieces.begin(), group.hashes.pieces.end());
+        if (group.hashes.pieces.empty())
+            known.sha1.insert(known.sha1.end(), (group.bytes - 1) / plan.piece_size + 1, placeholder);
+    }
+    const hashing::PieceHashes read =
+        hasher(write_manifest(options, plan, known, {}), std::move(content), [&](std::uint64_t done) {
+            return !progress || progress({done, size});
+        });
+    ContentHashes missing;
+    for (std::size_t piece = 0; piece < known.sha1.size(); ++piece)
+        if (known.sha1[piece] == placeholder) missing.pieces.sha1.push_back(read.sha1.at(piece));
+    return missing;
+}
+
+bool is_draft_worthwhile(const std::vector<FileGroup>& groups, const CreatePlan& plan) {
+    std::uint64_t missing = 0;
+    for (const FileGroup& group : groups)
+        if (group.hashes.pieces.empty()) missing += group.bytes;
+    return missing >= std::min(kMinDraftBytes, plan.total_size);
 }
 
 }  // namespace
@@ -168,13 +185,12 @@ ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, co
             (group.hashes.changed || !options.partial_index))
             group.hashes.pieces.clear();
     }
+    const bool drafted = cache->on_miss && !with_chunks && is_draft_worthwhile(groups, plan);
     // A cached index is kept complete, so that asking for it later needs no second pass.
-    for (const auto& known : cache->groups) with_chunks = with_chunks || !known.second.chunks.empty();
-    const bool drafted =
-        cache->on_miss && !with_chunks &&
-        std::ranges::all_of(groups, [](const FileGroup& group) { return group.hashes.pieces.empty(); });
+    for (const auto& known : cache->groups)
+        with_chunks = with_chunks || (!drafted && !known.second.chunks.empty());
     const ContentHashes read =
-        drafted ? hash_with_draft(options, plan, walk, cache->on_miss, progress)
+        drafted ? hash_with_draft(options, plan, walk, groups, cache->on_miss, progress)
                 : hash_missing(groups, walk, hash_options(options), with_chunks, sizes, progress);
     auto piece = read.pieces.sha1.begin();
     auto chunk = read.index.chunks.begin();

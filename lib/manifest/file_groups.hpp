@@ -18,7 +18,11 @@ namespace shoal::manifest {
 /// Content of at most one piece gets no padding.
 std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t piece_size);
 
-/// Takes the place of hashing::hash_pieces(), and also gets the draft of the manifest (draft.hpp).
+/// Fewer bytes are hashed so quickly that a draft would save no time.
+inline constexpr std::uint64_t kMinDraftBytes = 32U << 20;
+
+/// Takes the place of hashing::hash_pieces(), and also gets a draft of the manifest (draft.hpp). Only the
+/// pieces that have a placeholder there must be hashed; the others have their cached hashes.
 using DraftHasher =
     std::function<hashing::PieceHashes(std::string draft, hashing::Content, const hashing::HashProgress&)>;
 
@@ -33,7 +37,8 @@ struct HashCache {
 
     chunks::ChunkSizes sizes;
     std::map<std::string, Group> groups;  ///< by a digest of the files' versions
-    DraftHasher on_miss{};                ///< is used once, if no group is cached and no chunks are needed
+    DraftHasher
+        on_miss{};  ///< is used once, if it lacks all groups or kMinDraftBytes, and no index is wanted
 };
 
 struct ContentHashes {

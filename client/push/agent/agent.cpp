@@ -16,6 +16,7 @@
 #include "client/push/agent/agent_link.hpp"
 #include "client/push/agent/dry_run.hpp"
 #include "client/push/agent/report_pause.hpp"
+#include "client/push/agent/reuse_estimate.hpp"
 #include "client/push/protocol/addresses.hpp"
 #include "client/receive/download/download.hpp"
 #include "client/receive/replacement/destination_checks.hpp"
@@ -63,15 +64,6 @@ Place place_of(const Setup& setup, const std::filesystem::path& destination) {
     return {destination, setup.name, true};
 }
 
-/// An index costs a second manifest, and makes both ends cut the changed files into chunks.
-bool is_index_worthwhile(const Replacement& replacement, std::size_t manifest_bytes) {
-    constexpr std::uint64_t kMaxCutPerSavedByte = 64;
-    const std::uint64_t older = replacement.reusable_bytes();
-    const std::uint64_t saving = std::min(older, replacement.existing().missing_bytes());
-    return saving > 2 * (replacement.manifest().piece_size + manifest_bytes) &&
-           saving > older / kMaxCutPerSavedByte;
-}
-
 Failed failure_for_origin(const Error& error) {
     if (error.code() == ExitCode::kInterrupted) return {ExitCode::kFailed, "shoal was stopped on the host"};
     return {error.code(), error.what()};
@@ -95,16 +87,20 @@ class Agent final : public DownloadListener {
         // The session starts while the origin is still hashing.
         if (!setup_.dry_run) open_session();
         std::optional<Content> content = await_content();
-        if (!content || (content->draft && !accept_draft(*content))) return;
+        if (!content) return;
         origin_reports_changes_ = !content->attributes.empty();
         replacement_.emplace(
             place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
+        if (content->draft) late_hashes_ = std::make_shared<LateHashes>();
+        if (content->draft && !(source == Sameness::kDifferent && accept_draft(*content)) &&
+            !await_hashes(*content))
+            return;
         if (!setup_.dry_run && source == Sameness::kDifferent) clean_up(content->manifest);
-        compare(content->manifest);
+        if (!content->draft) compare(content->manifest);
         if (source == Sameness::kUnproven) return accept_as_source();
         if (setup_.dry_run) return send_done(predict_outcome(*replacement_));
-        if (!content->draft && is_index_worthwhile(*replacement_, content->manifest.size())) {
+        if (!content->draft && estimate().is_index_worthwhile(content->manifest.size())) {
             link_.send(NeedsIndex{});
             content = link_.await<Content>();
         }
@@ -228,17 +224,29 @@ class Agent final : public DownloadListener {
         return content;
     }
 
-    /// Existing files can be compared only with the real manifest. Returns false after a stop.
-    bool accept_draft(Content& content) {
-        late_hashes_ = std::make_shared<LateHashes>();
-        if (!is_there(destination_)) return true;
-        const manifest::Manifest draft = manifest::parse_manifest(content.manifest, setup_.name);
-        const auto exists = [this](const manifest::FileEntry& file) {
-            return is_there(destination_ / file.path);
-        };
-        if (place_.fill && setup_.rules.extra == ExtraFiles::kKeep &&
-            std::ranges::none_of(draft.files, exists))
-            return true;
+    ReuseEstimate estimate() {
+        return {*replacement_,
+                [this](const NeedsSample& request) -> std::optional<Sample> {
+                    if (!setup_.answers_samples) return std::nullopt;
+                    link_.send(request);
+                    return link_.await<Sample>();
+                },
+                [this](std::uint64_t bytes) { return on_checking(bytes, 0); }};
+    }
+
+    /// Compares the files whose hashes the origin has cached. Returns whether to download all others at once.
+    bool accept_draft(const Content& content) {
+        if (WorkDirectory(place_).exists()) return false;  // an interrupted update must be finished first
+        compare(content.known_hashes.empty()
+                    ? content.manifest
+                    : manifest::with_piece_hashes(content.manifest, content.known_hashes));
+        if (estimate().is_worth_awaiting_hashes()) return false;
+        replacement_->reuse_nothing();
+        return true;
+    }
+
+    /// Turns a draft into the real manifest. Returns false after a stop.
+    bool await_hashes(Content& content) {
         on_needs_hashes();
         const std::optional<Hashes> hashes = link_.await<Hashes>();
         if (!hashes) return false;
@@ -246,6 +254,7 @@ class Agent final : public DownloadListener {
         late_hashes_->resolve(hashes->pieces);
         content.manifest = manifest::with_piece_hashes(std::move(content.manifest), hashes->pieces);
         content.draft = false;
+        replacement_->resolve_draft(manifest::parse_manifest(content.manifest, setup_.name).info_hash());
         return true;
     }
 

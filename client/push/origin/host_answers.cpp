@@ -66,6 +66,7 @@ bool HostAnswers::send_content(std::size_t host, HostStatus& status, Awaited wha
     if (what == Awaited::kHashes && !source.has_draft()) return true;
     const SharedBytes& bytes = what == Awaited::kHashes           ? source.hashes()
                                : what == Awaited::kIndexedContent ? source.indexed_message()
+                               : what == Awaited::kSample         ? origin_.samples().message(status.sample)
                                : status.old_agent                 ? origin_.content_without_draft()
                                                                   : source.message();
     if (!bytes) return false;

@@ -37,7 +37,7 @@ struct Timeouts {
 };
 
 /// Something that a host has asked for, and that may still be in preparation.
-enum class Awaited { kContent, kHashes, kIndexedContent, kProgramId, kArchive };
+enum class Awaited { kContent, kHashes, kIndexedContent, kSample, kProgramId, kArchive };
 
 /// What the origin knows about one host, and how that changes with its messages. It does no I/O.
 struct HostStatus {
@@ -62,6 +62,7 @@ struct HostStatus {
     std::optional<OldAgent> old_agent{};  ///< if its agent is of version 0.2.0
     std::optional<std::string> system{};  ///< see NeedsProgram
     std::vector<Awaited> awaited{};
+    NeedsSample sample{};  ///< its last request for one
 
     [[nodiscard]] bool launching() const {
         return state == HostState::kConnecting || state == HostState::kInstalling;

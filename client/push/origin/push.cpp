@@ -260,6 +260,12 @@ class Push {
         hosts_[host].awaited.push_back(Awaited::kIndexedContent);
     }
 
+    void handle(std::size_t host, const NeedsSample& needs) {
+        hosts_[host].enter(HostState::kConnected, Clock::now());
+        hosts_[host].sample = needs;
+        hosts_[host].awaited.push_back(Awaited::kSample);
+    }
+
     void handle(std::size_t host, const Ready& ready) {
         if (ready.addresses.empty()) return;
         HostStatus& status = hosts_[host];

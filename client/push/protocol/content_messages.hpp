@@ -3,6 +3,7 @@
 #include "client/push/protocol/network_settings.hpp"
 #include "client/push/protocol/source_identity.hpp"
 #include "client/receive/replacement/replacement_rules.hpp"
+#include "hashing/chunks/sample.hpp"
 
 /// The messages of a push that describe its content and its destination; see protocol.hpp.
 namespace shoal::client::push {
@@ -21,12 +22,14 @@ struct Setup {
     ReplacementRules rules{};
     std::uint64_t hosts = 0;  ///< in this push; 0: the origin expects a report every second
     bool answers_probes = false;
+    bool answers_samples = false;  ///< see NeedsSample
 };
 
 struct Content {
     std::string manifest;
-    std::string attributes{};  ///< see encode_attributes(); an origin of version 0.2.0 sends none
-    bool draft = false;        ///< the manifest is a draft, which names the swarm, and Hashes follows
+    std::string attributes{};    ///< see encode_attributes(); an origin of version 0.2.0 sends none
+    bool draft = false;          ///< the manifest is a draft, which names the swarm, and Hashes follows
+    std::string known_hashes{};  ///< see Seed
 };
 
 /// The piece hashes that a draft lacks.
@@ -39,6 +42,14 @@ struct NeedsHashes {};
 
 /// The host has an older version, and asks for the Content again, with a chunk index.
 struct NeedsIndex {};
+
+/// The host has an older version, and wants to estimate whether that has the data of these pieces.
+struct NeedsSample {
+    std::vector<std::uint32_t> edges;  ///< the first piece of each run, and the one after its last
+};
+
+/// The answer to NeedsSample.
+using Sample = chunks::Sample;
 
 /// A piece did not match its hash. The origin checks whether its source still does.
 struct Rejected {
@@ -132,6 +143,7 @@ void for_each_field(Setup& m, const Field& field) {
     field("rules", m.rules, Presence::kAdded);
     field("hosts", m.hosts, Presence::kAdded);
     field("answers_probes", m.answers_probes, Presence::kAdded);
+    field("answers_samples", m.answers_samples, Presence::kAdded);
 }
 
 template <typename Field>
@@ -139,6 +151,18 @@ void for_each_field(Content& m, const Field& field) {
     field("manifest", Binary{m.manifest});
     field("attributes", Binary{m.attributes}, Presence::kAdded);
     field("draft", m.draft, Presence::kAdded);
+    field("known_hashes", Binary{m.known_hashes}, Presence::kAdded);
+}
+
+template <typename Field>
+void for_each_field(NeedsSample& m, const Field& field) {
+    field("edges", m.edges);
+}
+
+template <typename Field>
+void for_each_field(Sample& m, const Field& field) {
+    field("window_bytes", m.window_bytes);
+    field("windows", m.windows);
 }
 
 template <typename Field>

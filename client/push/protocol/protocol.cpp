@@ -17,11 +17,12 @@ using nlohmann::json;
 
 // In the order of the variants.
 constexpr std::array<std::string_view, std::variant_size_v<Request>> kRequestTypes{
-    "heartbeat", "setup", "content", "hashes", "peers", "open_tunnel", "tunnel", "probe_result", "restart"};
+    "heartbeat",   "setup",  "content",      "hashes",  "peers",
+    "open_tunnel", "tunnel", "probe_result", "restart", "sample"};
 constexpr std::array<std::string_view, std::variant_size_v<Reply>> kReplyTypes{
     "heartbeat",      "needs_program", "needs_archive", "hello", "needs_index", "needs_hashes",
     "ready",          "progress",      "warning",       "done",  "failed",      "relay_ready",
-    "relay_progress", "relay_result",  "tunnel",        "probe", "rejected"};
+    "relay_progress", "relay_result",  "tunnel",        "probe", "rejected",    "needs_sample"};
 
 Error damaged_message(std::string_view why) {
     return {ExitCode::kFailed, "a message between push and its agent is damaged", why,
@@ -145,7 +146,7 @@ constexpr std::array<std::pair<std::string_view, std::string Content::*>, 2> kLa
     {{R"("attributes":")", &Content::attributes}, {R"("manifest":")", &Content::manifest}}};
 
 std::string encode_content(const Content& content, std::string_view type) {
-    std::string line = encode_line(Request(Content{{}, {}, content.draft}), type);
+    std::string line = encode_line(Request(Content{{}, {}, content.draft, content.known_hashes}), type);
     for (const auto& [key, member] : kLargeFields)
         line.insert(line.rfind(key) + key.size(), encode_base64(content.*member));
     return line;

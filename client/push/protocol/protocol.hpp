@@ -57,8 +57,8 @@ struct OpenTunnel {
 /// then.
 struct Restart {};
 
-using Request =
-    std::variant<Heartbeat, Setup, Content, Hashes, Peers, OpenTunnel, TunnelData, ProbeResult, Restart>;
+using Request = std::variant<Heartbeat, Setup, Content, Hashes, Peers, OpenTunnel, TunnelData, ProbeResult,
+                             Restart, Sample>;
 
 // From a host to the origin.
 
@@ -117,9 +117,9 @@ struct Failed {
     std::string message;
 };
 
-using Reply =
-    std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, NeedsHashes, Ready, Progress,
-                 Warning, Done, Failed, RelayReady, RelayProgress, RelayResult, TunnelData, Probe, Rejected>;
+using Reply = std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, NeedsHashes, Ready,
+                           Progress, Warning, Done, Failed, RelayReady, RelayProgress, RelayResult,
+                           TunnelData, Probe, Rejected, NeedsSample>;
 
 template <typename Field>
 void for_each_field(TunnelData& m, const Field& field) {

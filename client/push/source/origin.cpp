@@ -56,6 +56,7 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
              options.sync,
              replacement_rules(options),
              options.hosts.size(),
+             true,
              true},
       tls_(options.network.tls),
       server_(options.create.content, origin_profile(options, setup_.key, tls_, !exempt_.empty()),
@@ -87,6 +88,9 @@ SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) 
     SourceServer::News news = server_.take_news();
     throw_failure(news);
     SourceContent::Results results = content_.take_results();
+    if (results.draft) samples_.use(*results.draft);
+    if (results.seed) samples_.use(*results.seed);
+    samples_.step();
     serve(results.draft);
     if (results.seed && !options_.dry_run && results.seed->facts.bytes > 0) {
         unserved_ = std::move(results.seed);

@@ -10,6 +10,7 @@
 #include "client/output/report.hpp"
 #include "client/push/protocol/addresses.hpp"
 #include "client/push/source/source_content.hpp"
+#include "client/push/source/source_samples.hpp"
 #include "client/push/source/source_server.hpp"
 
 namespace shoal::client::push {
@@ -29,6 +30,7 @@ class Origin {
     /// Changes the setup and the session.
     void use_tls(bool tls);
     SourceContent& content() { return content_; }
+    SourceSamples& samples() { return samples_; }
     SourceServer& server() { return server_; }
     /// The Content message for version 0.2.0, or null. If the others get a draft, such hosts have a swarm of
     /// their own.
@@ -63,7 +65,8 @@ class Origin {
     bool stalled_ = false;
     Clock::time_point last_step_{};
     Clock::time_point running_since_{};
-    SourceServer server_;  ///< has no session in a dry run
+    SourceServer server_;           ///< has no session in a dry run
+    SourceSamples samples_{wake_};  ///< may wait for a download, which `content_` cancels first
     SourceContent content_;
 };
 

@@ -113,8 +113,8 @@ SourceContent::Hashed SourceContent::describe(Seed seed, manifest::Manifest pars
     if (const auto path = first_path_exposed_by(ACCESSPERMS, listing))
         private_path_ = path_below(options_.create.name, *path);
     std::string attributes = encode_attributes(std::exchange(listing, {}));
-    auto message =
-        shared_bytes(encode_request(Content{seed.manifest, std::move(attributes), seed.reader != nullptr}));
+    auto message = shared_bytes(encode_request(
+        Content{seed.manifest, std::move(attributes), seed.reader != nullptr, seed.known_hashes}));
     return {std::move(seed), std::move(message), {}};
 }
 

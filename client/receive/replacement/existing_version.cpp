@@ -5,11 +5,13 @@
 #include <system_error>
 #include <utility>
 
+#include "client/content/rewritten_files.hpp"
 #include "client/content/verified_note.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/receive/update/tree_comparison.hpp"
 #include "common/posix/file_io.hpp"
 #include "hashing/hex_digest.hpp"
+#include "manifest/draft.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -95,8 +97,10 @@ void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEn
     std::vector<bool> good(manifest_.piece_count, true);
     std::vector<const Group*> incomplete;
     std::vector<const Group*> unknown;
-    for (const Group& group : groups_) {
-        if (std::ranges::any_of(group.files, [&](const File& one) { return !present[one.entry.number]; })) {
+    for (Group& group : groups_) {
+        group.has_hashes = !manifest::is_placeholder(hashes, group.range.first_piece);
+        if (!group.has_hashes ||
+            std::ranges::any_of(group.files, [&](const File& one) { return !present[one.entry.number]; })) {
             incomplete.push_back(&group);
         } else if (const std::string digest = digest_of(group, hashes, present);
                    !hashed_.contains_digest(digest) && (boot_.empty() || !trusted(digest))) {
@@ -104,7 +108,12 @@ void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEn
             unknown.push_back(&group);
         }
     }
-    if (!unknown.empty()) good = good_pieces(manifest_bytes, manifest_, root_, progress, good);
+    if (!unknown.empty()) {
+        const RewrittenFiles rewritten =
+            find_rewritten_files(manifest_bytes, manifest_, root_, good, progress);
+        good = either(good, matching_pieces(manifest_bytes, manifest_, root_, either(good, rewritten.pieces),
+                                            progress));
+    }
     for (const Group* group : incomplete) set_pieces(good, group->range, false);
     missing_bytes_ = 0;
     for (const Group& group : groups_) {
@@ -121,6 +130,7 @@ void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEn
     }
     for (const Group* group : unknown)
         if (all_right(*group)) hashed_.add_digest(digest_of(*group, hashes, present));
+    found_pieces_ = std::move(good);
 }
 
 void ExistingVersion::leave_in_place(const Predicate& usable) {
@@ -147,7 +157,7 @@ bool ExistingVersion::compare_with_staged(const fs::path& staged, const PresentE
                                    before[entry.number]->stamp == present[entry.number]->stamp;
             if (is_in_place(entry) && !untouched) return false;
             // The pieces of a file that is alone in its group have decided already.
-            if (untouched && (was_right[entry.number] || group.files.size() == 1))
+            if (untouched && (was_right[entry.number] || (group.files.size() == 1 && group.has_hashes)))
                 set_right(entry, was_right[entry.number]);
             else if (is_right(entry))
                 set_right(entry, have_equal_bytes(file_path(manifest_, file, root_),

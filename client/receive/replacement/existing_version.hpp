@@ -22,7 +22,8 @@ class ExistingVersion {
     ExistingVersion(std::filesystem::path root, const manifest::Manifest& manifest,
                     const TreeListing& listing);
 
-    /// Hashes the groups whose digests are neither `trusted` nor known from an earlier call.
+    /// Hashes the groups whose digests are neither `trusted` nor known from an earlier call. A group
+    /// that has the placeholders of a draft is not read, and counts as missing.
     void compare(const std::string& manifest_bytes, const PresentEntries& present,
                  const std::function<bool(const std::string&)>& trusted,
                  const manifest::CreateProgressFunction& progress);
@@ -42,7 +43,8 @@ class ExistingVersion {
     [[nodiscard]] bool is_in_place(const ListedEntry& entry) const { return in_place_[entry.number]; }
     /// Empty if there are none.
     [[nodiscard]] const std::vector<bool>& pieces_in_place() const { return pieces_in_place_; }
-    /// The size of the pieces that compare() did not find.
+    /// The pieces that compare() found, and the size of the others.
+    [[nodiscard]] const std::vector<bool>& found_pieces() const { return found_pieces_; }
     [[nodiscard]] std::uint64_t missing_bytes() const { return missing_bytes_; }
     /// Returns the manifest without padding and tree entries, and with only the `chosen` files.
     [[nodiscard]] manifest::Manifest part(
@@ -56,6 +58,7 @@ class ExistingVersion {
     struct Group {
         PieceGroup range;
         std::vector<File> files;  ///< those that have bytes
+        bool has_hashes = true;
     };
 
     /// Sets `right_` as if all bytes were right.
@@ -74,6 +77,7 @@ class ExistingVersion {
     std::vector<bool> right_;  ///< these two are indexed by ListedEntry::number
     std::vector<bool> in_place_;
     std::vector<bool> pieces_in_place_;
+    std::vector<bool> found_pieces_;
     std::uint64_t missing_bytes_;
 };
 

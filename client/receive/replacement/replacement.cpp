@@ -87,6 +87,7 @@ void Replacement::survey(ScannedEntry scan) {
 
 void Replacement::compare(const std::string& manifest_bytes, const manifest::CreateProgressFunction& progress,
                           std::optional<ScannedEntry> scan) {
+    reuses_ = true;
     survey(scan ? std::move(*scan) : ScannedEntry(destination_));
     // A single file has no record beside it.
     const auto trusted = [this](const std::string& digest) {
@@ -148,6 +149,7 @@ manifest::Manifest Replacement::wanted(const Manifest&) const {
 }
 
 std::optional<std::vector<std::string>> Replacement::reusable_files() const {
+    if (!reuses_) return std::vector<std::string>();
     std::vector<std::string> files = survey_.reusable;
     for (const auto& [path, entry] : listing_)
         if (entry.type == S_IFREG && survey_.present[entry.number] && !existing_.is_in_place(entry))

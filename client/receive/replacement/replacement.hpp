@@ -56,6 +56,10 @@ class Replacement final : public DeliveryMethod {
     [[nodiscard]] std::string describe_difference() const;
     TreeChanges predict();
     [[nodiscard]] const ExistingVersion& existing() const { return existing_; }
+    /// Until the next comparison, there are no reusable_files().
+    void reuse_nothing() { reuses_ = false; }
+    /// The constructor had a draft, but the download will have this manifest. Call it before clean_up().
+    void resolve_draft(const std::string& info_hash) { staging_hash_ = manifest_.info_hash_v1 = info_hash; }
     /// The size of the reusable_files().
     [[nodiscard]] std::uint64_t reusable_bytes() const;
     /// For a full disk, which has no space for a journal: if the new version only lacks files, deletes those
@@ -72,6 +76,7 @@ class Replacement final : public DeliveryMethod {
     }
     /// The existing files that are replaced or removed.
     [[nodiscard]] std::optional<std::vector<std::string>> reusable_files() const override;
+    [[nodiscard]] std::vector<std::string> removed_files() const override { return survey_.reusable; }
     [[nodiscard]] std::uint64_t missing_space(const Manifest& manifest,
                                               const std::filesystem::path& staged) const override;
     [[nodiscard]] StagingFolder::Access staging_access() const override {
@@ -111,7 +116,7 @@ class Replacement final : public DeliveryMethod {
     Place place_;
     std::filesystem::path destination_;
     manifest::Manifest manifest_;  ///< with the executable bits of the listing
-    const std::string staging_hash_ = manifest_.info_hash();
+    std::string staging_hash_ = manifest_.info_hash();
     TreeListing listing_;
     ExistingVersion existing_;
     bool has_attributes_;
@@ -119,6 +124,7 @@ class Replacement final : public DeliveryMethod {
     bool keep_old_;
     bool stages_everything_;  ///< NAME.old needs a copy of each unchanged file
     bool existed_;
+    bool reuses_ = true;
     Listener listener_;
     std::vector<ProgressMarker> markers_;  ///< these show the progress of a delivery to waiting processes
     FileSet record_;

@@ -55,6 +55,8 @@ class DeliveryMethod {
     [[nodiscard]] virtual const std::vector<bool>& pieces_in_place() const = 0;
     /// The existing files in which the download may look for its data; none: all.
     [[nodiscard]] virtual std::optional<std::vector<std::string>> reusable_files() const = 0;
+    /// Existing files that the manifest does not have, and that the delivery may delete, as far as known.
+    [[nodiscard]] virtual std::vector<std::string> removed_files() const { return {}; }
     /// The bytes that the content at `staged` will still take.
     [[nodiscard]] virtual std::uint64_t missing_space(const Manifest& manifest,
                                                       const std::filesystem::path& staged) const = 0;

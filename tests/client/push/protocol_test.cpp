@@ -35,7 +35,7 @@ TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
 
 TEST(PushProtocol, ContentIsOrdinaryJson) {
     const std::string line =
-        R"(@shoal {"attributes":"YQ==","draft":true,"manifest":"Pz8/","type":"content"})";
+        R"(@shoal {"attributes":"YQ==","draft":true,"known_hashes":"","manifest":"Pz8/","type":"content"})";
     EXPECT_EQ(encode_request(Content{"???", "a", true}), line + "\n");
     for (const std::string& form : std::vector<std::string>{
              line, "0: " + line,

@@ -15,6 +15,13 @@ from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program
 from shoal_testing.withholding import withheld_data
 
+# Passes the origin's messages on, but holds the hashes back until the file "release" exists.
+WITHOUT_HASHES = r"""
+while IFS= read -r line; do
+    case $line in *'"type":"hashes"'*) held=$line ;; *) printf '%s\n' "$line" ;; esac
+    if [ -n "$held" ] && [ -e release ]; then printf '%s\n' "$held"; held=; fi
+done | sh -c "$2"; exit"""
+
 
 def events(output, kind):
     """The JSON objects of one kind, among other lines and an unfinished last one."""

@@ -5,16 +5,9 @@ import pathlib
 import signal
 
 from client_support import MIB, random_file
-from push_support import LauncherCase, by_host, events
+from push_support import WITHOUT_HASHES, LauncherCase, by_host, events
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import tool
-
-# Passes the origin's messages on, but holds the hashes back until the file "release" exists.
-WITHOUT_HASHES = r"""
-while IFS= read -r line; do
-    case $line in *'"type":"hashes"'*) held=$line ;; *) printf '%s\n' "$line" ;; esac
-    if [ -n "$held" ] && [ -e release ]; then printf '%s\n' "$held"; held=; fi
-done | sh -c "$2"; exit"""
 
 
 def bytes_read(process):
