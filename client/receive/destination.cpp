@@ -153,6 +153,15 @@ ReuseJob Destination::reuse_job(std::string manifest_bytes, const Manifest& mani
                            content_path());
 }
 
+std::vector<fs::path> Destination::replaced_files(const Manifest& manifest, std::uint64_t min_bytes) const {
+    if (!record_.may_replace() || manifest.total_size < min_bytes) return {};
+    std::vector<fs::path> paths;
+    for (const FileEntry& file : wanted(manifest).files)
+        if (file.size >= min_bytes) paths.push_back(file_path(manifest, file, path()));
+    for (const std::string& file : method_.removed_files()) paths.push_back(path() / file);
+    return paths;
+}
+
 bool Destination::deliver(const Manifest& manifest, const DeliveryOptions& options) {
     const bool whole = record_.is_staged() && record_.wants_all();
     require_same_stamps(linked_);

@@ -105,6 +105,9 @@ class Destination {
 
     // Delivery.
 
+    /// Returns the paths at which the delivery may delete a file of at least `min_bytes`.
+    [[nodiscard]] std::vector<std::filesystem::path> replaced_files(const Manifest& manifest,
+                                                                    std::uint64_t min_bytes) const;
     /// Completes the staged tree and moves it, or its incoming files, to the final path.
     /// @return false if stage_everything() must come first
     bool deliver(const Manifest& manifest, const DeliveryOptions& options);

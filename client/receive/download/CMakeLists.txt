@@ -5,6 +5,7 @@ add_library(shoal_download STATIC
   linger_rule.cpp
   lingering.cpp
   progress_sum.cpp
+  replaced_files.cpp
   saved_download.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download

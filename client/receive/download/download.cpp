@@ -96,6 +96,7 @@ void Download::close() {
     if (!staging) return;
     staging_obsolete_ ? staging->remove_leftovers() : staging->remove_if_unused();
     saved_.reset();
+    replaced_.free_deleted();
 }
 
 void Download::interrupt(TimePoint now) {
@@ -350,6 +351,7 @@ void Download::add_to_swarm(TorrentSpec spec) {
     if (has_manifest)
         spec.manifest = options_.late_hashes ? manifest::draft_of(manifest_bytes_) : manifest_bytes_;
     spec.draft.hashes = options_.late_hashes;
+    spec.draft.write_back = options_.sync;
     spec.label = source_.label;
     spec.trackers = options_.trackers;
     spec.peers = options_.peers;
@@ -416,6 +418,8 @@ void Download::restage(TimePoint now) {
 }
 
 bool Download::deliver(TimePoint now) {
+    for (const auto& file : destination_.replaced_files(manifest_, ReplacedFiles::kMinBytes))
+        replaced_.hold(file);
     if (!destination_.deliver(manifest_, {.sync = options_.sync,
                                           .note_verified = true,
                                           .progress = checking(),
@@ -424,6 +428,7 @@ bool Download::deliver(TimePoint now) {
         return false;
     }
     destination_.commit();
+    replaced_.free_deleted();
     staging_obsolete_ = true;
     return true;
 }

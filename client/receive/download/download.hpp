@@ -11,6 +11,7 @@
 #include "client/receive/download/download_health.hpp"
 #include "client/receive/download/download_types.hpp"
 #include "client/receive/download/lingering.hpp"
+#include "client/receive/download/replaced_files.hpp"
 #include "client/receive/download/saved_download.hpp"
 #include "client/receive/transfer.hpp"
 #include "common/base/error.hpp"
@@ -140,6 +141,7 @@ class Download {
     Destination destination_{record_, options_.method};
     std::optional<SavedDownload> saved_;
     bool staging_obsolete_ = false;
+    ReplacedFiles replaced_;
     std::optional<ContentWatch> watch_;
     DownloadHealth health_;
     Lingering lingering_;
