@@ -3,6 +3,11 @@
 import dataclasses
 
 MB = MBIT = 1_000_000
+# Original.change() describes each.
+STEPS = ("first", "unchanged", "edited", "next", "tenth", "shifted")
+_SMALL_UPDATES = ("first", "unchanged", "edited")
+_NEXT = ("first", "next")
+_MODELS = ("first", "next", "tenth", "shifted")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -15,7 +20,7 @@ class Case:
     source: str = ""  # "kernel_cache" or "direct_io": it is read through bindfs at the rate of a link
     slow_host: int = 0  # the rate of the last host
     install: bool = False
-    updates: bool = False  # the copy is repeated unchanged, and after a change of 100 bytes
+    steps: tuple[str, ...] = ("first",)  # of STEPS; the hosts keep what the previous step has sent
     time_scale: int = 1  # slows clocks and threads; a host then appears to have `cores` and a card of the apparent rate
     cores: int = 0
     threads: int = 0  # the network threads that shoal then chooses; only the projection uses them
@@ -34,15 +39,17 @@ class Case:
 
 
 CASES = {
-    "warm": Case(4, 500 * MB, 400 * MBIT),
-    "slow-source": Case(4, 250 * MB, 200 * MBIT, source="kernel_cache"),
+    "warm": Case(4, 500 * MB, 400 * MBIT, tools=("push", "publish", "chain"), steps=_NEXT),
+    "slow-source": Case(4, 250 * MB, 200 * MBIT, source="kernel_cache", steps=_NEXT),
+    "next-model": Case(4, 200 * MB, 400 * MBIT, tools=("push", "publish", "chain", "rsync"), steps=_MODELS),
+    "one-host": Case(1, 2500 * MB, tools=("push", "sync", "publish"), files=5, steps=_NEXT),
     "uncached": Case(4, 250 * MB, 400 * MBIT, source="direct_io"),
     "slow-host": Case(4, 250 * MB, 400 * MBIT, slow_host=100 * MBIT),
     "install": Case(20, 100 * MB, 50 * MBIT, install=True),
-    "large-update": Case(1, 5000 * MB, tools=("push", "rsync"), files=5, updates=True),
-    "small-files": Case(1, 2000 * MB, tools=("push", "rsync"), files=200_000, updates=True),
+    "large-update": Case(1, 5000 * MB, tools=("push", "rsync"), files=5, steps=_SMALL_UPDATES),
+    "small-files": Case(1, 2000 * MB, tools=("push", "rsync"), files=200_000, steps=_SMALL_UPDATES),
     "200-hosts": Case(200, 20 * MB, 2 * MBIT),
     "rivals": Case(20, 64 * MB, 50 * MBIT, tools=("push", "chain", "sbcast", "rsync"), concurrent=("sbcast", "rsync")),
-    "10g": Case(3, 5000 * MB, 625 * MBIT, tools=("push",), time_scale=16, cores=8, threads=4),
-    "40g": Case(3, 5000 * MB, 800 * MBIT, tools=("push",), time_scale=50, cores=32, threads=8, mtu=9000),
+    "10g": Case(3, 5000 * MB, 625 * MBIT, tools=("push", "publish"), steps=_NEXT, time_scale=16, cores=8, threads=4),
+    "40g": Case(3, 5000 * MB, 800 * MBIT, tools=("push", "publish"), steps=_NEXT, time_scale=50, cores=32, threads=8, mtu=9000),
 }

@@ -15,6 +15,7 @@ from .cases import Case
 
 _BLOCK = 1 << 18
 _REMOVERS = 16
+_SHIFT = 1001
 _MAP_LOCKED = 0x2000
 
 
@@ -25,11 +26,27 @@ class Original:
         self._file_size = case.size // case.files
         for directory in {os.path.dirname(name) for name in self._files}:
             (path / directory).mkdir(parents=True)
-        for name in self._files:
-            content.random_file(path / name, self._file_size)
+        self._rewrite()
 
-    def edit(self, size: int) -> None:
-        content.random_file(self.path / "0" / "config", size)
+    def change(self, step: str) -> None:
+        """Prepares a step. "edited" changes a file of 100 bytes. The others change each large file: "next" gives it new bytes, "tenth"
+        overwrites a tenth of it, and "shifted" moves its bytes by putting some new ones in front."""
+        if step in ("first", "edited"):
+            content.random_file(self.path / "0" / "config", 100 if step == "first" else 101)
+        elif step == "next":
+            self._rewrite()
+        elif step != "unchanged":
+            for name in self._files:
+                with open(self.path / name, "r+b") as file, mmap.mmap(file.fileno(), 0) as data:
+                    if step == "shifted":
+                        data.move(_SHIFT, 0, len(data) - _SHIFT)
+                    begin, size = (0, _SHIFT) if step == "shifted" else (len(data) // 3, len(data) // 10)
+                    data[begin:begin + size] = os.urandom(size)
+                os.utime(self.path / name)
+
+    def _rewrite(self) -> None:
+        for name in self._files:
+            content.random_file(self.path / name, self._file_size)
 
     @contextlib.contextmanager
     def cached(self) -> Iterator[None]:

@@ -10,8 +10,9 @@ from shoal_testing.sshd import BIN, DISK, Cluster
 from shoal_testing.tools import tool
 
 from .cases import Case
+from .channel import publish_command
 
-PROGRAMS = {"push": "ssh", "chain": "socat", "rsync": "parallel-rsync", "sbcast": "sbcast"}
+PROGRAMS = {"push": "ssh", "sync": "ssh", "publish": "ssh", "chain": "socat", "rsync": "parallel-rsync", "sbcast": "sbcast"}
 
 
 class Tools:
@@ -23,6 +24,13 @@ class Tools:
 
     def push(self, source: pathlib.Path) -> list[Any]:
         return [f"{BIN}/shoal", "push", source, "--to", DISK, "--hosts", ",".join(self._names), "--json", *self._push_options]
+
+    def sync(self, source: pathlib.Path) -> list[Any]:
+        """A push that waits for the disks, as a follower does."""
+        return [*self.push(source), "--sync"]
+
+    def publish(self, source: pathlib.Path) -> list[Any]:
+        return publish_command(source)
 
     def rsync(self, source: pathlib.Path) -> list[Any]:
         return [tool("parallel-rsync"), "--host", " ".join(self._names), "--par", 64, "--timeout", 0, "--archive", source, f"{DISK}/"]

@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import pathlib
+import resource
 import shlex
 import statistics
 import time
@@ -22,6 +23,7 @@ from shoal_testing.sshd import BIN, Cluster
 from shoal_testing.tools import program, tool
 
 from .cases import Case
+from .channel import CURRENT, Channel
 from .original import Original, remove_trees
 
 Row = dict[str, float]
@@ -54,20 +56,32 @@ class Trial:
         """One round of a tool, by step. It begins with empty hosts and without cached hashes."""
         rows = {}
         compared_at = 0.0
-        with self._source() as source, self._original.cached(), concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            for step, edit in (("first", 100), ("unchanged", 0), ("edited", 101)) if self._case.updates else (("first", 0),):
-                if edit:
-                    self._original.edit(edit)
-                rows[step] = self._time(name, command_for(source))
+        with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+            channel = stack.enter_context(Channel(self._cluster, self._case.time_limit)) if name == "publish" else None
+            for step in self._case.steps:
+                if self._case.steps != ("first",):  # otherwise several tools may be reading it
+                    self._original.change(step)
+                with self._source() as source, self._original.cached():
+                    rows[step] = self._time(name, command_for(source), channel)
                 if step == "unchanged":
                     continue
                 since, compared_at = compared_at, time.time() - 0.1  # the file system's clock is coarse
-                equal = {host.name: pool.submit(self._original.equals, host.disk / source.name, since) for host in self._cluster.hosts}
+                equal = {host.name: pool.submit(self._original.equals, host.disk / (CURRENT if channel else source.name), since)
+                         for host in self._cluster.hosts}
                 for host_name, result in equal.items():
                     if not result.result():
                         raise command.Failure(f"{name} succeeded, but the copy on {host_name} is missing or differs")
         remove_trees(path for host in (self._cluster.control, *self._cluster.hosts) for path in (host.home / ".cache", *host.disk.iterdir()))
         return rows
+
+    def login_cost(self) -> float:
+        """The processor seconds that the origin spends on one login, with ssh's default key exchange."""
+        logins = 5
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        for _ in range(logins):
+            run(["ssh", "-F", "none", "-o", "BatchMode=yes", self._cluster.hosts[0].name, "true"], self._cluster.control).check_returncode()
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime) / logins
 
     def _slow_down(self) -> None:
         case = self._case
@@ -93,7 +107,7 @@ class Trial:
         yield mount / self._original.path.name
         self._cluster.control.run([tool("umount"), "-n", mount], check=True)
 
-    def _time(self, name: str, args: list[Any]) -> Row:
+    def _time(self, name: str, args: list[Any], channel: Channel | None) -> Row:
         case = self._case
         slowed = case.time_scale > 1
         os.sync()
@@ -102,7 +116,7 @@ class Trial:
             processors = machine.Processors(stack.enter_context(cores_kept_awake(self._folder)) if slowed else ())
             sent, memory, start = self._sent_bytes(), 0, time.monotonic()
             running = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(
-                lambda: (run(args, self._cluster.control, timeout=case.time_limit), time.monotonic()))
+                lambda: channel.publish(args) if channel else (run(args, self._cluster.control, timeout=case.time_limit), time.monotonic()))
             while not concurrent.futures.wait([running], max(0.2, case.hosts / (10 if name in case.concurrent else 50))).done:
                 warm.free_up_to((self._sent_bytes() - sent) * case.hosts)
                 memory = max(memory, self._largest_process())
@@ -113,7 +127,7 @@ class Trial:
             raise command.Failure(f"{name} ended with {done.returncode}:\n{done.stdout[-2000:]}{done.stderr}")
         if case.rate:
             row["copies"] = row["seconds"] / case.one_copy_seconds
-        return {**row, **(push_phases(done.stdout, row["seconds"]) if name == "push" else {})}
+        return {**row, **(push_phases(done.stdout, row["seconds"]) if name in ("push", "sync") else {})}
 
     def _sent_bytes(self) -> int:
         return int(self._cluster.control.path("/proc/1/net/dev").read_text().partition("eth0:")[2].split()[8])

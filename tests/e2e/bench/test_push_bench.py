@@ -30,6 +30,15 @@ class PushBench(unittest.TestCase):
         self.assertIn(f"| {push['copies']:.2f} ", done.stdout)
         self.assertLess(cases["large-update"]["tools"]["push"]["edited"]["origin_bytes"], 1 << 20)
 
+    def test_each_kind_of_next_model_is_pushed_and_published(self):
+        done = self.bench("--cases", "next-model", "--tools", "push,publish", "--size", "12MiB")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        tools = json.loads((self.folder / "report.json").read_text())["cases"]["next-model"]["tools"]
+        for name in ("push", "publish"):
+            self.assertGreaterEqual(tools[name]["next"]["origin_bytes"], 12 << 20)
+            self.assertIn(tools[name]["tenth"]["origin_bytes"] >> 20, range(1, 6))
+            self.assertLess(tools[name]["shifted"]["origin_bytes"], 2 << 20)
+
     def test_a_missing_copy_gives_no_result(self):
         done = self.bench("--cases", "warm", "--push-options=--dry-run")
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
