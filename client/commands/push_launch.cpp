@@ -55,7 +55,7 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
         "and ssh otherwise")
         ->check(not_empty());
     add_value(command, "--parallel", options.push.parallel, "N",
-              "Maximum number of launches in progress; the default is 128 for each core, if memory allows")
+              "Maximum number of launches in progress; the default is at least 64 for each core")
         ->check(CLI::Range(std::size_t{1}, kMaxHosts));
     add_duration(command, "--connect-timeout", launcher.connect_timeout,
                  "Give up on a host where shoal has not started after this long");

@@ -7,7 +7,7 @@ from .cases import Case
 HOSTS = 1000
 SSHD_SECONDS = 0.2
 # These are shoal's defaults for content of several gigabytes.
-LAUNCHES_PER_CORE = 128
+LAUNCHES_PER_CORE = 64
 SLOTS = 3
 PIECE_BITS = 8 * 5 << 20
 RELEASE_BITS = 8 * 550_000  # the largest chunk index, and the piece hashes

@@ -9,21 +9,26 @@
 
 namespace shoal::client::push {
 
-/// Returns how many launches an origin can have in progress. A login mostly waits, but its key exchange takes
-/// up to a tenth of a second of processor time, and all of them must end well within the connect timeout.
-std::size_t affordable_launches(std::size_t cores, std::uint64_t memory_bytes);
-/// The same for this machine.
-std::size_t affordable_launches();
+/// How many launches may be in progress.
+struct LaunchLimits {
+    std::size_t always = 0;
+    std::size_t if_idle = 0;  ///< while those leave a processor idle
+
+    /// The default. A key exchange takes up to 0.2 s of processor time, and all that share the processors
+    /// must end well within the connect timeout.
+    static LaunchLimits for_machine(std::size_t cores, std::uint64_t memory_bytes);
+};
 
 /// Decides when each host is launched. Hosts are numbers, and all are due at first. It does no I/O.
 class LaunchQueue {
   public:
     static constexpr int kMaxRetries = 5;
 
-    LaunchQueue(std::size_t hosts, std::size_t parallel, std::uint32_t seed);
+    LaunchQueue(std::size_t hosts, LaunchLimits limits, std::uint32_t seed);
 
     /// Removes and returns the hosts to launch now, while `in_progress` others are starting.
-    std::vector<std::size_t> take(std::size_t in_progress, Clock::time_point now);
+    /// @param idle  the origin has an idle processor
+    std::vector<std::size_t> take(std::size_t in_progress, Clock::time_point now, bool idle = false);
     [[nodiscard]] bool empty() const { return due_.empty(); }
     void add(std::size_t host, Clock::time_point due) { due_.emplace(due, host); }
     /// For a host that is still due from the start.
@@ -34,7 +39,7 @@ class LaunchQueue {
   private:
     std::set<std::pair<Clock::time_point, std::size_t>> due_;
     std::vector<int> retries_;
-    std::size_t parallel_;
+    LaunchLimits limits_;
     std::minstd_rand random_;
 };
 

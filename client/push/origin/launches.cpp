@@ -1,11 +1,33 @@
 #include "client/push/origin/launches.hpp"
 
+#include <unistd.h>
 #include <algorithm>
+#include <fstream>
 #include <random>
 
 #include "client/push/launch/node_connection.hpp"
+#include "common/posix/usable_cores.hpp"
 
 namespace shoal::client::push {
+
+namespace {
+
+LaunchLimits launch_limits(std::size_t parallel) {
+    if (parallel > 0) return {parallel, parallel};
+    const long memory = std::max(::sysconf(_SC_PHYS_PAGES), 0L) * ::sysconf(_SC_PAGESIZE);
+    return LaunchLimits::for_machine(static_cast<std::size_t>(usable_cores()),
+                                     static_cast<std::uint64_t>(memory));
+}
+
+/// Returns whether at most one thread for each core is runnable, including the caller.
+bool has_idle_core() {
+    std::ifstream load("/proc/loadavg");
+    std::string averages;
+    int runnable = 0;
+    return load >> averages >> averages >> averages >> runnable && runnable <= usable_cores();
+}
+
+}  // namespace
 
 Launches::Launches(const PushOptions& options, std::vector<HostStatus>& hosts, HostConnections& connections,
                    Poller& poller, SharedSteps& steps, OnFailure fail)
@@ -15,15 +37,17 @@ Launches::Launches(const PushOptions& options, std::vector<HostStatus>& hosts, H
       poller_(poller),
       steps_(steps),
       fail_(std::move(fail)),
-      queue_(options.hosts.size(), options.parallel, std::random_device()()) {}
+      limits_(launch_limits(options.parallel)),
+      queue_(options.hosts.size(), limits_, std::random_device()()) {}
 
 void Launches::launch_more() {
     if (queue_.empty()) return;
     const auto launching = static_cast<std::size_t>(std::ranges::count_if(hosts_, &HostStatus::launching));
     // Refilling each free place at once would make steps of single nodes.
-    if (shares_steps() && launching > options_.parallel / 2) return;
+    if (shares_steps() && launching > limits_.always / 2) return;
     std::map<std::pair<std::size_t, bool>, SharedSteps::Nodes> groups;
-    for (const std::size_t host : queue_.take(launching, Clock::now())) {
+    const bool idle = launching >= limits_.always && launching < limits_.if_idle && has_idle_core();
+    for (const std::size_t host : queue_.take(launching, Clock::now(), idle)) {
         const std::string& name = hosts_[host].name;
         if (shares_steps() && !alone_.contains(host))
             groups[{options_.launcher.slurm.component_of(name), uses_script(host)}].emplace(name, host);

@@ -48,6 +48,7 @@ class Launches {
     Poller& poller_;
     SharedSteps& steps_;
     OnFailure fail_;
+    const LaunchLimits limits_;
     LaunchQueue queue_;
     std::set<std::size_t> alone_;  ///< nodes for which a shared step has not worked
     std::map<std::size_t, Failed> lacking_;

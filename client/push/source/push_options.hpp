@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "client/push/launch/launch_queue.hpp"
 #include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "client/push/source/chmod_rules.hpp"
@@ -41,8 +40,8 @@ struct PushOptions {
     std::vector<Host> hosts;
     Launcher launcher;
     NetworkSettings network;
-    std::vector<Endpoint> listen;                  ///< of the origin alone
-    std::size_t parallel = affordable_launches();  ///< launches in progress
+    std::vector<Endpoint> listen;  ///< of the origin alone
+    std::size_t parallel = 0;      ///< launches in progress; 0: as many as this machine can afford
     /// A host fails after so long without a message or without progress.
     std::chrono::milliseconds timeout = std::chrono::minutes(1);
     ExtraFiles extra = ExtraFiles::kMove;

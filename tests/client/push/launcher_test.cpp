@@ -18,7 +18,7 @@ TEST(Launcher, TakesOnlyAnUnexplainedCloseForADroppedLogin) {
 }
 
 TEST(LaunchQueue, RetriesLaterAndNotForever) {
-    LaunchQueue queue(1, 64, 1);
+    LaunchQueue queue(1, {64, 64}, 1);
     Clock::time_point now;
     for (int retry = 0; retry < LaunchQueue::kMaxRetries; ++retry, now += std::chrono::seconds(5)) {
         EXPECT_THAT(queue.take(0, now), testing::ElementsAre(0));
@@ -30,21 +30,30 @@ TEST(LaunchQueue, RetriesLaterAndNotForever) {
 
 TEST(LaunchQueue, TheDefaultFollowsProcessorsAndMemory) {
     constexpr std::uint64_t kGiB = 1U << 30;
-    EXPECT_EQ(affordable_launches(2, 24 * kGiB), 256U);
-    EXPECT_EQ(affordable_launches(32, 256 * kGiB), 4096U);
-    EXPECT_EQ(affordable_launches(32, 2 * kGiB), 128U);
-    EXPECT_EQ(affordable_launches(1, 0), 64U);
+    EXPECT_THAT(LaunchLimits::for_machine(2, 24 * kGiB), testing::FieldsAre(128, 256));
+    EXPECT_THAT(LaunchLimits::for_machine(32, 256 * kGiB), testing::FieldsAre(2048, 4096));
+    EXPECT_THAT(LaunchLimits::for_machine(32, 2 * kGiB), testing::FieldsAre(128, 128));
+    EXPECT_THAT(LaunchLimits::for_machine(1, 0), testing::FieldsAre(64, 64));
+}
+
+TEST(LaunchQueue, StartsMoreOnlyIfTheFirstLeaveAProcessorIdle) {
+    LaunchQueue queue(1000, {128, 256}, 1);
+    EXPECT_EQ(queue.take(0, {}, true).size(), 128U);
+    EXPECT_EQ(queue.take(128, {}, false).size(), 0U);
+    EXPECT_EQ(queue.take(128, {}, true).size(), 128U);
+    EXPECT_EQ(queue.take(256, {}, true).size(), 0U);
 }
 
 TEST(LaunchQueue, BacksOffAsFarFromALargeDefault) {
-    LaunchQueue queue(2000, 1000, 1);
+    LaunchQueue queue(2000, {1000, 2000}, 1);
     EXPECT_EQ(queue.take(0, {}).size(), 1000U);
     for (std::size_t host = 0; host < 60; ++host) queue.retry(host, {});
     EXPECT_EQ(queue.take(0, {}).size(), 8U);
+    EXPECT_EQ(queue.take(8, {}, true).size(), 0U);
 }
 
 TEST(LaunchQueue, LaunchesFewerAtOnceAfterManyDrops) {
-    LaunchQueue queue(200, 64, 1);
+    LaunchQueue queue(200, {64, 64}, 1);
     EXPECT_EQ(queue.take(4, {}).size(), 60U);
     for (std::size_t host = 0; host < 30; ++host) queue.retry(host, {});
     EXPECT_EQ(queue.take(0, {}).size(), 8U);
