@@ -3,28 +3,52 @@
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstring>
 #include <new>
 #include <utility>
 
 namespace shoal::client::disk {
 
+namespace {
+
+constexpr std::size_t kHugePage = 2U << 20;
+
+char* map_memory(std::size_t bytes, int flags) {
+    void* const memory =
+        ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | flags, -1, 0);
+    if (memory == MAP_FAILED) throw std::bad_alloc();
+    return static_cast<char*>(memory);
+}
+
+char* map_huge_page() {
+    char* const memory = map_memory(2 * kHugePage, 0);
+    const std::size_t before = -reinterpret_cast<std::uintptr_t>(memory) % kHugePage;
+    if (before > 0) ::munmap(memory, before);
+    ::munmap(memory + before + kHugePage, kHugePage - before);
+    ::madvise(memory + before, kHugePage, MADV_HUGEPAGE);
+    ::madvise(memory + before, kHugePage, MADV_POPULATE_WRITE);
+    return memory + before;
+}
+
+}  // namespace
+
 // Whole segments are mapped, because the C library would keep their memory after a transfer.
 char* SegmentMemory::allocate(int bytes) {
-    in_use_ += bytes;
+    const std::int64_t in_use = in_use_ += bytes;
     if (bytes != kSegment) return new char[static_cast<std::size_t>(bytes)];
-    {
-        const Lock lock(mutex_);
-        if (!unused_.empty()) {
-            char* const buffer = unused_.back();
-            unused_.pop_back();
-            return buffer;
-        }
+    Lock lock(mutex_);
+    if (unused_.empty()) {
+        lock.unlock();
+        // The network thread of a fast transfer would wait for thousands of small pages as it begins.
+        const std::size_t size = in_use > static_cast<std::int64_t>(kHugePage) ? kHugePage : kSegment;
+        char* const memory = size == kHugePage ? map_huge_page() : map_memory(size, MAP_POPULATE);
+        lock.lock();
+        for (std::size_t at = 0; at < size; at += kSegment) unused_.push_back(memory + at);
     }
-    void* const buffer =
-        ::mmap(nullptr, kSegment, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
-    if (buffer == MAP_FAILED) throw std::bad_alloc();
-    return static_cast<char*>(buffer);
+    char* const buffer = unused_.back();
+    unused_.pop_back();
+    return buffer;
 }
 
 void SegmentMemory::release(char* buffer, int bytes) {
