@@ -85,12 +85,13 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
     };
     auto sessions = std::make_unique<StripeSessions>(std::move(context), fan_out_options(profile_, network_));
     const CertificateLookup none(false);
+    std::vector<lt::session_params> all;
     for (int index = 0; index < count; ++index) {
-        lt::session_params params = make_stripe_params(profile_, index, count);
+        lt::session_params& params = all.emplace_back(make_stripe_params(profile_, index, count));
         if (members_) require_membership(params, members_);
         add_member_tls(params);
-        add_plugins(sessions->add(std::move(params), disk_times_));
     }
+    sessions->start(std::move(all), disk_times_, [this](lt::session& session) { add_plugins(session); });
     return sessions;
 }
 

@@ -6,6 +6,7 @@
 #include <libtorrent/session_params.hpp>
 #include <libtorrent/torrent_info.hpp>
 #include <map>
+#include <optional>
 #include <random>
 #include <utility>
 
@@ -14,6 +15,8 @@
 #include "client/session/torrent/network_thread.hpp"
 #include "client/session/torrent/start_session.hpp"
 #include "client/session/torrent/torrent_control.hpp"
+#include "common/posix/parallel_for.hpp"
+#include "common/posix/usable_cores.hpp"
 
 namespace shoal::client {
 namespace {
@@ -96,15 +99,27 @@ StripeSessions::~StripeSessions() {
     sessions_.clear();
 }
 
-lt::session& StripeSessions::add(lt::session_params params, std::shared_ptr<disk::DiskTimes> times) {
-    const auto link = std::make_shared<SessionLink>(disk::use_disk_io(params, std::move(times)));
-    params.extensions.push_back(link);
-    Session& added = *sessions_.emplace_back(
-        new Session{std::make_unique<FanOut>(fan_out_), start_session(std::move(params))});
-    added.fan_out->attach(added.session);
-    link->open(added.session);
-    context_->sessions.push_back(link);
-    return added.session;
+void StripeSessions::start(std::vector<lt::session_params> params,
+                           const std::shared_ptr<disk::DiskTimes>& times,
+                           const std::function<void(lt::session&)>& add_plugins) {
+    std::vector<std::shared_ptr<SessionLink>> links;
+    for (lt::session_params& one : params) {
+        links.push_back(std::make_shared<SessionLink>(disk::use_disk_io(one, times)));
+        one.extensions.push_back(links.back());
+    }
+    std::vector<std::optional<lt::session>> started(params.size());
+    parallel_for(params.size(), static_cast<std::size_t>(usable_cores()),
+                 [&](std::size_t index, std::size_t) {
+                     started[index].emplace(start_session(std::move(params[index])));
+                 });
+    for (std::size_t index = 0; index < started.size(); ++index) {
+        Session& added = *sessions_.emplace_back(
+            new Session{std::make_unique<FanOut>(fan_out_), std::move(started[index]).value()});
+        added.fan_out->attach(added.session);
+        links[index]->open(added.session);
+        context_->sessions.push_back(links[index]);
+        add_plugins(added.session);
+    }
 }
 
 void StripeSessions::attach(lt::session& main, std::shared_ptr<disk::Disk*> disk) {

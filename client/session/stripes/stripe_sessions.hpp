@@ -31,8 +31,10 @@ class StripeSessions {
     /// Must come before the end of the main session.
     ~StripeSessions();
 
-    /// Starts one more session, and returns it so that the caller can add its plugins.
-    lt::session& add(lt::session_params params, std::shared_ptr<disk::DiskTimes> times);
+    /// Starts the sessions, several at a time. Call it once.
+    /// @param add_plugins  is then called for each
+    void start(std::vector<lt::session_params> params, const std::shared_ptr<disk::DiskTimes>& times,
+               const std::function<void(lt::session&)>& add_plugins);
     /// Lets the large torrents of `main` use the sessions.
     void attach(lt::session& main, std::shared_ptr<disk::Disk*> disk);
 
