@@ -7,6 +7,7 @@
 #include <future>
 #include <memory>
 #include <span>
+#include <utility>
 
 #include "common/base/error.hpp"
 #include "hashing/chunks/chunk_ids.hpp"
@@ -15,9 +16,16 @@
 namespace shoal::chunks {
 namespace {
 
-constexpr std::uint64_t kRead = 1u << 20;      // what stays in a processor's cache while it is cut
-constexpr std::uint64_t kSection = 64u << 20;  // what a thread takes at a time
+constexpr std::uint64_t kRead = 1u << 20;  // what stays in a processor's cache while it is cut
 constexpr std::uint64_t kMinChunksForLanes = 16;
+
+/// Returns what a thread takes at a time. All threads get the same number of sections, unless those would be
+/// very small.
+std::uint64_t section_size(std::uint64_t bytes, std::uint64_t threads, const ChunkSizes& sizes) {
+    constexpr std::uint64_t kMaxSection = 64U << 20;
+    const std::uint64_t sections = (bytes / (threads * kMaxSection) + 1) * threads;
+    return std::max(bytes / sections + 1, std::min(kMaxSection, 16 * sizes.most));
+}
 
 /// Where a chunk ends whatever the content is: both ends of each file that is long enough, and the end of
 /// all.
@@ -45,12 +53,12 @@ class Cutter {
           reader_(content, policy),
           buffer_(std::make_unique_for_overwrite<std::byte[]>(std::max(kRead, options.sizes.most))) {}
 
-    /// Chunks from `begin`, where one is taken to begin, until one ends at `end` or behind it.
-    std::vector<Chunk> cut(std::uint64_t begin, std::uint64_t end, std::atomic<std::uint64_t>& done,
-                           const std::atomic<bool>& stop) {
+    /// Returns the chunks that begin between `begin` and `end`, if one is taken to begin at `from`.
+    std::vector<Chunk> cut(std::uint64_t from, std::uint64_t begin, std::uint64_t end,
+                           std::atomic<std::uint64_t>& done, const std::atomic<bool>& stop) {
         std::vector<Chunk> chunks;
-        reader_.seek(begin);
-        held_begin_ = held_end_ = begin;
+        reader_.seek(from);
+        held_begin_ = held_end_ = from;
         const std::uint64_t most = std::min(content_.size(), end + options_.sizes.most);
         // Hashing in lanes reads the chunks again, which does not pay for a few chunks or for small files.
         const std::uint64_t usual = (end - begin) / options_.sizes.average;
@@ -59,17 +67,18 @@ class Cutter {
                 ? hashing::sha512_kernel()
                 : std::nullopt;
         std::vector<std::size_t> postponed;
-        for (std::uint64_t at = begin; at < end && !stop;) {
+        for (std::uint64_t at = from; at < end && !stop;) {
             const std::uint64_t edge = *std::upper_bound(edges_.begin(), edges_.end(), at);
             const std::uint64_t longest = std::min(options_.sizes.most, edge - at);
             if (at + longest > held_end_) read(at, std::max(at + longest, std::min(at + kRead, most)));
             const std::span<const std::byte> data(buffer_.get() + (at - held_begin_), longest);
             const std::size_t size = chunker_.cut(data);
-            Chunk& chunk = chunks.emplace_back(Chunk{at, size, {}});
+            const std::uint64_t offset = std::exchange(at, at + size);
+            if (offset < begin) continue;
+            Chunk& chunk = chunks.emplace_back(Chunk{offset, size, {}});
             const bool wanted = !options_.wants || options_.wants(size);
             if (wanted && kernel) postponed.push_back(chunks.size() - 1);
             if (wanted && !kernel) chunk.id = id_of(data.first(size));
-            at += size;
             done += size;
         }
         if (kernel && !stop) set_ids(chunks, std::move(postponed), content_, policy_, *kernel);
@@ -124,19 +133,22 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
     const std::vector<std::uint64_t> edges = edges_of(content, options);
     hashing::ReadPolicy policy;
     policy.on_unreadable = options.on_unreadable;
-    std::vector<std::vector<Chunk>> sections((content.size() + kSection - 1) / kSection);
+    const std::size_t wanted = options.threads != 0 ? options.threads : hashing::default_threads();
+    const std::uint64_t section_bytes = section_size(content.size(), wanted, options.sizes);
+    std::vector<std::vector<Chunk>> sections((content.size() + section_bytes - 1) / section_bytes);
     std::atomic<std::size_t> next{0};
     std::atomic<std::uint64_t> done{0};
     std::atomic<bool> stop{false};
-    const std::size_t wanted = options.threads != 0 ? options.threads : hashing::default_threads();
     std::vector<std::future<void>> threads;
     for (std::size_t i = 0; i < std::min(wanted, sections.size()); ++i) {
         threads.push_back(std::async(std::launch::async, [&] {
             Cutter cutter(content, edges, options, policy);
             for (std::size_t section = next++; section < sections.size() && !stop; section = next++) {
-                const std::uint64_t begin = section * kSection;
-                const std::uint64_t end = std::min(begin + kSection, content.size());
-                sections[section] = cutter.cut(begin, end, done, stop);
+                const std::uint64_t begin = section * section_bytes;
+                const std::uint64_t end = std::min(begin + section_bytes, content.size());
+                // After a few chunks, the cuts nearly always agree with those of the previous section.
+                const std::uint64_t lead = std::min({begin, options.sizes.most, section_bytes / 16});
+                sections[section] = cutter.cut(begin - lead, begin, end, done, stop);
                 if (options.on_section && !stop) options.on_section(end);
             }
         }));
@@ -144,22 +156,16 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
     wait_for(
         threads, [&] { return !progress || progress(std::min<std::uint64_t>(done, content.size())); }, stop);
 
-    // A section need not begin where a chunk does. The chunks of the one before it are carried on until both
-    // agree, which they soon do.
+    // Where they do not, the chunks of the previous section are continued until they do.
     std::vector<Chunk> all;
     Cutter cutter(content, edges, options, policy);
-    std::uint64_t at = 0;
-    for (const std::vector<Chunk>& section : sections) {
-        while (at < section.back().end()) {
-            const auto same = std::lower_bound(
-                section.begin(), section.end(), at,
-                [](const Chunk& chunk, std::uint64_t offset) { return chunk.offset < offset; });
-            if (same != section.end() && same->offset == at)
-                all.insert(all.end(), same, section.end());
-            else
-                all.push_back(cutter.cut(at, at + 1, done, stop).front());
-            at = all.back().end();
-        }
+    for (std::uint64_t at = 0; at < content.size(); at = all.back().end()) {
+        const std::vector<Chunk>& section = sections[at / section_bytes];
+        const auto same = std::ranges::lower_bound(section, at, {}, &Chunk::offset);
+        if (same != section.end() && same->offset == at)
+            all.insert(all.end(), same, section.end());
+        else
+            all.push_back(cutter.cut(at, at, at + 1, done, stop).front());
     }
     return all;
 }
