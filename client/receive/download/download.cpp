@@ -96,7 +96,6 @@ void Download::close() {
     if (!staging) return;
     staging_obsolete_ ? staging->remove_leftovers() : staging->remove_if_unused();
     saved_.reset();
-    replaced_.free_deleted();
 }
 
 void Download::interrupt(TimePoint now) {
@@ -428,7 +427,6 @@ bool Download::deliver(TimePoint now) {
         return false;
     }
     destination_.commit();
-    replaced_.free_deleted();
     staging_obsolete_ = true;
     return true;
 }
@@ -526,6 +524,8 @@ void Download::look(TimePoint now) {
         DownloadProgress progress = health_.measure(status, done, now);
         if (!done && health_.without_progress(now) >= kStalledAfter) progress.stalled = why_stalled(status);
         listener_.on_progress(progress);
+        // A download that ends at once leaves this to its destructor, because the disk would delay its end.
+        if (done) replaced_.free_deleted();
     }
     if (done) return look_as_seed(status, now);
     if (std::exchange(reported_bytes_, status.downloaded) < status.downloaded ||
