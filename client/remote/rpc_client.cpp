@@ -92,7 +92,9 @@ fetch::HttpAnswer RpcClient::post(fetch::HttpRequest& request) {
         answer.head = connection_.send(request, sink);
     } catch (const fetch::TransferError& failure) {
         if (limited && failure.kind == fetch::TransferError::Kind::kTimeout) throw out_of_time();
-        throw Error(ExitCode::kNoPeer, name(), failure.summary, address_.advice);
+        const bool untrusted = failure.kind == fetch::TransferError::Kind::kCertificate;
+        throw Error(ExitCode::kNoPeer, name(), failure.summary,
+                    untrusted ? Authorities::of_environment().advice() : address_.advice);
     }
     if (const std::string id = answer.head.field("x-transmission-session-id"); !id.empty()) session_id_ = id;
     return answer;

@@ -21,6 +21,7 @@
 #include "client/session/items/dht_items.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/wire/endpoint.hpp"
+#include "common/net/authorities.hpp"
 
 namespace shoal::client {
 namespace {
@@ -107,6 +108,12 @@ bool another_address_works(const lt::tracker_error_alert& alert) {
     return false;
 }
 
+std::string explained(const lt::error_code& error) {
+    const std::string message = error.message();
+    if (message.find("certificate verify failed") == std::string::npos) return message;
+    return message + ": " + Authorities::of_environment().advice();
+}
+
 std::string tracker_reason(const lt::tracker_error_alert& alert) {
     if (alert.error == lt::errors::ssrf_mitigation) return kForgedRequestRule;
     // Its words are then those of HTTP alone: "Found" says nothing.
@@ -114,7 +121,7 @@ std::string tracker_reason(const lt::tracker_error_alert& alert) {
         return http_refusal(alert.error.value(), alert.error.message());
     if (alert.error.category() == lt::bdecode_category()) return kNoAnnounceThere;
     const std::string own_words = alert.failure_reason();
-    return own_words.empty() ? alert.error.message() : own_words;
+    return own_words.empty() ? explained(alert.error) : own_words;
 }
 
 std::optional<Event> tracker_failed(const lt::tracker_error_alert& alert, TorrentId id) {
@@ -167,7 +174,7 @@ std::optional<Event> translate_torrent_alert(const lt::alert& alert, TorrentId i
         // For damaged pieces, which were told: who compares them finds a better reason.
         if (a->error == lt::errors::peer_banned) return std::nullopt;
         const std::string words = a->error_message();
-        return WebSeedFailed{id, a->server_url(), words.empty() ? a->error.message() : words};
+        return WebSeedFailed{id, a->server_url(), words.empty() ? explained(a->error) : words};
     }
     return std::nullopt;
 }

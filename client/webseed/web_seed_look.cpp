@@ -75,6 +75,10 @@ Finding judge_failure(const fetch::TransferError& failure) {
     if (failure.kind == Kind::kTooManyRedirects)
         return bad(fmt::format("redirected more than {} times, possibly in a loop", fetch::kMaxRedirects),
                    "use the file's final URL");
+    if (failure.kind == Kind::kCertificate)
+        return bad(
+            fmt::format("is unreachable: {} ({})", failure.detail, Authorities::of_environment().advice()),
+            "check the server's certificate");
     if (failure.kind == Kind::kClosed || failure.kind == Kind::kTruncated)
         return bad("closed the connection before the response was complete: " + failure.detail,
                    "check the server's log");

@@ -4,6 +4,7 @@ add_library(shoal_common STATIC
   base/error.cpp
   base/log.cpp
   base/rate_meter.cpp
+  net/authorities.cpp
   net/host_and_port.cpp
   net/host_list.cpp
   net/interface_addresses.cpp

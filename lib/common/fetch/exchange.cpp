@@ -36,11 +36,33 @@ std::pair<Kind, ExitCode> classify(CURLcode result) {
             return {Kind::kTruncated, ExitCode::kNoPeer};
         case CURLE_SEND_ERROR:
             return {Kind::kOther, ExitCode::kNoPeer};
+        case CURLE_PEER_FAILED_VERIFICATION:
+        case CURLE_SSL_CACERT_BADFILE:
+            return {Kind::kCertificate, ExitCode::kFailed};
         case CURLE_TOO_MANY_REDIRECTS:
             return {Kind::kTooManyRedirects, ExitCode::kFailed};
         default:
             return {Kind::kOther, ExitCode::kFailed};
     }
+}
+
+const Authorities& authorities_of(const HttpRequest& request) {
+    return request.authorities ? *request.authorities : Authorities::of_environment();
+}
+
+/// @param trusted  must outlive the request
+void trust(CURL* curl, const Authorities& trusted) {
+    if (const std::string& text = trusted.certificates(); !text.empty()) {
+        curl_blob blob{const_cast<char*>(text.data()), text.size(), CURL_BLOB_NOCOPY};
+        for (const CURLoption option : {CURLOPT_CAINFO_BLOB, CURLOPT_PROXY_CAINFO_BLOB})
+            libcurl().easy_setopt(curl, option, &blob);
+    } else if (const char* const file = portable_ca_file()) {
+        for (const CURLoption option : {CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO})
+            libcurl().easy_setopt(curl, option, file);
+    }
+    if (trusted.directories().empty()) return;
+    for (const CURLoption option : {CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH})
+        libcurl().easy_setopt(curl, option, trusted.directories().c_str());
 }
 
 }  // namespace
@@ -68,10 +90,8 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     if (const auto proxy = proxy_setting(request_.route, request_.url)) set(CURLOPT_PROXY, proxy->c_str());
     if (!request_.unix_socket.empty()) set(CURLOPT_UNIX_SOCKET_PATH, request_.unix_socket.c_str());
     if (request_.compressed) set(CURLOPT_ACCEPT_ENCODING, "");
-    if (const char* const authorities = portable_ca_file()) {
-        set(CURLOPT_CAINFO, authorities);
-        set(CURLOPT_PROXY_CAINFO, authorities);
-    }
+    trust(curl_.get(), authorities_of(request_));
+    if (request_.netrc) set(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_HTTPHEADER, headers_.get());
     if (request_.method == "HEAD") {
@@ -181,8 +201,9 @@ HttpHead Exchange::finish(CURLcode result) {
     if (result != CURLE_OK && !enough_) {
         const std::string why = detail_[0] != '\0' ? detail_.data() : libcurl().easy_strerror(result);
         const auto [kind, code] = classify(result);
-        TransferError failure(code, request_.url, with_proxy_note(why, request_.route, last_url()),
-                              request_.advice);
+        TransferError failure(
+            code, request_.url, with_proxy_note(why, request_.route, last_url()),
+            kind == Kind::kCertificate ? authorities_of(request_).advice() : request_.advice);
         failure.kind = kind;
         failure.summary = libcurl().easy_strerror(result);
         failure.detail = why;

@@ -12,6 +12,7 @@
 
 #include "common/base/error.hpp"
 #include "common/fetch/route.hpp"
+#include "common/net/authorities.hpp"
 #include "common/net/ip_address.hpp"
 
 /// Asks HTTP servers, by libcurl.
@@ -39,7 +40,9 @@ struct HttpRequest {
     bool may_be_silent = false;             ///< disables `idle_timeout`
     std::chrono::seconds idle_timeout{20};  ///< while the server sends nothing
     std::chrono::milliseconds connect_timeout = std::chrono::seconds(10);
-    std::chrono::milliseconds timeout{0};  ///< for the whole request; zero: none
+    std::chrono::milliseconds timeout{0};            ///< for the whole request; zero: none
+    bool netrc = false;                              ///< sends the password that ~/.netrc has for the host
+    std::shared_ptr<const Authorities> authorities;  ///< null: those of the environment
 };
 
 /// Adds credentials to a request if they belong to its server, or throws Error to refuse it. May be empty.
@@ -68,7 +71,7 @@ struct HttpHead {
 
 /// A request that got no complete answer.
 struct TransferError : Error {
-    enum class Kind { kUnreachable, kTimeout, kClosed, kTruncated, kTooManyRedirects, kOther };
+    enum class Kind { kUnreachable, kTimeout, kClosed, kTruncated, kTooManyRedirects, kCertificate, kOther };
     using Error::Error;
 
     Kind kind = Kind::kOther;
