@@ -13,6 +13,7 @@
 #include "client/push/source/source_tree.hpp"
 #include "client/push/source/stall_guard.hpp"
 #include "common/text/printable.hpp"
+#include "common/text/url_secrets.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "manifest/path_rules.hpp"
 #include "sources/hub_cache_source.hpp"
@@ -84,9 +85,11 @@ std::vector<manifest::CreateOptions> choose_sources(const PushArguments& command
         throw Error(ExitCode::kUsage, single, "needs a single source", "push each source by itself");
     std::vector<manifest::CreateOptions> sources;
     std::map<std::string, std::string> by_name;
-    for (const std::string& typed : command.sources) {
+    for (const std::string& argument : command.sources) {
+        const std::string typed = sources::canonical_location(argument);
         const bool remote = sources::is_remote(typed);
-        const std::string shown = printable(remote ? sources::without_query(typed) : typed);
+        const std::string shown =
+            printable(remote ? without_url_secrets(sources::without_query(typed)) : typed);
         const push::StallGuard guard(shown, job);
         if (command.hf_cache && !typed.starts_with("hf://"))
             throw Error(ExitCode::kUsage, "--hf-cache", shown + " is not an hf:// URL",

@@ -69,7 +69,7 @@ void download_here(const ShareCommand& options, std::shared_ptr<sources::Content
     if (const std::string url = remote.web_seed(); !url.empty())
         create.web_seeds.insert(create.web_seeds.begin(), url);
     const auto copy = remote.beside(create.content);
-    RangeFetcher(copy, SourceCheck({options.common.private_key})).finish(job.on_hashed());
+    RangeFetcher(copy, SourceCheck({options.common.private_key})).finish(job.on_hashed(), job.warn());
     copy->move_to(create.content, options.force);
 }
 

@@ -25,8 +25,8 @@ namespace {
 
 constexpr int kCopyStateFormat = 1;
 
-std::string identity_digest(const sources::ContentSource& source) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256, source.identity());
+std::string identity_digest(const std::string& identity) {
+    return hashing::hex_digest(hashing::Algorithm::kSha256, identity);
 }
 
 /// A directory stays while a published release is served from a snapshot in it.
@@ -105,7 +105,10 @@ bool LocalCopy::try_remove(const fs::path& directory) {
 
 void LocalCopy::load_state() {
     const auto state = nlohmann::json::from_cbor(read_file(directory_ / "state", std::size_t{1} << 30));
-    if (state.at("format") != kCopyStateFormat || state.at("source") != identity_digest(*source_)) return;
+    if (state.at("format") != kCopyStateFormat ||
+        (state.at("source") != identity_digest(source_->identity()) &&
+         state.at("source") != identity_digest(source_->former_identity())))
+        return;
     const nlohmann::json& records = state.at("files");
     for (File& file : files_) {
         const auto record = records.find(file.listed.path);
@@ -125,7 +128,7 @@ void LocalCopy::load_state() {
 }
 
 void LocalCopy::save_state() const {
-    nlohmann::json state{{"format", kCopyStateFormat}, {"source", identity_digest(*source_)}};
+    nlohmann::json state{{"format", kCopyStateFormat}, {"source", identity_digest(source_->identity())}};
     for (const File& file : files_)
         state["files"][file.listed.path] = {file.listed.version, file.inode, file.modified, file.stored.bytes,
                                             file.stored.verified};

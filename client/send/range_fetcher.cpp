@@ -34,7 +34,8 @@ RangeFetcher::RangeFetcher(std::shared_ptr<LocalCopy> copy, SourceCheck check)
     : copy_(std::move(copy)),
       check_(std::move(check)),
       range_size_(range_size_for(copy_->missing_bytes())),
-      bytes_done_(copy_->total_bytes() - copy_->missing_bytes()) {
+      bytes_done_(copy_->total_bytes() - copy_->missing_bytes()),
+      readings_(copy_->files().size()) {
     std::uint64_t position = 0;
     for (const LocalCopy::File& file : copy_->files()) {
         const std::size_t index = by_path_[file.on_disk] = progress_.size();
@@ -76,8 +77,7 @@ const RangeFetcher::Range* RangeFetcher::claim_range() {
 void RangeFetcher::fetch_ranges() {
     while (const Range* const range = claim_range()) {
         try {
-            fetch(*range);
-            advance(*range);
+            if (const Range* const last = plan_request(*range)) fetch(*range, *last);
         } catch (const Error& error) {
             fail(std::current_exception());
             const Lock lock(mutex_);
@@ -91,26 +91,52 @@ void RangeFetcher::fetch_ranges() {
     changed_.notify_all();
 }
 
-void RangeFetcher::fetch(const Range& range) {
-    if (range.begin == range.end) return;
-    const LocalCopy::File& file = copy_->files()[range.file];
-    const auto begin = static_cast<off_t>(range.begin);
+const RangeFetcher::Range* RangeFetcher::plan_request(const Range& range) {
+    const auto [first, end] = std::ranges::equal_range(ranges_, range.file, {}, &Range::file);
+    if (&range != &*first) {
+        Lock lock(mutex_);
+        while (readings_[range.file] == Reading::kUndecided && !stopping_)
+            changed_.wait_for(lock, kFetchPoll);
+        return readings_[range.file] == Reading::kRanges ? &range : nullptr;
+    }
+    const manifest::WalkedFile& file = copy_->files()[range.file].listed;
+    sources::FileDigest expected = copy_->source().fetch_digest(file, stopped_);
+    const bool streams = end - first > 1 && !copy_->source().accepts_ranges(file, stopped_);
+    const Lock lock(mutex_);
+    arriving_[range.file].expected = std::move(expected);
+    readings_[range.file] = streams ? Reading::kStream : Reading::kRanges;
+    changed_.notify_all();
+    if (!streams) return &range;
+    for (auto covered = first; covered != end; ++covered) under_way_.insert(&*covered);
+    next_range_ = std::max(next_range_, static_cast<std::size_t>(end - ranges_.begin()));
+    return &*std::prev(end);
+}
+
+void RangeFetcher::fetch(const Range& first, const Range& last) {
+    if (first.begin == last.end) return advance(last);
+    const LocalCopy::File& file = copy_->files()[first.file];
+    const auto begin = static_cast<off_t>(first.begin);
     FileDescriptor out(::open(file.on_disk.c_str(), O_WRONLY | O_NOFOLLOW | O_CLOEXEC));
     if (out.get() < 0 || ::lseek(out.get(), begin, SEEK_SET) < 0) throw file_error(file.on_disk, errno);
     std::string buffer;
+    std::uint64_t written = first.begin;
+    const Range* current = &first;
     const auto write_buffer = [&] {
         if (const int reason = write_all(out.get(), buffer)) throw file_error(file.on_disk, reason);
         bytes_done_ += buffer.size();
+        written += buffer.size();
         buffer.clear();
+        for (; current != &last && current->end <= written; ++current) advance(*current);
     };
     const auto take = [&](std::string_view bytes) {
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
     };
-    copy_->source().read(file.listed, range.begin, range.end - range.begin, take, stopped_);
+    copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
     write_buffer();
     // Only a hint, which leaves little for the last flush.
-    ::sync_file_range(out.get(), begin, static_cast<off_t>(range.end) - begin, SYNC_FILE_RANGE_WRITE);
+    ::sync_file_range(out.get(), begin, static_cast<off_t>(last.end) - begin, SYNC_FILE_RANGE_WRITE);
     close_written(out, file.on_disk);
+    advance(last);
 }
 
 void RangeFetcher::advance(const Range& range) {
@@ -139,7 +165,7 @@ void RangeFetcher::advance(const Range& range) {
 
 void RangeFetcher::extend_digest(const LocalCopy::File& file, Arriving& arriving, std::uint64_t end) const {
     std::uint64_t at = std::exchange(arriving.digested, end);
-    const sources::FileDigest expected = copy_->source().digest(file.listed);
+    const sources::FileDigest& expected = arriving.expected;
     if (expected.hex.empty()) return;
     if (!arriving.digester) arriving.digester.emplace(expected.kind, file.listed.size);
     if (at == end) return;
@@ -156,16 +182,15 @@ void RangeFetcher::extend_digest(const LocalCopy::File& file, Arriving& arriving
 }
 
 void RangeFetcher::verify(const LocalCopy::File& file, Arriving& arriving) const {
-    const sources::ContentSource& source = copy_->source();
-    const sources::FileDigest expected = source.digest(file.listed);
+    const sources::FileDigest& expected = arriving.expected;
+    const bool is_etag = expected.kind == sources::FileDigest::Kind::kMd5;
     const std::string found = arriving.digester ? arriving.digester->finish() : "";
-    if (found != expected.hex && source.confirm_digest(file.listed, stopped_))
+    if (found != expected.hex && (!is_etag || copy_->source().confirm_digest(file.listed, stopped_)))
         throw Error(
             ExitCode::kMismatch, file.listed.path,
             fmt::format("the download has the digest {}, but the server lists {}", found, expected.hex),
-            expected.kind == sources::FileDigest::Kind::kMd5
-                ? "try again, or add --s3-no-md5 if the store's ETags are not MD5 digests"
-                : "run the same command to download that file again");
+            is_etag ? "try again, or add --s3-no-md5 if the store's ETags are not MD5 digests"
+                    : "run the same command to download that file again");
     manifest::WalkedFile local = file.listed;
     local.on_disk = file.on_disk;
     check_.refuse_secret(local);
@@ -211,8 +236,10 @@ bool RangeFetcher::has(const std::string& on_disk, std::uint64_t end) {
     return false;
 }
 
-void RangeFetcher::finish(const manifest::CreateProgressFunction& progress) {
+void RangeFetcher::finish(const manifest::CreateProgressFunction& progress,
+                          const std::function<void(const std::string&)>& warn) {
     for (const std::uint64_t total = copy_->total_bytes(); progress({bytes_done_, total});) {
+        if (warn) std::ranges::for_each(copy_->source().take_notices(), warn);
         Lock lock(mutex_);
         if (!stored_ && !failure_) changed_.wait_for(lock, kFetchPoll);
         if (failure_) std::rethrow_exception(failure_);

@@ -14,7 +14,7 @@
 namespace shoal::client {
 
 /// Fills a LocalCopy in the order of its files, with several ranges at a time, and checks the server's
-/// digests. It starts at once. For any thread.
+/// digests. A file whose server has no ranges is read as one stream. It starts at once. For any thread.
 class RangeFetcher {
   public:
     /// @param copy  is laid out, and is not used otherwise until finish() returns or this is destroyed
@@ -28,7 +28,9 @@ class RangeFetcher {
     /// small enough to be a secret has been checked by then. Throws the Error that has ended the download.
     bool has(const std::string& on_disk, std::uint64_t end);
     /// Returns when all files are verified and stored. Throws Error: kMismatch for a wrong digest.
-    void finish(const manifest::CreateProgressFunction& progress);
+    /// @param warn  gets the source's notices; if it is null, the caller takes them
+    void finish(const manifest::CreateProgressFunction& progress,
+                const std::function<void(const std::string&)>& warn = nullptr);
 
   private:
     struct Range {
@@ -37,7 +39,9 @@ class RangeFetcher {
         std::uint64_t end = 0;
         std::uint64_t position = 0;  ///< the bytes of all earlier ranges
     };
+    enum class Reading : std::uint8_t { kUndecided, kRanges, kStream };
     struct Arriving {
+        sources::FileDigest expected;
         std::map<std::uint64_t, std::uint64_t>
             early;             ///< the ends of ranges after a gap, by their beginnings
         bool claimed = false;  ///< one thread is using the members below
@@ -48,7 +52,11 @@ class RangeFetcher {
     /// Waits while the next range is too far ahead of the oldest one. Returns null at the end.
     const Range* claim_range();
     void fetch_ranges();
-    void fetch(const Range& range);
+    /// Returns the last range that the request for `range` covers, or null if another request covers it. The
+    /// thread with a file's first range asks the source how to read the file, and the others wait for that.
+    const Range* plan_request(const Range& range);
+    /// Reads adjacent ranges of a file with one request.
+    void fetch(const Range& first, const Range& last);
     /// Records a range, extends the file's digest if no other thread is doing so, and verifies a complete
     /// file.
     void advance(const Range& range);
@@ -71,6 +79,7 @@ class RangeFetcher {
     std::size_t next_range_ SHOAL_GUARDED_BY(mutex_) = 0;
     std::set<const Range*> under_way_ SHOAL_GUARDED_BY(mutex_);
     std::vector<LocalCopy::Progress> progress_ SHOAL_GUARDED_BY(mutex_);
+    std::vector<Reading> readings_ SHOAL_GUARDED_BY(mutex_);  ///< by file
     std::map<std::size_t, Arriving> arriving_ SHOAL_GUARDED_BY(mutex_);
     std::vector<std::size_t> wrong_files_ SHOAL_GUARDED_BY(mutex_);
     std::size_t fetching_ SHOAL_GUARDED_BY(mutex_) = 0;  ///< threads

@@ -24,7 +24,10 @@ RemoteContent::RemoteContent(std::shared_ptr<sources::ContentSource> source,
     if (const auto problem = manifest::name_problem(source_->name()))
         throw Error(ExitCode::kUsage, fmt::format("the name '{}'", source_->name()), *problem,
                     "check the URL");
-    listing_ = source_->list(manifest::walk_options(selection), listener_.stopped);
+    listing_ = source_->list(manifest::walk_options(selection), [this] {
+        for (const std::string& notice : source_->take_notices()) listener_.warn(notice);
+        return listener_.stopped();
+    });
     if (listing_.single_file) return;
     for (const std::string& warning : std::exchange(listing_.warnings, {})) listener_.warn(warning);
 }
@@ -32,6 +35,12 @@ RemoteContent::RemoteContent(std::shared_ptr<sources::ContentSource> source,
 std::string RemoteContent::web_seed() const {
     for (const std::string& warning : listing_.warnings) listener_.warn(warning);
     return listing_.single_file ? listing_.files.front().web_seed : "";
+}
+
+fs::path RemoteContent::cache_entry(const DownloadCache& cache, const std::string& prefix) const {
+    const fs::path current = cache.entry(prefix + source_->identity());
+    const fs::path former = cache.entry(prefix + source_->former_identity());
+    return !is_there(current) && is_there(former) ? former : current;
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::open(const fs::path& directory) const {
@@ -67,14 +76,14 @@ void RemoteContent::prepare(LocalCopy& copy, const DownloadCache* cache) const {
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::for_push(const DownloadCache& cache, bool distrust) const {
-    auto copy = open(cache.entry(source_->identity()));
+    auto copy = open(cache_entry(cache, ""));
     if (distrust) copy->distrust();
     prepare(*copy, &cache);
     return copy;
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::for_dry_run(const DownloadCache& cache) const {
-    const fs::path entry = cache.entry(source_->identity());
+    const fs::path entry = cache_entry(cache, "");
     const auto cached = is_there(entry) ? open(entry) : nullptr;
     if (cached) describe(*cached);
     if (cached && cached->is_current()) return cached;
@@ -88,7 +97,7 @@ std::shared_ptr<LocalCopy> RemoteContent::for_dry_run(const DownloadCache& cache
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::for_publish(const DownloadCache& cache) const {
-    const fs::path entry = cache.entry("publish " + source_->identity());
+    const fs::path entry = cache_entry(cache, "publish ");
     if (!cache.directory.empty()) make_directories(entry);
     auto copy = open(entry);
     prepare(*copy, &cache);

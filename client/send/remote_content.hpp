@@ -32,6 +32,9 @@ class RemoteContent {
     [[nodiscard]] std::shared_ptr<LocalCopy> beside(const std::filesystem::path& place) const;
 
   private:
+    /// @param prefix  keeps the copies of different commands apart
+    [[nodiscard]] std::filesystem::path cache_entry(const DownloadCache& cache,
+                                                    const std::string& prefix) const;
     [[nodiscard]] std::shared_ptr<LocalCopy> open(const std::filesystem::path& directory) const;
     /// @param cache  that holds the copy; may be null
     void prepare(LocalCopy& copy, const DownloadCache* cache) const;

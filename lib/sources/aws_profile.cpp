@@ -41,7 +41,9 @@ AwsSections read_sections(const std::filesystem::path& file) {
         if (section == nullptr || equals == std::string_view::npos) return;
         const std::string name = lower_case(trimmed(line.substr(0, equals)));
         std::string_view value = line.substr(equals + 1);
-        for (const char* comment : {" #", " ;", "\t#", "\t;"}) value = value.substr(0, value.find(comment));
+        if (name != "credential_process")
+            for (const char* comment : {" #", " ;", "\t#", "\t;"})
+                value = value.substr(0, value.find(comment));
         value = trimmed(value);
         const std::size_t indent = entry.raw.find_first_not_of(" \t");
         if (!parent.empty() && indent > parent_indent) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/cli/s3_options.hpp"
 #include "hashing/stream_hasher.hpp"
@@ -35,21 +36,39 @@ class ContentSource {
     // Call these only after list().
     /// Two sources with the same identity have comparable versions. It may contain a secret.
     [[nodiscard]] virtual std::string identity() const = 0;
+    /// The identity under which version 0.3.0 stored a download, if that was another one.
+    [[nodiscard]] virtual std::string former_identity() const { return identity(); }
     /// The commit that was listed; empty if the source has no commits.
     [[nodiscard]] virtual std::string commit() const { return {}; }
     /// The server's digest of a file, which read() does not check.
     [[nodiscard]] virtual FileDigest digest(const manifest::WalkedFile&) const { return {}; }
-    /// After a mismatch, finds out whether digest() really describes the file's bytes. Throws Error.
+    /// The same, or a better one that takes a request. Throws Error.
+    [[nodiscard]] virtual FileDigest fetch_digest(const manifest::WalkedFile& file, const Stopped&) const {
+        return digest(file);
+    }
+    /// False if each read() costs all bytes before its range too. It may send requests. Throws Error.
+    [[nodiscard]] virtual bool accepts_ranges(const manifest::WalkedFile&, const Stopped&) const {
+        return true;
+    }
+    /// After a mismatch, finds out whether an MD5 digest really describes the file's bytes. Throws Error.
     [[nodiscard]] virtual bool confirm_digest(const manifest::WalkedFile&, const Stopped&) const {
         return true;
     }
+
+    /// Returns each message for the user once, about a server that makes list() or read() wait. Any thread
+    /// may call it, also from a Stopped function.
+    [[nodiscard]] virtual std::vector<std::string> take_notices() const { return {}; }
 };
 
 /// Whether open_source() takes the location for a URL.
 bool is_remote(std::string_view location);
 
+/// Returns the hf:// form of a hub's page, and a URL with its scheme in lower case. Other text stays as it
+/// is.
+std::string canonical_location(const std::string& location);
+
 /// Opens a path or an http(s)://, s3:// or hf:// URL without sending a request. Throws Error (kUsage).
 /// @param seeded  this machine will serve the content, so that it needs no web seed and may be an S3 prefix
-std::unique_ptr<ContentSource> open_source(const std::string& location, const S3Options& s3, bool seeded);
+std::unique_ptr<ContentSource> open_source(const std::string& typed, const S3Options& s3, bool seeded);
 
 }  // namespace shoal::sources

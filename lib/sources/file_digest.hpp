@@ -4,14 +4,17 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "sources/crc.hpp"
 
 namespace shoal::sources {
 
 /// The digest that a server lists for a whole file.
 struct FileDigest {
-    enum class Kind { kNone, kSha256, kSha512, kGitBlob, kMd5 };
+    enum class Kind { kNone, kSha256, kSha512, kGitBlob, kMd5, kSha1, kCrc32, kCrc32c, kCrc64Nvme };
     Kind kind = Kind::kNone;
     std::string hex{};
 };
@@ -31,6 +34,7 @@ class FileDigester {
 
   private:
     std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context_;
+    std::optional<Crc> crc_;  ///< is used instead of the context
 };
 
 }  // namespace shoal::sources

@@ -1,5 +1,7 @@
 #include "sources/hub_location.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "common/posix/file_io.hpp"
@@ -25,6 +27,23 @@ std::string hub_token_file() {
     return file.starts_with("~/") ? variable({"HOME"}) + file.substr(1) : file;
 }
 
+/// Returns what follows the endpoint and its slash.
+std::optional<std::string_view> below(std::string_view url, std::string_view endpoint) {
+    while (endpoint.ends_with('/')) endpoint.remove_suffix(1);
+    if (!url.starts_with(endpoint) || !url.substr(endpoint.size()).starts_with('/')) return std::nullopt;
+    return url.substr(endpoint.size() + 1);
+}
+
+bool has_type(std::string_view path) {
+    return path.starts_with("datasets/") || path.starts_with("models/") || path.starts_with("spaces/");
+}
+
+/// Removes the rest of refs/pr/N or refs/convert/NAME from a path, and appends it to the revision.
+void complete_ref(std::string& revision, std::string_view& path) {
+    if (revision == "refs" && (path.starts_with("pr/") || path.starts_with("convert/")))
+        for (int part = 0; part < 2; ++part) revision.append("/").append(take_until(path, '/'));
+}
+
 }  // namespace
 
 HubLocation parse_hub_url(const std::string& url) {
@@ -32,20 +51,53 @@ HubLocation parse_hub_url(const std::string& url) {
     std::string_view rest = url;
     rest.remove_prefix(url.starts_with("hf://") ? std::string_view("hf://").size() : url.size());
     if (rest.ends_with('/')) rest.remove_suffix(1);
-    if (rest.starts_with("datasets/") || rest.starts_with("models/")) location.type = take_until(rest, '/');
+    if (rest.starts_with("buckets/"))
+        throw Error(ExitCode::kUsage, url, "storage buckets of the hub are not supported",
+                    "download the content with 'hf' first");
+    if (has_type(rest)) location.type = take_until(rest, '/');
     location.owner = take_until(rest, '/');
     const std::string_view name = take_until(rest, '/');
     const std::size_t at = name.find('@');
     location.repository = name.substr(0, at);
     if (at != std::string_view::npos) location.revision = percent_decoded(name.substr(at + 1)).value_or("");
-    if (location.revision == "refs" && (rest.starts_with("pr/") || rest.starts_with("convert/")))
-        for (int part = 0; part < 2; ++part) location.revision.append("/").append(take_until(rest, '/'));
+    complete_ref(location.revision, rest);
     location.path = rest;
     if (!is_hub_name(location.owner) || !is_hub_name(location.repository) ||
         path_problem(location.revision) || (!rest.empty() && path_problem(rest)))
         throw Error(ExitCode::kUsage, url, "not a valid Hugging Face URL",
                     "use the form hf://[datasets/]ORG/REPO[@REV][/PATH]");
     return location;
+}
+
+bool is_at_hub(const std::string& url, const std::string& endpoint) {
+    return below(url, endpoint).has_value();
+}
+
+std::optional<std::string> hub_url_of_page(const std::string& url, const std::string& endpoint) {
+    const std::string_view page = std::string_view(url).substr(0, url.find_first_of("?#"));
+    std::optional<std::string_view> target = below(page, endpoint);
+    for (const char* hub : {"https://huggingface.co", "https://www.huggingface.co", "https://hf.co"})
+        if (!target) target = below(page, hub);
+    if (!target || target->starts_with("api/")) return std::nullopt;
+    std::string_view rest = *target;
+    const std::string type = has_type(rest) ? std::string(take_until(rest, '/')) + "/" : "";
+    const std::string_view owner = take_until(rest, '/');
+    const std::string_view repository = take_until(rest, '/');
+    const std::string_view view = take_until(rest, '/');
+    if (!is_hub_name(std::string(owner)) || !is_hub_name(std::string(repository))) return std::nullopt;
+    const std::string name = fmt::format("hf://{}{}/{}", type, owner, repository);
+    if (view.empty()) return name;
+    if (view != "blob" && view != "tree" && view != "commit") return std::nullopt;
+    std::string revision(take_until(rest, '/'));
+    complete_ref(revision, rest);
+    const std::string path = percent_decoded(rest).value_or(std::string(rest));
+    return fmt::format("{}@{}{}{}", name, revision, path.empty() ? "" : "/", path);
+}
+
+fetch::Authorize hub_authorization(const std::string& token) {
+    if (token.empty()) return nullptr;
+    return
+        [token](fetch::HttpRequest& request) { request.headers.push_back("Authorization: Bearer " + token); };
 }
 
 std::string hub_endpoint_of_environment() {

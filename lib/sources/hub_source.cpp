@@ -17,14 +17,31 @@ namespace {
 constexpr std::size_t kGitDigits = 40;
 constexpr std::size_t kLfsDigits = 64;
 
+constexpr const char* kNoHubJson = "it is not the JSON of a Hugging Face hub";
+
+HubFile parse_hub_file(const nlohmann::json& entry) {
+    const auto has = [&](const char* name) { return entry.contains(name) && !entry.at(name).is_null(); };
+    const auto text = [&](const char* name) { return has(name) ? entry.at(name).get<std::string>() : ""; };
+    const nlohmann::json& blob = has("lfs") ? entry.at("lfs") : entry;
+    HubFile file{entry.at("path").get<std::string>(), blob.at("size").get<std::uint64_t>(), text("oid"),
+                 has("lfs") ? blob.at("oid").get<std::string>() : "", text("xetHash")};
+    if (!is_lower_hex(file.xet_hash, kLfsDigits)) file.xet_hash.clear();
+    return file;
+}
+
+const std::string& version_of_file(const HubFile& file) {
+    return file.lfs_sha256.empty() ? file.blob_id : file.lfs_sha256;
+}
+
 }  // namespace
 
-HubSource::HubSource(const std::string& url, std::string endpoint, std::string token)
+HubSource::HubSource(const std::string& url, std::string endpoint, bool survives_outages)
     : url_(url),
       location_(parse_hub_url(url)),
       repository_(location_.owner + "/" + location_.repository),
       endpoint_(std::move(endpoint)),
-      token_(std::move(token)) {
+      token_(hub_token_of_environment()),
+      gate_(std::make_shared<RequestGate>(survives_outages)) {
     while (endpoint_.ends_with('/')) endpoint_.pop_back();
     if (!fetch::is_http(endpoint_) || endpoint_.find_first_of("@?#") != std::string::npos)
         throw Error(ExitCode::kUsage, "HF_ENDPOINT",
@@ -45,12 +62,10 @@ RemoteFile HubSource::at_hub(const std::string& target) const {
     RemoteFile file{url_, endpoint_ + target,
                     "check the name; for a private or gated repository, set HF_TOKEN or run 'hf auth login'"};
     file.listed = true;
+    file.gate = gate_;
     if (token_.empty()) return file;
     file.no_key_advice = "check the name, and that the token is valid and has access to the repository";
-    // libcurl drops this header when a redirect changes the scheme, host or port.
-    file.authorize = [this](fetch::HttpRequest& request) {
-        request.headers.push_back("Authorization: Bearer " + token_);
-    };
+    file.authorize = hub_authorization(token_);
     return file;
 }
 
@@ -69,11 +84,12 @@ std::vector<std::string> HubSource::pin_commit(const Stopped& stopped) {
     return paths;
 }
 
-std::vector<manifest::WalkedFile> HubSource::list_directory(bool recursive, const Stopped& stopped) const {
+std::vector<HubFile> HubSource::list_directory(const std::string& directory, bool recursive,
+                                               const Stopped& stopped) const try {
     std::string target = fmt::format("/api/{}/{}/tree/{}/{}", location_.type, repository_, commit_,
-                                     percent_encoded(directory_, "/"));
+                                     percent_encoded(directory, "/"));
     target.back() = '?';
-    std::vector<manifest::WalkedFile> files;
+    std::vector<HubFile> files;
     std::set<std::string> asked;
     for (std::optional<std::string> query = fmt::format("recursive={}&expand=false", recursive); query;) {
         if (query->empty() || !asked.insert(*query).second)
@@ -83,77 +99,102 @@ std::vector<manifest::WalkedFile> HubSource::list_directory(bool recursive, cons
         if (!entries.is_array()) throw invalid_listing(url_, "a page is not a list");
         for (const nlohmann::json& entry : entries) {
             if (entry.at("type") == "directory") continue;
-            const bool lfs = entry.contains("lfs") && !entry.at("lfs").is_null();
-            const nlohmann::json& blob = lfs ? entry.at("lfs") : entry;
-            const auto path = entry.at("path").get<std::string>();
-            const auto id = blob.at("oid").get<std::string>();
-            if (!path.starts_with(directory_)) throw invalid_listing(url_, path + " is in another directory");
-            if (!is_lower_hex(id, lfs ? kLfsDigits : kGitDigits))
-                throw Error(ExitCode::kFailed, url_, "the hub lists no digest for " + path,
+            const HubFile& file = files.emplace_back(parse_hub_file(entry));
+            if (!file.path.starts_with(directory))
+                throw invalid_listing(url_, file.path + " is in another directory");
+            if (!is_lower_hex(version_of_file(file), file.lfs_sha256.empty() ? kGitDigits : kLfsDigits))
+                throw Error(ExitCode::kFailed, url_, "the hub lists no digest for " + file.path,
                             at_hub({}).no_key_advice);
-            files.push_back(
-                listed_file(path.substr(directory_.size()), blob.at("size").get<std::uint64_t>(), id));
         }
         query = next_page_query(page.head);
     }
     return files;
+} catch (const nlohmann::json::exception&) {
+    throw invalid_listing(url_, kNoHubJson);
+}
+
+std::vector<HubFile> HubSource::list_repository(const Stopped& stopped) const {
+    return location_.path.empty() ? files_ : list_directory("", true, stopped);
+}
+
+bool HubSource::list_path(bool is_known_file, const Stopped& stopped) {
+    const std::string& path = location_.path;
+    const auto list_file = [&] {
+        directory_ = path.substr(0, path.rfind('/') + 1);
+        files_ = list_directory(directory_, false, stopped);
+        std::erase_if(files_, [&](const HubFile& file) { return file.path != path; });
+        return !files_.empty();
+    };
+    if (is_known_file) {
+        list_file();
+        return true;
+    }
+    directory_ = path.empty() ? "" : path + "/";
+    try {
+        files_ = list_directory(directory_, true, stopped);
+        return false;
+    } catch (const Refused& refused) {
+        // The hub shortens the paths that it reports for a large repository, so this may still be a file.
+        if (path.empty() || refused.status() != 404 || !list_file()) throw;
+        return true;
+    }
 }
 
 manifest::Walk HubSource::list(const manifest::WalkOptions& options, const Stopped& stopped) try {
     const std::vector<std::string> expected = pin_commit(stopped);
     const std::string& path = location_.path;
-    const bool single_file = !path.empty() && std::ranges::count(expected, path) > 0;
+    const bool single_file = list_path(!path.empty() && std::ranges::count(expected, path) > 0, stopped);
     if (single_file) refuse_filters(url_, options);
-    directory_ = single_file || path.empty() ? path.substr(0, path.rfind('/') + 1) : path + "/";
-    std::vector<manifest::WalkedFile> files = list_directory(!single_file, stopped);
-    if (single_file) std::erase_if(files, [&](const auto& file) { return full_path(file) != path; });
+    std::vector<manifest::WalkedFile> files;
     versions_.clear();
-    for (const manifest::WalkedFile& file : files) versions_[full_path(file)] = file.version;
+    for (const HubFile& file : files_) {
+        files.push_back(listed_file(file.path.substr(directory_.size()), file.size, version_of_file(file)));
+        versions_[file.path] = version_of_file(file);
+    }
     for (const std::string& one : expected)
         if ((single_file ? one == path : one.starts_with(directory_)) && !versions_.contains(one))
             throw invalid_listing(url_, one + " is missing");
     if (single_file) return {true, {files.front()}, {}, {}};
     return select_files(url_, std::move(files), options);
 } catch (const nlohmann::json::exception&) {
-    throw invalid_listing(url_, "it is not the JSON of a Hugging Face hub");
+    throw invalid_listing(url_, kNoHubJson);
 }
 
-void HubSource::read(const manifest::WalkedFile& file, std::uint64_t offset, std::uint64_t size,
-                     const hashing::ByteSink& sink, const Stopped& stopped) const {
+RemoteFile HubSource::content(const manifest::WalkedFile& file, bool in_ranges,
+                              const Stopped& stopped) const {
     RemoteFile remote =
-        at_hub(fmt::format("{}/{}/resolve/{}/{}", location_.type == "models" ? "" : "/datasets", repository_,
-                           commit_, percent_encoded(full_path(file), "/")));
+        at_hub(fmt::format("{}/{}/resolve/{}/{}", location_.type == "models" ? "" : "/" + location_.type,
+                           repository_, commit_, percent_encoded(full_path(file), "/")));
     remote.label = url_ + ": " + file.path;
     if (const auto known = versions_.find(full_path(file));
         known == versions_.end() || known->second != file.version)
         throw Error(ExitCode::kMismatch, remote.label, "the file has changed");
-    if (size == 0) return;
-    const std::uint64_t end = offset + size;
-    const auto read_rest = [&](const RemoteFile& from) {
-        const auto take = [&](std::string_view bytes) {
-            sink(bytes);
-            offset += bytes.size();
-        };
-        download(from, {file.size, {}, {}}, offset, end, take, stopped);
-    };
-    if (size == file.size) return read_rest(remote);
-
-    RemoteFile redirected = remote;
-    redirected.authorize = nullptr;
+    if (!in_ranges) return remote;
     {
         const Lock lock(mutex_);
-        redirected.url = redirects_[file.version];
+        std::shared_ptr<Redirect>& redirect = redirects_[file.version];
+        if (!redirect) redirect = std::make_shared<Redirect>();
+        remote.redirect = redirect;
     }
+    if (!remote.redirect->target().empty()) return remote;
     try {
-        if (!redirected.url.empty()) return read_rest(redirected);
-    } catch (const Refused&) {
-        // Its signature has expired.
+        // The hub signs the address for the range of the request, so this one has none.
+        remote.redirect->set_target(read_head(remote, {}, stopped).url);
+    } catch (const Refused& refused) {
+        if (!refused.is_final()) throw;
+        remote.redirect->set_target(remote.url);  // a proxy may refuse only HEAD
     }
-    remote.on_content = [&](const fetch::HttpHead& head) {
-        const Lock lock(mutex_);
-        if (!head.url.starts_with(endpoint_ + "/")) redirects_[file.version] = head.url;
-    };
-    read_rest(remote);
+    return remote;
+}
+
+bool HubSource::accepts_ranges(const manifest::WalkedFile& file, const Stopped& stopped) const {
+    return is_partial(read_beginning(content(file, true, stopped), stopped).head);
+}
+
+void HubSource::read(const manifest::WalkedFile& file, std::uint64_t offset, std::uint64_t size,
+                     const hashing::ByteSink& sink, const Stopped& stopped) const {
+    const RemoteFile remote = content(file, size > 0 && size < file.size, stopped);
+    if (size > 0) download(remote, {file.size, {}, {}}, offset, offset + size, sink, stopped);
 }
 
 FileDigest HubSource::digest(const manifest::WalkedFile& file) const {

@@ -2,27 +2,58 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "sources/content_source.hpp"
+#include "sources/refusal.hpp"
+#include "sources/request_gate.hpp"
 
-/// The requests for a file on a server. Each is repeated after a server error or a broken connection.
+/// The requests for a file on a server. Each is repeated after a server error or a broken connection, as
+/// RetryRule decides.
 namespace shoal::sources {
+
+/// Where the URL of a file has redirected to. For any thread.
+class Redirect {
+  public:
+    /// Empty while it is unknown.
+    [[nodiscard]] std::string target() const {
+        const Lock lock(mutex_);
+        return target_;
+    }
+    void set_target(std::string url) {
+        const Lock lock(mutex_);
+        target_ = std::move(url);
+    }
+
+  private:
+    mutable Mutex mutex_;
+    std::string target_ SHOAL_GUARDED_BY(mutex_);
+};
 
 struct RemoteFile {
     std::string label;  ///< as the user wrote it, for messages
     std::string url;
     std::string no_key_advice{};  ///< for status 401 and 403; may be empty
-    /// Adds credentials to each attempt; may be null. If it turns libcurl's redirects off, each redirect
-    /// becomes a new request, for which it is called only if the scheme, host and port are those of `url`.
+    /// Adds credentials to each attempt; may be null. It is called only if the scheme, host and port are
+    /// those of `url`. If it turns libcurl's redirects off, each redirect becomes a new request.
     std::function<void(fetch::HttpRequest&)> authorize{};
+    /// Runs before each attempt, to renew credentials that are about to expire; may be null.
+    std::function<void(const Stopped&)> renew{};
     /// Its Version comes from a listing, so only the length and a listed ETag are compared.
     bool listed = false;
+    /// It is in an object store, which may decompress it unless the request accepts gzip.
+    bool is_object = false;
     /// Sees the head of each response with content; may be null.
     std::function<void(const fetch::HttpHead&)> on_content{};
+    /// Requests go to its target instead of `url`. A target that refuses them is forgotten. May be null.
+    std::shared_ptr<Redirect> redirect{};
+    /// Is shared with the other files of the source. If it is null, a request has five retries of its own.
+    std::shared_ptr<RequestGate> gate{};
+    std::shared_ptr<const Authorities> authorities{};  ///< null: those of the environment
 };
 
 /// A URL for messages, since its query may hold a signature.
@@ -39,30 +70,22 @@ struct Version {
     [[nodiscard]] std::string text() const { return etag + last_modified; }
 };
 
-/// The server has answered with an error status.
-class Refused : public Error {
-  public:
-    /// @param body  of the answer, where an object store names the error
-    Refused(const RemoteFile& file, long status, const std::string& reason, const std::string& body);
+/// Asks for the first bytes of a file. The response has status 200 or 206, and its body may be longer or
+/// shorter. Throws Refused, and Error: kNoPeer if the server is unreachable, kFailed if the file is empty.
+fetch::HttpAnswer read_beginning(const RemoteFile& file, const Stopped& stopped, std::size_t bytes = 1);
 
-    /// The same, but it also reads the error name that a Hugging Face hub sends as a header.
-    Refused(const RemoteFile& file, const fetch::HttpHead& head, const std::string& body);
+/// Whether a response with content is a part of the file. Some servers send one with status 200.
+bool is_partial(const fetch::HttpHead& head);
 
-    /// "403 Forbidden (AccessDenied)"
-    [[nodiscard]] const std::string& answer() const { return answer_; }
-    /// Asking again would not help, but asking otherwise may.
-    [[nodiscard]] bool is_final() const { return is_final_; }
+/// Of a response with content. Throws Error (kFailed) if that does not have the file's size.
+Version version_of(const RemoteFile& file, const fetch::HttpHead& head);
 
-  private:
-    std::string answer_;
-    bool is_final_;
-};
+/// Sends a HEAD request, and returns the first response that is successful or redirects to another server.
+/// Its `url` is then the target of that redirect. Throws Refused, and Error (kNoPeer).
+fetch::HttpHead read_head(const RemoteFile& file, const std::vector<std::string>& headers,
+                          const Stopped& stopped);
 
-/// Asks for the first byte. Throws Refused, and Error: kNoPeer if the server is unreachable, kFailed if it
-/// cannot be a web seed.
-Version look(const RemoteFile& file, const Stopped& stopped);
-
-/// Downloads a listing or another API response into memory. Throws as look().
+/// Downloads a listing or another API response into memory. Throws as read_head().
 fetch::HttpAnswer read_document(const RemoteFile& file, const Stopped& stopped);
 
 /// Returns the query of the link to the next page (RFC 8288). Its server is ignored, because another one must
@@ -72,7 +95,8 @@ std::optional<std::string> next_page_query(const fetch::HttpHead& head);
 /// Throws Error (kMismatch) where they differ.
 void require_same(const RemoteFile& file, const Version& before, const Version& now);
 
-/// Passes each byte from `begin` up to `end` to `take`, once and in order. Throws as the two above.
+/// Passes each byte from `begin` up to `end` to `take`, once and in order. Throws as read_head() and
+/// require_same(). `take` must send no request through the same gate.
 void download(const RemoteFile& file, const Version& expected, std::uint64_t begin, std::uint64_t end,
               const hashing::ByteSink& take, const Stopped& stopped);
 

@@ -11,22 +11,25 @@ class S3PrefixSource final : public ContentSource {
     S3PrefixSource(const std::string& url, const S3Options& options);
 
     [[nodiscard]] std::string name() const override;
-    [[nodiscard]] std::string identity() const override { return object_url(prefix_, store_); }
+    [[nodiscard]] std::string identity() const override { return access_.identity(prefix_); }
     manifest::Walk list(const manifest::WalkOptions& options, const Stopped& stopped) override;
     void read(const manifest::WalkedFile& file, std::uint64_t offset, std::uint64_t size,
               const hashing::ByteSink& sink, const Stopped& stopped) const override;
     [[nodiscard]] FileDigest digest(const manifest::WalkedFile& file) const override;
+    [[nodiscard]] FileDigest fetch_digest(const manifest::WalkedFile& file,
+                                          const Stopped& stopped) const override;
     [[nodiscard]] bool confirm_digest(const manifest::WalkedFile& file,
                                       const Stopped& stopped) const override;
+    [[nodiscard]] std::vector<std::string> take_notices() const override { return gate_->take_notices(); }
 
   private:
-    [[nodiscard]] std::vector<manifest::WalkedFile> list_objects(const S3Store& store,
-                                                                 const Stopped& stopped) const;
+    [[nodiscard]] std::vector<manifest::WalkedFile> list_objects(const Stopped& stopped) const;
     [[nodiscard]] RemoteFile object(const manifest::WalkedFile& file) const;
 
     std::string url_;
     S3Object prefix_;
-    S3Store store_;
+    std::shared_ptr<RequestGate> gate_ = std::make_shared<RequestGate>();
+    S3Access access_;
     bool checks_md5_;
 };
 

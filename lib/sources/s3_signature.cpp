@@ -62,10 +62,11 @@ std::string host_header(const UrlText& url) {
 }
 
 /// @param target  the path and the query
-std::string signature_v4(const S3Store& store, const std::string& time, std::string_view target,
-                         const SignedHeaders& headers, std::string_view payload_hash) {
+std::string signature_v4(const S3Store& store, const std::string& time, const std::string& method,
+                         std::string_view target, const SignedHeaders& headers,
+                         std::string_view payload_hash) {
     const std::string_view path = take_until(target, '?');
-    std::string request = fmt::format("GET\n{}\n{}\n", path, target);
+    std::string request = fmt::format("{}\n{}\n{}\n", method, path, target);
     for (const auto& [name, value] : headers) request += fmt::format("{}:{}\n", name, value);
     request += fmt::format("\n{}\n{}", header_names(headers), payload_hash);
 
@@ -95,7 +96,7 @@ void sign_request(fetch::HttpRequest& request, const S3Store& store, std::int64_
     request.headers.push_back(
         fmt::format("Authorization: AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
                     store.key.id, credential_scope(store, time), header_names(headers),
-                    signature_v4(store, time, url.target, headers, payload_hash)));
+                    signature_v4(store, time, request.method, url.target, headers, payload_hash)));
     request.redirects = false;
 }
 
@@ -112,7 +113,7 @@ std::string presigned_url(const std::string& url, const S3Store& store, std::int
     target += "&X-Amz-SignedHeaders=host";
     const SignedHeaders headers{{"host", host_header(parts)}};
     return fmt::format("{}{}&X-Amz-Signature={}", parts.server, target,
-                       signature_v4(store, time, target, headers, "UNSIGNED-PAYLOAD"));
+                       signature_v4(store, time, "GET", target, headers, "UNSIGNED-PAYLOAD"));
 }
 
 }  // namespace shoal::sources

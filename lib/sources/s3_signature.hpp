@@ -7,9 +7,9 @@
 #include "common/fetch/http_request.hpp"
 #include "sources/s3_object.hpp"
 
-/// AWS Signature Version 4 for GET requests to S3. A URL is signed as it is written, so it must come from
-/// object_url(), and its query must be escaped and sorted, with lower-case names. Times are in seconds since
-/// 1970.
+/// AWS Signature Version 4 for GET and HEAD requests to S3. A URL is signed as it is written, so it must come
+/// from object_url(), and its query must be escaped and sorted, with lower-case names. Times are in seconds
+/// since 1970.
 namespace shoal::sources {
 
 /// Signs the URL and the headers, whose names must be distinct, in an Authorization header. It also turns

@@ -12,18 +12,22 @@ class S3Source final : public HttpSource {
     /// @param now  seconds since 1970, from which a presigned URL is valid
     S3Source(const std::string& url, const S3Options& options, bool seeded, std::int64_t now);
 
+    [[nodiscard]] std::string identity() const override { return store_.identity(object_); }
+    [[nodiscard]] std::string former_identity() const override { return identity(); }
     [[nodiscard]] FileDigest digest(const manifest::WalkedFile& file) const override;
+    [[nodiscard]] FileDigest fetch_digest(const manifest::WalkedFile& file,
+                                          const Stopped& stopped) const override;
     [[nodiscard]] bool confirm_digest(const manifest::WalkedFile& file,
                                       const Stopped& stopped) const override;
 
   private:
-    [[nodiscard]] Access probe(const Stopped& stopped) const override;
-    /// @param guessed  the store's region may not be the bucket's
-    [[nodiscard]] Access probe_store(const S3Store& store, bool guessed, const Stopped& stopped) const;
+    [[nodiscard]] Access probe(const Stopped& stopped) override;
+    /// With the store's current settings.
+    [[nodiscard]] Access probe_store(const Stopped& stopped) const;
 
-    S3Store store_;
+    S3Object object_;
+    S3Access store_;
     std::optional<std::chrono::milliseconds> presign_;
-    bool seeded_;
     bool checks_md5_;
     std::int64_t now_;
 };

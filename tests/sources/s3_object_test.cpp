@@ -59,6 +59,24 @@ TEST(ObjectUrl, IsTheStoresOwn) {
         EXPECT_THROW(parse_s3_url(wrong), Error) << wrong;
 }
 
+TEST(ObjectUrl, FollowsTheAddressingStyleAndThePartition) {
+    const auto url = [](const char* endpoint, const char* style, const char* region,
+                        const char* bucket = "b") {
+        S3Store store;
+        store.endpoint = endpoint;
+        store.addressing_style = style;
+        store.region = region;
+        return object_url({bucket, "k"}, store);
+    };
+    EXPECT_EQ(url("https://store:9000/", "virtual", "x"), "https://b.store:9000/k");
+    EXPECT_EQ(url("https://store", "auto", "x"), "https://store/b/k");
+    EXPECT_EQ(url("https://store", "virtual", "x", "a.b"), "https://store/a.b/k");
+    EXPECT_EQ(url("http://10.0.0.1:9000", "virtual", "x"), "http://10.0.0.1:9000/b/k");
+    EXPECT_EQ(url("", "path", "eu-west-1"), "https://s3.eu-west-1.amazonaws.com/b/k");
+    EXPECT_EQ(url("", "", "cn-north-1"), "https://b.s3.cn-north-1.amazonaws.com.cn/k");
+    EXPECT_EQ(url("", "", "eusc-de-east-1"), "https://b.s3.eusc-de-east-1.amazonaws.eu/k");
+}
+
 TEST(Store, IsNamedAsAwsToolsNameIt) {
     {
         const Environment environment{{"AWS_ENDPOINT_URL", "http://minio:9000"},

@@ -88,9 +88,16 @@ void check_output(const CreateOptions& options) {
 /// Hashes a single file while it arrives, without storing it.
 /// @param source  null: standard input
 manifest::CreatedManifest hash_arriving(manifest::CreateOptions create, sources::ContentSource* source,
-                                        const manifest::CreateProgressFunction& progress) {
+                                        HashingProgress& progress) {
     manifest::CreateProgress done;
-    const auto stopped = [&] { return !progress(done); };
+    const auto stopped = [&] {
+        if (const auto notices = source ? source->take_notices() : std::vector<std::string>();
+            !notices.empty()) {
+            progress.clear();
+            print_warnings(notices);
+        }
+        return !progress(done);
+    };
     manifest::Walk listing;
     const auto stream = [&](const hashing::ByteSink& hash) {
         const auto sink = [&](std::string_view bytes) {
@@ -137,7 +144,7 @@ void run_create(CreateOptions options) {
     for (const std::string& torrent : options.similar)
         options.create.similar.push_back(similar_hash(torrent));
     const bool from_stdin = options.location == "-";
-    if (options.location.starts_with("hf://"))
+    if (sources::canonical_location(options.location).starts_with("hf://"))
         throw Error(ExitCode::kUsage, options.location, "a Hugging Face repository cannot be a web seed",
                     "use 'shoal share', which downloads and seeds it");
     const auto source = sources::open_source(options.location, options.s3, false);
@@ -171,7 +178,7 @@ void run_create(CreateOptions options) {
     HashingProgress progress(!options.json);
     const auto report = [&](const manifest::CreateProgress& done) { return progress(done); };
     const manifest::CreatedManifest created =
-        streamed ? hash_arriving(options.create, from_stdin ? nullptr : source.get(), report)
+        streamed ? hash_arriving(options.create, from_stdin ? nullptr : source.get(), progress)
                  : manifest::create_manifest(options.create, report);
     progress.clear();
     if (!options.json) print_warnings(created.warnings);

@@ -19,6 +19,10 @@ void add_s3_options(CLI::App& command, S3Options& options) {
                     "Region of the bucket [AWS_REGION, the AWS profile, or us-east-1]")
         ->type_name("NAME")
         ->group(kStoreGroup);
+    command
+        .add_flag("--s3-requester-pays", options.requester_pays,
+                  "Accept the charges of a bucket whose readers pay for their downloads")
+        ->group(kStoreGroup);
 }
 
 void add_md5_option(CLI::App& command, S3Options& options) {

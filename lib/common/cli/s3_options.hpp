@@ -16,6 +16,7 @@ struct S3Options {
     std::string region;
     std::optional<std::chrono::milliseconds> presign;
     bool no_md5 = false;
+    bool requester_pays = false;
 };
 
 void add_s3_options(CLI::App& command, S3Options& options);

@@ -139,7 +139,6 @@ class Profiles(StoreTest):
         store.public.add("models")
         self.warnings_of_create(self.home(other, **variables))
         self.warnings_of_create(self.home(other, AWS_ENDPOINT_URL=store.endpoint))
-        self.warnings_of_create(self.home(other, AWS_ENDPOINT_URL=store.endpoint, AWS_PROFILE="missing"))
 
     def test_a_profile_without_a_key_is_explained(self):
         store = self.store()
@@ -147,7 +146,8 @@ class Profiles(StoreTest):
         for name, expected in (("", "set AWS_ACCESS_KEY_ID"), ("missing", "the profile 'missing' is neither in"), ("sso", "export-credentials"),
                                ("role", "uses role_arn"), ("half", "both aws_access_key_id and aws_secret_access_key")):
             with self.subTest(name):
-                self.assertIn(expected, self.create(URL, expect=1, environment=self.home(config=config, AWS_PROFILE=name, AWS_ENDPOINT_URL=store.endpoint)))
+                self.assertIn(expected, self.create(URL, expect=1, environment=self.home(config=config, AWS_PROFILE=name, AWS_ENDPOINT_URL=store.endpoint,
+                                                                                         PATH=str(self.folder))))
 
     def test_credentials_that_are_renewed_during_a_download_are_used(self):
         store = self.store(token="first")

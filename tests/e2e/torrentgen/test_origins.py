@@ -8,9 +8,10 @@ import unittest
 
 from client_support import ClientTest, _Server
 from shoal_testing.content import large_file
-from shoal_testing.processes import Background, free_port, run, wait_until
+from shoal_testing.nginx import Nginx
+from shoal_testing.processes import Background, run
 from shoal_testing.s3 import ObjectStore, signature
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program
 
 MIB = 1 << 20
 
@@ -89,40 +90,21 @@ class OriginTest(ClientTest):
 
 
 CLEAN = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
-CLEAN.update(AWS_CONFIG_FILE=os.devnull, AWS_SHARED_CREDENTIALS_FILE=os.devnull)
+CLEAN.update(AWS_CONFIG_FILE=os.devnull, AWS_SHARED_CREDENTIALS_FILE=os.devnull, AWS_EC2_METADATA_DISABLED="true")
 
 
 class WebServers(OriginTest):
-    def nginx(self, folder):
-        """nginx of Debian with that folder; what it was asked is in access.log."""
-        config = self.folder / "nginx.conf"
-        port = free_port()
-        config.write_text(f"""
-pid {self.folder}/nginx.pid; error_log {self.folder}/nginx-error.log; daemon off; user root; worker_processes 1;
-events {{}}
-http {{
-    access_log {self.folder}/access.log;
-    client_body_temp_path {self.folder}; proxy_temp_path {self.folder}; fastcgi_temp_path {self.folder};
-    uwsgi_temp_path {self.folder}; scgi_temp_path {self.folder};
-    server {{ listen 127.0.0.1:{port}; root {folder}; }}
-}}
-""")
-        server = Background([tool("nginx"), "-c", config], self.folder / "nginx.log")
-        self.addCleanup(server.stop)
-        wait_until(lambda: (self.folder / "nginx.pid").exists() or server.process.poll() is not None, "nginx runs or has failed")
-        self.assertIsNone(server.process.poll(), server.output())
-        return f"http://127.0.0.1:{port}"
-
     def test_nginx(self):
         served = self.folder / "served"
         served.mkdir()
         content = large_file(served / "model v2.bin", 12 * MIB + 17)
-        url = self.nginx(served) + "/model%20v2.bin"
+        nginx = self.serve(Nginx(self.folder, served))
+        url = nginx.url + "/model%20v2.bin"
         torrent = self.create(url)
         self.assertEqual(torrent.read_bytes(), self.reference(content, url))
         shown = self.shown(torrent)
         self.assertEqual((shown["name"], shown["piece_size"], shown["web_seeds"]), ("model v2.bin", 5 * MIB, [url]))
-        whole = [line for line in (self.folder / "access.log").read_text().splitlines() if '" 200 ' in line]
+        whole = [status for status, _, _ in nginx.requests() if status == 200]
         self.assertEqual(len(whole), 1, "downloaded once")
         # Nobody but the web server has it.
         target = self.folder / "target"

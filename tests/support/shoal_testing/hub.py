@@ -6,6 +6,7 @@
     hub.faults.append(Fault("model.bin", cut_at=1000))
 
 Like the real hub, it redirects small files to another path, and LFS files to a second server (the CDN), which refuses tokens.
+The address at the CDN is valid only for the Range header of the request that obtained it, if that had one.
 """
 
 import dataclasses
@@ -73,6 +74,7 @@ class Fault:
     times: int | None = 1  # how many requests are still affected; None means all
     status: int | None = None
     retry_after: int | None = None
+    headers: dict[str, str] = dataclasses.field(default_factory=dict)  # of the response with `status`
     wrong_at: int | None = None  # this byte is inverted
     cut_at: int | None = None  # the connection closes before this byte
     hold_at: int | None = None  # the body pauses before this byte until `released` is set
@@ -108,6 +110,9 @@ class Hub:
         self.requests: list[Request] = []
         self.faults: list[Fault] = []
         self.unlisted: set[str] = set()  # paths that the tree leaves out
+        self.max_siblings: int | None = None  # the hub shortens that list for large repositories
+        self.ranges = True  # a proxy in front of the hub may ignore them
+        self.signing_key = ""  # a change makes the addresses at the CDN expire
         self.body_bytes = 0
         self.lock = threading.Lock()
         self._servers = [_Server(self, "hub", at), _Server(self, "cdn", (cdn_host, 0))]
@@ -193,7 +198,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         try:
             if (fault := self.hub.take_fault(self.path)) and fault.status:
                 fault.reached.set()
-                raise _Refusal(fault.status, "", {} if fault.retry_after is None else {"Retry-After": str(fault.retry_after)})
+                raise _Refusal(fault.status, "", fault.headers if fault.retry_after is None else {"Retry-After": str(fault.retry_after)})
             self._dispatch()
         except _Refusal as refusal:
             self._json({"error": str(refusal)}, refusal.headers, refusal.status)
@@ -205,17 +210,20 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             if "Authorization" in self.headers:
                 raise _Refusal(400, "TokenSentToCdn")
             blob = self.hub.blobs.get(self.route.removeprefix("/lfs/"))
-            if not blob or self.query.get("Signature") != _sha1(blob.etag):
+            if not blob or self.query.get("Signature") not in (self._signature(blob, ""), self._signature(blob, self.headers.get("Range", ""))):
                 raise _Refusal(403)
             self._content(blob, {"ETag": f'"{blob.xet_hash}"'})  # the CDN's ETag is not the file's SHA-256
-        elif found := re.fullmatch(r"/api/resolve-cache/(?:models/|(?=datasets/))((?:datasets/)?[^/]+/[^/]+)/([^/]+)/(.+)", self.route):
+        elif found := re.fullmatch(r"/api/resolve-cache/(?:models/|(?=datasets/|spaces/))((?:datasets/|spaces/)?[^/]+/[^/]+)/([^/]+)/(.+)", self.route):
             self._resolve(found[1], found[2], found[3], redirected=True)
-        elif found := re.fullmatch(r"/api/(?:models/|(?=datasets/))((?:datasets/)?[^/]+/[^/]+)(?:/(revision|tree|paths-info)/([^/]+)/?(.*))?", self.route):
+        elif found := re.fullmatch(r"/api/(?:models/|(?=datasets/|spaces/))((?:datasets/|spaces/)?[^/]+/[^/]+)(?:/(revision|tree|paths-info)/([^/]+)/?(.*))?", self.route):
             self._api(found[1], found[2], found[3] or "main", urllib.parse.unquote(found[4] or ""))
-        elif found := re.fullmatch(r"/((?:datasets/)?[^/]+/[^/]+)/resolve/([^/]+)/(.+)", self.route):
+        elif found := re.fullmatch(r"/((?:datasets/|spaces/)?[^/]+/[^/]+)/resolve/([^/]+)/(.+)", self.route):
             self._resolve(found[1], found[2], found[3], redirected=False)
         else:
             raise _Refusal(404)
+
+    def _signature(self, blob: Blob, byte_range: str) -> str:
+        return _sha1(blob.etag + byte_range + self.hub.signing_key)
 
     def _revision(self, name: str, revision: str) -> tuple[str, dict[str, Blob]]:
         repository = self.hub.repositories.get(name)
@@ -236,7 +244,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self._json([entry for entry in self.hub.entries(files) if entry["path"] in asked.get("paths", [])])
         else:
             self._json({"id": name.removeprefix("datasets/"), "sha": commit, "private": self.hub.repositories[name].private,
-                        "gated": False, "tags": [], "siblings": [{"rfilename": path} for path in files]})
+                        "gated": False, "tags": [], "siblings": [{"rfilename": path} for path in files][:self.hub.max_siblings]})
 
     def _tree(self, files: dict[str, Blob], directory: str) -> None:
         prefix = directory and directory + "/"
@@ -260,13 +268,13 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if redirected:
             self._content(blob, {**headers, "ETag": f'"{blob.etag}"'})
             return
-        typed = name if name.startswith("datasets/") else f"models/{name}"
+        typed = name if name.startswith(("datasets/", "spaces/")) else f"models/{name}"
         quoted = urllib.parse.quote(path, safe="")
         headers["X-Linked-Etag"] = f'"{blob.etag}"'
         headers["Location"] = f"/api/resolve-cache/{typed}/{commit}/{quoted}?etag=%22{blob.etag}%22"
         if blob.lfs:
             headers["X-Linked-Size"] = str(blob.size)
-            headers["Location"] = f"{self.hub.cdn}/lfs/{blob.etag}?filename={quoted}&Signature={_sha1(blob.etag)}"
+            headers["Location"] = f"{self.hub.cdn}/lfs/{blob.etag}?filename={quoted}&Signature={self._signature(blob, self.headers.get('Range', ''))}"
         if blob.lfs and self.hub.xet:
             refresh = f"{self.hub.link_endpoint}/api/{typed}/xet-read-token/{commit}"
             headers.update({"X-Xet-Hash": blob.xet_hash, "X-Xet-Refresh-Route": refresh, "Link": f'<{refresh}>; rel="xet-auth"'})
@@ -289,7 +297,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if self.headers.get("If-Match", headers["ETag"]) != headers["ETag"]:
             raise _Refusal(412)
         body = range(blob.size)
-        if asked := re.fullmatch(r"bytes=(\d+)-(\d*)|bytes=(-\d+)", self.headers.get("Range", "")):
+        if asked := re.fullmatch(r"bytes=(\d+)-(\d*)|bytes=(-\d+)", self.headers.get("Range", "") if self.hub.ranges else ""):
             body = body[int(asked[1] or asked[3]):int(asked[2] or blob.size) + 1]
             if not body:
                 raise _Refusal(416, "", {"Content-Range": f"bytes */{blob.size}"})

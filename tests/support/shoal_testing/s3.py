@@ -1,6 +1,7 @@
 """A small object store that is strict about Amazon's Signature Version 4, which it computes by itself."""
 
 import datetime
+import gzip
 import hashlib
 import hmac
 import http.server
@@ -33,9 +34,9 @@ def signature(secret, region, method, path, query, headers, signed, stamp, paylo
 class _Refusal(Exception):
     """The Code of S3's error document; its status is 403 unless said otherwise."""
 
-    def __init__(self, code, status=403):
+    def __init__(self, code, status=403, message=""):
         super().__init__(code)
-        self.code, self.status = code, status
+        self.code, self.status, self.message = code, status, message
 
 
 class ObjectStore:
@@ -50,6 +51,11 @@ class ObjectStore:
         self.faults, self.look_faults = [], []
         self.ranges = []  # (Range, If-Match) of the requests for more than one byte
         self.etags, self.headers = {}, {}  # by path: the ETag if it is not to be the MD5 digest, and further response headers
+        self.checksums = {}  # by path: the headers that a request for the whole object gets with x-amz-checksum-mode
+        self.names_region = False  # as Amazon does, when it refuses the signature for another one
+        self.virtual_only = self.requester_pays = False
+        self.decompresses = False  # objects with Content-Encoding, as Google does unless the request accepts gzip
+        self.partial_status = 206  # `rclone serve s3` sends 200
         self.page_size = 1000
         self.edit_page = lambda page: page  # may change the XML of a listing
         self.body_bytes = 0  # of the responses with content
@@ -62,6 +68,8 @@ class ObjectStore:
 
             def do_GET(self):
                 store._get(self)
+
+            do_HEAD = do_GET
 
             def log_message(self, *_):
                 pass
@@ -83,25 +91,34 @@ class ObjectStore:
         """As the tools of AWS take it."""
         more = {"AWS_SESSION_TOKEN": self.token} if self.token else {}
         return {"AWS_ENDPOINT_URL": self.endpoint, "AWS_REGION": self.region, "AWS_ACCESS_KEY_ID": self.key,
-                "AWS_SECRET_ACCESS_KEY": self.secret, **more}
+                "AWS_SECRET_ACCESS_KEY": self.secret, "AWS_EC2_METADATA_DISABLED": "true", **more}
 
     def _get(self, handler):
         parts = urllib.parse.urlsplit(handler.path)
         query = urllib.parse.parse_qsl(parts.query, keep_blank_values=True)
         headers = {name.lower(): value for name, value in handler.headers.items()}
         try:
-            how = self._verify(parts.path, query, headers)
+            bucket = re.match(r"([a-z]+)\.", headers["host"])
+            if self.virtual_only and not bucket:
+                raise _Refusal("SecondLevelDomainForbidden")
+            how = self._verify(handler.command, parts.path, query, headers)
+            if self.requester_pays and (how == "not at all" or headers.get("x-amz-request-payer") != "requester"):
+                raise _Refusal("AccessDenied")
             self.asked.append((handler.command, parts.path, how))
-            self._send(handler, parts.path, how, dict(query))
+            self._send(handler, f"/{bucket[1]}{parts.path}" if self.virtual_only else parts.path, how, dict(query))
         except _Refusal as refusal:
             self.asked.append((handler.command, parts.path, refusal.code))
-            body = f"<?xml version='1.0'?><Error><Code>{refusal.code}</Code></Error>".encode()
+            details = f"<Message>{escape(refusal.message)}</Message>" if refusal.message else ""
+            if self.names_region and refusal.code == "AuthorizationHeaderMalformed":
+                details += f"<Region>{self.region}</Region>"
+            body = f"<?xml version='1.0'?><Error><Code>{refusal.code}</Code>{details}</Error>".encode()
             handler.send_response(refusal.status)
             handler.send_header("Content-Length", str(len(body)))
             handler.end_headers()
-            handler.wfile.write(body)
+            if handler.command == "GET":
+                handler.wfile.write(body)
 
-    def _verify(self, path, query, headers):
+    def _verify(self, method, path, query, headers):
         """How the request is signed: "header", "query" or "not at all"."""
         fields = dict(query)
         if "X-Amz-Signature" in fields:
@@ -121,6 +138,8 @@ class ObjectStore:
                 raise _Refusal("AccessDenied")  # a header of theirs that is not signed
         else:
             return "not at all"
+        if self.names_region and credential.split("/")[2] != self.region:
+            raise _Refusal("AuthorizationHeaderMalformed", 400, f"the region is wrong; expecting '{self.region}'")
         if credential != f"{self.key}/{stamp[:8]}/{self.region}/s3/aws4_request" or "host" not in signed:
             raise _Refusal("InvalidAccessKeyId")
         if token != self.token:
@@ -128,7 +147,7 @@ class ObjectStore:
         age = datetime.datetime.now(datetime.timezone.utc) - datetime.datetime.strptime(stamp, _FORM).replace(tzinfo=datetime.timezone.utc)
         if not -15 * 60 < age.total_seconds() < allowed:
             raise _Refusal("RequestTimeTooSkewed")
-        if not hmac.compare_digest(given, signature(self.secret, self.region, "GET", path, query, headers, signed, stamp, payload)):
+        if not hmac.compare_digest(given, signature(self.secret, self.region, method, path, query, headers, signed, stamp, payload)):
             raise _Refusal("SignatureDoesNotMatch")
         return how
 
@@ -150,6 +169,21 @@ class ObjectStore:
         handler.end_headers()
         handler.wfile.write(body)
 
+    def _send_head(self, handler, key):
+        handler.send_response(200)
+        checksums = self.checksums.get(key, {}) if handler.headers.get("x-amz-checksum-mode") == "ENABLED" else {}
+        for name, value in {"Content-Length": len(self.objects[key]), "ETag": self._etag(key), **self.headers.get(key, {}), **checksums}.items():
+            handler.send_header(name, value)
+        handler.end_headers()
+
+    def _send_decompressed(self, handler, key):
+        """Without a length and without ranges."""
+        handler.send_response(200)
+        handler.send_header("ETag", self._etag(key))
+        handler.send_header("Connection", "close")
+        handler.end_headers()
+        handler.wfile.write(gzip.decompress(self.objects[key]))
+
     def _send(self, handler, path, how, query):
         key = urllib.parse.unquote(path)
         if how == "not at all" and key.split("/")[1] not in self.public:
@@ -160,6 +194,12 @@ class ObjectStore:
         data = self.objects.get(key)
         if data is None:
             raise _Refusal("NoSuchKey", 404)
+        if handler.command == "HEAD":
+            self._send_head(handler, key)
+            return
+        if self.decompresses and "Content-Encoding" in self.headers.get(key, {}) and "gzip" not in handler.headers.get("Accept-Encoding", ""):
+            self._send_decompressed(handler, key)
+            return
         is_look = handler.headers.get("Range") == "bytes=0-0"
         faults = self.look_faults if is_look else self.faults
         fault = faults.pop(0) if faults else None
@@ -173,7 +213,7 @@ class ObjectStore:
         begin, end, status = 0, len(data), 200
         asked = re.fullmatch(r"bytes=(\d+)-(\d*)", handler.headers.get("Range", ""))
         if asked:
-            begin, end, status = int(asked[1]), min(int(asked[2] or len(data)) + 1, len(data)), 206
+            begin, end, status = int(asked[1]), min(int(asked[2] or len(data)) + 1, len(data)), self.partial_status
             if begin >= len(data):
                 raise _Refusal("InvalidRange", 416)
         body = memoryview(data)[begin:end]
