@@ -290,7 +290,7 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishO
 
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy) {
-    if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed());
+    if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
     const channel::Root& root = publisher.root();
     const manifest::CreateOptions create = release_options(publisher, options);
     sources::LocalSource source(create.content);

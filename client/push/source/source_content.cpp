@@ -172,11 +172,12 @@ SourceContent::Results SourceContent::take_results() {
         reader_ = draft->seed.reader;
         results.draft = std::move(draft->seed);
     }
+    if (options_.copy) results.warnings = options_.copy->source().take_notices();
     if (!hashed) return results;
     facts_ = hashed->seed.facts;
     (has_draft() ? hashes_ : message_) = hashed->message;
     results.seed = std::move(hashed->seed);
-    results.warnings = std::move(hashed->warnings);
+    results.warnings.insert(results.warnings.end(), hashed->warnings.begin(), hashed->warnings.end());
     return results;
 }
 
