@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# s3:// against SeaweedFS, a real object store. Not in the ctest suite, because Debian has no package of it.
+# s3:// against SeaweedFS and `rclone serve s3`, with the real AWS CLI. Not in the ctest suite, because Debian 12 has none of them in these versions.
 #   tests/seaweedfs/run.sh [unittest options]      as root; SHOAL_BIN: the directory with the programs
-# It takes `weed` from PATH. To get that:
-#   micromamba create -y -p DIR -c conda-forge seaweedfs && PATH=DIR/bin:$PATH
+# It takes `weed`, `rclone` and `aws` from PATH. To get them:
+#   micromamba create -y -p DIR -c conda-forge seaweedfs rclone awscli && PATH=DIR/bin:$PATH
 # Everything runs in a network namespace that has only loopback, and SeaweedFS's telemetry is off.
 set -euo pipefail
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$(dirname "${BASH_SOURCE[0]}")/../../build/release/bin}")
@@ -10,8 +10,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 root=$(cd ../.. && pwd)
 export SHOAL_BIN PYTHONPATH=$root/tests/support:$root/tests/e2e/torrentgen PYTHONDONTWRITEBYTECODE=1
 
-command -v weed >/dev/null || {
-    echo "$0: weed is not in PATH: micromamba create -y -p DIR -c conda-forge seaweedfs, and add DIR/bin to PATH" >&2
-    exit 1
-}
+for name in weed rclone aws; do
+    command -v "$name" >/dev/null || {
+        echo "$0: $name is not in PATH: micromamba create -y -p DIR -c conda-forge seaweedfs rclone awscli, and add DIR/bin to PATH" >&2
+        exit 1
+    }
+done
 exec unshare --net sh -c 'ip link set lo up && exec python3 -m unittest -v test_seaweedfs "$@"' sh "$@"

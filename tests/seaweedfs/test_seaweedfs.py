@@ -1,7 +1,9 @@
-"""`torrentgen create`, `shoal share` and `shoal push` of objects in SeaweedFS. run.sh starts this in a network namespace."""
+"""`torrentgen create`, `shoal share` and `shoal push` of objects in SeaweedFS and rclone. run.sh starts this in a network namespace."""
 
 import contextlib
+import http.server
 import json
+import os
 import pathlib
 import signal
 import socket
@@ -11,7 +13,7 @@ import threading
 import unittest
 import urllib.parse
 
-from client_support import MIB, random_file, tree
+from client_support import MIB, _Server, random_file, tree
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program, tool
 from test_origins import CLEAN, OriginTest
@@ -80,6 +82,19 @@ class SeaweedFs(OriginTest):
         self.assert_got(self.get(torrent, self.folder / "target", "--seed-for", "0s", "--timeout", "150s", *options))
         self.assertEqual((self.folder / "target" / NAME).read_bytes(), self.content.read_bytes())
 
+    def aws(self, variables, *words):
+        return run([tool("aws"), *words], cwd=self.folder, env={**CLEAN, "HOME": str(self.folder), **variables})
+
+    def push(self, url, variables, code=0):
+        """To the directory `out` of this machine. Returns all output."""
+        launcher = self.folder / "launch"
+        launcher.write_text('#!/bin/sh\nexec sh -c "$2"\n')
+        launcher.chmod(0o755)
+        done = run([program("shoal"), "push", url, "--to", "out", "--hosts", "a", "--launcher", launcher, "--cache-dir", "cache"], cwd=self.folder,
+                   env={**CLEAN, "HOME": str(self.folder), **variables, "PATH": f"{pathlib.Path(program('shoal')).parent}:{os.environ['PATH']}"})
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
     def test_a_public_object_is_a_web_seed(self):
         self.assert_downloads(self.create(f"s3://public/{NAME}", environment={"AWS_ENDPOINT_URL": ENDPOINT, **KEY}))
 
@@ -109,15 +124,46 @@ class SeaweedFs(OriginTest):
         for number in range(1001):
             uploads += ["--upload-file", random_file(source / "many" / str(number), 10, number), f"{ENDPOINT}/private/set%20%2B1/many/{number}"]
         self.assertTrue(put("/private/set +1/many/1000", *uploads[:-1]))
-        launcher = self.folder / "launch"
-        launcher.write_text('#!/bin/sh\nexec sh -c "$2"\n')
-        launcher.chmod(0o755)
         for expected in ("40.01 MiB to download", "nothing to download"):
-            done = run([program("shoal"), "push", "s3://private/set +1/", "--to", "out", "--hosts", "a", "--launcher", launcher, "--cache-dir", "cache"],
-                       cwd=self.folder, env={**CLEAN, **KEY, "AWS_ENDPOINT_URL": ENDPOINT, "PATH": f"{pathlib.Path(program('shoal')).parent}:/usr/bin"})
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-            self.assertIn(expected, done.stdout)
+            self.assertIn(expected, self.push("s3://private/set +1/", {**KEY, "AWS_ENDPOINT_URL": ENDPOINT}))
             self.assertEqual(tree(self.folder / "out" / source.name), tree(source))
+
+    def test_a_multipart_upload_of_aws_arrives(self):
+        """SeaweedFS 4.18 keeps no checksums, so the request for one must do no harm."""
+        variables = {**KEY, "AWS_ENDPOINT_URL": ENDPOINT}
+        upload = self.aws(variables, "s3", "cp", self.content, "s3://private/parts")
+        self.assertEqual(upload.returncode, 0, upload.stderr)
+        self.push("s3://private/parts", variables)
+        self.assertEqual((self.folder / "out/parts").read_bytes(), self.content.read_bytes())
+
+    def test_aws_supplies_the_key_of_a_web_identity(self):
+        class TokenService(http.server.BaseHTTPRequestHandler):
+            def log_message(self, *_):
+                pass
+
+            def do_POST(self):
+                self.rfile.read(int(self.headers["Content-Length"]))
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(b"<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>trial</AccessKeyId>"
+                                 b"<SecretAccessKey>trial/secret+</SecretAccessKey><SessionToken/><Expiration>2099-01-01T00:00:00Z</Expiration>"
+                                 b"</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>")
+        variables = {"AWS_ENDPOINT_URL": ENDPOINT, "AWS_ENDPOINT_URL_STS": f"http://127.0.0.1:{self.serve(_Server(TokenService)).port}", "AWS_REGION": "us-east-1",
+                     "AWS_ROLE_ARN": "arn:aws:iam::123456789012:role/reader", "AWS_WEB_IDENTITY_TOKEN_FILE": str(self.folder / "token")}
+        self.assertRegex(self.push(f"s3://private/{NAME}", variables, code=1), "export-credentials' ended with code .*No such file")
+        (self.folder / "token").write_text("identity")
+        self.push(f"s3://private/{NAME}", variables)
+        self.assertEqual((self.folder / "out" / NAME).read_bytes(), self.content.read_bytes())
+
+    def test_rclone_as_the_store(self):
+        source = random_file(self.folder / "served/bucket/set/model.bin", 20 * MIB).parent
+        rclone = self.enterContext(Background([tool("rclone"), "serve", "s3", "--addr", "127.0.0.1:8334", "--auth-key", ",".join(KEY.values()), "--config", "",
+                                               self.folder / "served"], self.folder / "rclone.log"))
+        rclone.wait_for("127.0.0.1:8334")
+        for url in ("s3://bucket/set/", "s3://bucket/set/model.bin"):
+            self.push(url, {**KEY, "AWS_ENDPOINT_URL": "http://127.0.0.1:8334"})
+        self.assertEqual(tree(self.folder / "out/set"), tree(source))
+        self.assertEqual((self.folder / "out/model.bin").read_bytes(), (source / "model.bin").read_bytes())
 
     def test_refusals_are_named(self):
         for name, variables, expected in ((NAME, {}, "set AWS_ACCESS_KEY_ID"), ("other", KEY, "NoSuchKey"),

@@ -25,10 +25,20 @@ class HubCache(RemoteCase):
         self.assert_has(self.snapshot())
         self.assert_has(self.snapshot("'org/data', repo_type='dataset', revision='v1'"), {"a.csv": b"1"})
         self.assert_has(self.snapshot(offline=False))
-        self.assertEqual(self.hub.body_bytes, self.size + 1)
+        self.assertEqual(self.hub.body_bytes, self.size + 2, "the dataset's byte, and one that shows whether the hub has ranges")
         self.assertEqual(self.evaluate("scan_cache_dir().warnings"), "[]")
 
+    def test_a_pinned_commit_and_a_part_of_a_branch_load_offline(self):
+        self.source = f"hf://org/model@{self.commit}"
+        self.push("a", "--hf-cache")
+        self.assert_has(self.snapshot(f"'org/model', revision='{self.commit}'"))
+        self.upload({"model.onnx": b"1"})
+        self.source = "hf://org/model"
+        self.push("a", "--hf-cache", "--exclude", "*.onnx")
+        self.assert_has(self.snapshot(), {path: data for path, data in self.files.items() if path != "model.onnx"})
+
     def test_what_the_library_has_downloaded_stays(self):
+        self.commit = self.upload({"\U0001F600": b"1"})
         old = self.files
         self.snapshot(offline=False)
         self.assertIn("up to date", self.push("a", "--hf-cache").stdout)

@@ -1,4 +1,4 @@
-"""`shoal publish` and `shoal share` of a repository on a mock hub."""
+"""`shoal publish` and `shoal share` of a repository on a mock hub, and of files on nginx."""
 
 import os
 import unittest
@@ -6,6 +6,11 @@ import unittest.mock
 
 from channel_support import QUICK, ChannelCase, Machine, enter_own_network, start_local_daemon
 from shoal_testing.hub import Fault, Hub
+from shoal_testing.nginx import Nginx
+from shoal_testing.processes import run
+from shoal_testing.tools import program
+
+PUBLISH = ["publish", "camera/latest", "--key", "camera.key"]
 
 
 def setUpModule():
@@ -21,6 +26,11 @@ class RemoteSources(ChannelCase):
         self.weights = self.content.read_bytes()
         self.hub.commit("org/model", {"a/weights": self.weights, "config": b"1"}, private=True)
         self.content = "hf://org/model"
+
+    def output_of(self, command):
+        done = run([program("shoal"), *command, self.content, *QUICK], cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout + done.stderr
 
     def test_a_release_is_served_whatever_happens_to_the_download(self):
         self.channel()
@@ -58,6 +68,31 @@ class RemoteSources(ChannelCase):
         self.assertIn("already exists", self.shoal("share", self.content, "--force", *QUICK, code=5))
         self.assertEqual((self.folder / "model/a/weights").read_bytes(), self.weights)
         self.assertEqual(self.hub.body_bytes, len(self.weights))
+
+    def test_a_browser_address_and_a_pause(self):
+        self.channel()
+        self.content = f"{self.hub.endpoint}/org/model/tree/main"
+        for command in (["share"], PUBLISH):
+            self.hub.faults.append(Fault("weights", status=429, retry_after=1))
+            self.assertIn("asks for a pause of 1", self.output_of(command))
+        self.assertEqual((self.folder / "model/a/weights").read_bytes(), self.weights)
+        self.assertEqual(self.hub.body_bytes, 2 * (len(self.weights) + 1))
+
+    def test_servers_that_cannot_be_web_seeds(self):
+        self.channel()
+        served = self.folder / "served"
+        served.mkdir()
+        (served / "users").write_text("ops:{PLAIN}s3cret\n")
+        nginx = Nginx(self.folder, served, f"location /whole {{ max_ranges 0; }} location /private {{ auth_basic x; auth_basic_user_file {served}/users; }}")
+        self.addCleanup(nginx.close)
+        for name, user in (("whole", ""), ("private", "ops:s3cret@")):
+            (served / name).write_bytes(self.weights)
+            self.content = f"{nginx.url.replace('//', '//' + user)}/{name}"
+            self.assertIn("not used as a web seed", self.output_of(["share"]))
+            self.assertEqual((self.folder / name).read_bytes(), self.weights)
+            self.assertNotIn(b"http", (self.folder / f"{name}.torrent").read_bytes())
+            self.assertNotIn("s3cret", self.output_of(PUBLISH))
+            self.assertEqual(next((self.folder / "cache").glob(f"shoal/downloads/*/files/{name}")).read_bytes(), self.weights)
 
 
 if __name__ == "__main__":

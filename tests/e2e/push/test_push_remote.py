@@ -1,8 +1,12 @@
 """`shoal push` of hf://, s3:// and http:// URLs, against a mock hub and a mock object store."""
 
+import base64
+import gzip
+import json
 import os
 import signal
 import unittest
+import zlib
 
 from client_support import MIB
 from push_support import by_host, events
@@ -44,7 +48,7 @@ class FromHub(RemoteCase):
         for data in (done.stdout.encode(), done.stderr.encode(), *contents(self.folder).values()):
             self.assertFalse(self.hub.token.encode() in data)
         self.assertEqual({request.server for request in self.hub.requests if "authorization" in request.headers}, {"hub"})
-        self.assertLessEqual(sum(request.status == 302 for request in self.hub.requests), 8, "later ranges reuse the redirect")
+        self.assertEqual([request.status for request in self.hub.requests if request.status in (302, 403)], [302], "all ranges use one redirect")
         (self.folder / "cache/huggingface").mkdir()
         token = self.environment.pop("HF_TOKEN")
         self.assert_refused("401")
@@ -107,6 +111,61 @@ class FromHub(RemoteCase):
         self.assert_has(repository / "snapshots" / second, {name: self.files[name] for name in ("config.json", "copy.bin", "model.bin")})
         self.assertEqual(self.hub.body_bytes, self.size - MIB + 2)
 
+    def test_the_hub_cache_gets_the_whole_tree_of_a_commit_or_none(self):
+        def tree(host):
+            return self.out(host) / f"models--org--model/trees/{self.commit}.json"
+        self.push("a", "--hf-cache")
+        self.push("b", "--hf-cache", "--exclude", "*.bin")
+        self.source = f"{self.hub.endpoint}/org/model/tree/{self.commit}/sub"
+        self.push("c", "--hf-cache")
+        self.assertEqual((tree("b").exists(), tree("c").read_text()), (False, tree("a").read_text()))
+        expected = {entry["path"]: {"size": entry["size"], "blob_id": entry["oid"],
+                                    **({"lfs_sha256": entry["lfs"]["oid"], "lfs_size": entry["size"]} if "lfs" in entry else {})}
+                    for entry in self.hub.entries(self.hub.repositories["org/model"].commits[self.commit]) if entry["type"] == "file"}
+        self.assertEqual(json.loads(tree("a").read_text()), {"format_version": 1, "files": expected})
+
+    def test_addresses_from_a_browser_get_the_token(self):
+        self.upload({}, private=True)
+        self.environment["HF_TOKEN"] = self.hub.token
+        for host, view in zip("ab", ("blob", "resolve")):
+            self.source = f"{self.hub.endpoint}/org/model/{view}/main/model.bin?download=true"
+            self.push(host)
+            self.assertEqual((self.out(host) / "model.bin").read_bytes(), self.files["model.bin"])
+
+    def test_a_file_of_a_large_repository_and_a_space(self):
+        self.hub.commit("spaces/org/demo", self.files)
+        self.hub.max_siblings = 1
+        self.source = "HF://spaces/org/demo/model.bin"
+        self.push("a")
+        self.assert_has(self.out("a"), {"model.bin": self.files["model.bin"]})
+        self.source = "hf://spaces/org/demo/other.bin"
+        self.assert_refused("EntryNotFound")
+
+    def test_a_proxy_without_ranges_sends_one_stream(self):
+        self.upload({"model.bin": noise(12 * MIB), "second.bin": noise(9 * MIB, 1)})
+        self.hub.ranges = False
+        self.push("a")
+        self.assert_has(self.out("a") / "model")
+        self.assertCountEqual([request.headers.get("range") for request in self.hub.requests if request.server == "cdn"], ["bytes=0-0", None] * 2)
+
+    def test_pauses_are_shown_and_waited_out(self):
+        limit = {"RateLimit": '"resolvers";r=0;t=1', "X-Error-Message": "Quota reached"}
+        self.hub.faults += [Fault("/revision/", status=503, retry_after=2), Fault("model.bin", status=429, headers=limit)]
+        warnings = self.push("a").stderr
+        self.assertIn("asks for a pause of 2", warnings)
+        self.assertRegex(warnings, 'asks for a pause of 1.*429 Too Many Requests "Quota reached"')
+        self.assert_has(self.out("a") / "model")
+
+    def test_refusals_are_quoted_with_advice(self):
+        for headers, expected in (({"X-Error-Message": "OAuth token has expired"}, '"OAuth token has expired": run \'hf auth whoami\''),
+                                  ({"X-Error-Code": "GatedRepo", "X-Error-Message": "Under review"}, '(GatedRepo) "Under review": request access')):
+            self.hub.faults.append(Fault(status=401, headers=headers))
+            self.assert_refused(expected)
+        for self.source, expected in (("hf://buckets/org/data", "buckets of the hub are not supported"), ("gs://models/a", "--s3-endpoint"),
+                                      ("ftp://files/a", "this kind of URL is not supported"), ("s3://a--usw2-az1--x-s3/b", "directory buckets")):
+            self.environment.pop("AWS_ENDPOINT_URL", None)
+            self.assert_refused(expected, code=2)
+
 
 class WhileDownloading(RemoteCase):
     def start_held(self, *options, **fault):
@@ -151,6 +210,18 @@ class WhileDownloading(RemoteCase):
         self.assert_has(self.out("a") / "model")
         self.assertLess(self.hub.body_bytes, self.size + 14 * MIB)
 
+    def test_an_expired_address_at_the_cdn_is_renewed(self):
+        self.upload({"model.bin": noise(30 * MIB)})
+        self.hub.faults.append(fault := Fault("model.bin", hold_at=MIB))
+        push = self.start("a")
+        wait_until(fault.reached.is_set, "the download begins")
+        self.hub.signing_key = "new"
+        fault.released.set()
+        self.assertEqual(push.wait(), 0, push.output())
+        self.assert_has(self.out("a") / "model")
+        self.assertIn(403, [request.status for request in self.hub.requests])
+        self.assertEqual(self.hub.body_bytes, self.size + 1)
+
 
 class FromStore(RemoteCase):
     def setUp(self):
@@ -178,6 +249,41 @@ class FromStore(RemoteCase):
         self.store.etags[path], self.store.headers[path] = "1" * 32, {"x-amz-server-side-encryption": "aws:kms"}
         self.push("b")
         self.assert_has(self.out("b") / "model")
+
+    def test_the_checksum_of_a_multipart_object_is_checked(self):
+        path, data = "/models/model/model.bin", self.files["model.bin"]
+        self.store.etags[path] = "0" * 32 + "-2"
+        self.store.checksums[path] = {"x-amz-checksum-type": "FULL_OBJECT", "x-amz-checksum-crc32": base64.b64encode(zlib.crc32(data).to_bytes(4)).decode()}
+        self.store.headers[path] = {"x-amz-server-side-encryption": "aws:kms"}
+        for host, self.source in (("a", "s3://models/model/"), ("b", "s3:/" + path)):
+            self.store.objects[path] = data[::-1]
+            self.assertIn("but the server lists", self.push(host, code=6).stderr)
+            self.assertFalse((self.out(host) / "model").exists() or (self.out(host) / "model.bin").exists())
+            self.store.objects[path] = data
+            self.push(host)
+            self.assertEqual(next(self.out(host).rglob("model.bin")).read_bytes(), data)
+
+    def test_stores_with_their_own_habits(self):
+        self.upload({"model.bin": noise(9 * MIB), "packed": gzip.compress(bytes(100_000))})
+        self.store.headers["/models/model/packed"] = {"Content-Encoding": "gzip"}
+        self.store.objects["/models/model/sub"] = b""
+        self.store.decompresses, self.store.partial_status = True, 200
+        self.push("a")
+        self.assert_has(self.out("a") / "model")
+        self.source = "S3://models/model/packed"
+        self.push("b", "s3://models/model/model.bin")
+        self.assert_has(self.out("b"), {name: self.files[name] for name in ("model.bin", "packed")})
+
+    def test_an_archived_object_is_named(self):
+        self.source = "s3://models/model/model.bin"
+        self.store.look_faults = [("InvalidObjectState", 403, "Not valid for the object's storage class")]
+        self.assert_refused('"Not valid for the object\'s storage class": the object is archived')
+
+    def test_an_outage_longer_than_the_usual_retries_is_waited_out(self):
+        self.source = "s3://models/model/model.bin"
+        self.store.faults = ["break", *[("SlowDown", 503)] * 6]
+        self.assertIn("is tried again for up to 10 minutes: 503 Service Unavailable (SlowDown)", self.push("a").stderr)
+        self.assert_has(self.out("a"), {"model.bin": self.files["model.bin"]})
 
     def test_bad_listings_change_nothing(self):
         for self.store.edit_page, message in (
