@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
+#include "common/base/time_of_day.hpp"
 #include "common/posix/child_process.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
@@ -99,15 +100,15 @@ void S3Credentials::renew(const Stopped& stopped) {
         return;
     }
     const Lock lock(mutex_);  // the other threads need the result too
-    if (std::chrono::system_clock::now() < renewal_) return;
+    if (time_of_day() < renewal_) return;
     try {
         const ProcessKey fresh = run_key_program(program_, stopped);
         key_ = fresh.key;
         expiry_ = fresh.expiry.value_or(Time::max());
     } catch (const KeyUnavailable&) {
-        if (std::chrono::system_clock::now() >= expiry_) throw;
+        if (time_of_day() >= expiry_) throw;
     }
-    const Time now = std::chrono::system_clock::now();
+    const Time now = time_of_day();
     renewal_ =
         expiry_ - std::min<Time::duration>((std::max(expiry_, now) - now) / 2, std::chrono::minutes(5));
 }
