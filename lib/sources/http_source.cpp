@@ -127,6 +127,13 @@ manifest::Walk HttpSource::list(const manifest::WalkOptions& options, const Stop
     access_ = probe(stopped);
     check_web_seed();
     version_ = version_of(access_.file, access_.head);
+    access_.file.on_content = [earlier = access_.file.on_content, label = access_.file.label,
+                               encoding = access_.head.content_encoding](const fetch::HttpHead& head) {
+        if (head.content_encoding != encoding)
+            throw Error(ExitCode::kFailed, label, "the server uses Content-Encoding for only some requests",
+                        "disable compression on the server, or download the file first");
+        if (earlier) earlier(head);
+    };
     manifest::WalkedFile file = listed_file(name_, version_.length, version_.text());
     file.web_seed = access_.web_seed.url;
     return {true, {file}, {}, access_.warnings};

@@ -50,6 +50,9 @@ class OddServer(_Server):
                 elif first:
                     self.head(206, 1, Content_Range=f"bytes 0-0/{len(data)}")
                     self.wfile.write(data[:1])
+                elif kind == "packed-whole":
+                    self.head(200, len(data), Content_Encoding="gzip")
+                    self.wfile.write(data)
                 elif kind == "breaks-off":
                     self.head(200, len(data))
                     self.wfile.write(data[:len(data) // 2])
@@ -121,6 +124,7 @@ class WebServers(OriginTest):
                 ("no-length", 1, "the server does not report the file's size"),
                 ("empty", 1, "the file is empty"),
                 ("packed", 1, "the server uses Content-Encoding gzip"),
+                ("packed-whole", 1, "the server uses Content-Encoding"),
                 ("breaks-off", 4, "breaks-off")):
             with self.subTest(kind):
                 self.assertIn(expected, self.create(f"{server.url}/{kind}", expect=code))
