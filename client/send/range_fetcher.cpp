@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <bit>
 #include <cerrno>
+#include <utility>
 
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
@@ -28,6 +29,11 @@ std::uint64_t range_size_for(std::uint64_t bytes) {
     return std::clamp<std::uint64_t>(std::bit_floor(bytes / (16 * kParallelRanges)), 1U << 20, 64U << 20);
 }
 
+/// Only large content is sent while it arrives, and so gains from shorter requests.
+int ranges_for_request(std::uint64_t bytes) {
+    return bytes >= 32U << 20 ? 4 : 1;
+}
+
 }  // namespace
 
 RangeFetcher::RangeFetcher(std::shared_ptr<LocalCopy> copy, SourceCheck check)
@@ -35,14 +41,17 @@ RangeFetcher::RangeFetcher(std::shared_ptr<LocalCopy> copy, SourceCheck check)
       check_(std::move(check)),
       range_size_(range_size_for(copy_->missing_bytes())),
       bytes_done_(copy_->total_bytes() - copy_->missing_bytes()),
-      readings_(copy_->files().size()) {
+      readings_(copy_->files().size()),
+      span_(ranges_for_request(copy_->missing_bytes())) {
+    const std::uint64_t shortest =
+        range_size_ / static_cast<unsigned>(ranges_for_request(copy_->missing_bytes()));
     std::uint64_t position = 0;
     for (const LocalCopy::File& file : copy_->files()) {
         const std::size_t index = by_path_[file.on_disk] = progress_.size();
         progress_.push_back(file.stored);
         if (file.stored.verified) continue;
         const std::uint64_t size = file.listed.size;
-        const std::uint64_t step = size <= kMaxUnsplitBytes ? size : range_size_;
+        const std::uint64_t step = size <= std::max(kMaxUnsplitBytes, range_size_) ? size : shortest;
         std::uint64_t at = file.stored.bytes;
         do {  // an empty range only causes the verification
             ranges_.push_back({index, at, std::min(at + step, size), position});
@@ -59,7 +68,7 @@ RangeFetcher::~RangeFetcher() {
     stopping_ = true;
 }
 
-const RangeFetcher::Range* RangeFetcher::claim_range() {
+RangeFetcher::Request RangeFetcher::claim_request() {
     Lock lock(mutex_);
     for (; next_range_ < ranges_.size() && !stopping_; changed_.wait_for(lock, kFetchPoll)) {
         const Range* const next = &ranges_[next_range_];
@@ -67,21 +76,24 @@ const RangeFetcher::Range* RangeFetcher::claim_range() {
         if (next - oldest >= kMaxRangesAhead &&
             next->position - oldest->position >= kMaxRangesAhead * range_size_)
             continue;
-        ++next_range_;
-        under_way_.insert(next);
-        return next;
+        std::size_t count = 0;
+        for (; std::cmp_less(count, span_.ranges()) && next_range_ < ranges_.size() &&
+               ranges_[next_range_].file == next->file;
+             ++count)
+            under_way_.insert(&ranges_[next_range_++]);
+        return {next, count};
     }
-    return nullptr;
+    return {};
 }
 
 void RangeFetcher::fetch_ranges() {
-    while (const Range* const range = claim_range()) {
+    for (Request claimed = claim_request(); !claimed.empty(); claimed = claim_request()) {
         try {
-            if (const Range* const last = plan_request(*range)) fetch(*range, *last);
+            if (const Request request = plan_request(claimed); !request.empty()) fetch(request);
         } catch (const Error& error) {
             fail(std::current_exception());
             const Lock lock(mutex_);
-            if (error.code() == ExitCode::kMismatch) wrong_files_.push_back(range->file);
+            if (error.code() == ExitCode::kMismatch) wrong_files_.push_back(claimed.front().file);
         } catch (...) {
             fail(std::current_exception());
         }
@@ -91,13 +103,14 @@ void RangeFetcher::fetch_ranges() {
     changed_.notify_all();
 }
 
-const RangeFetcher::Range* RangeFetcher::plan_request(const Range& range) {
+RangeFetcher::Request RangeFetcher::plan_request(Request claimed) {
+    const Range& range = claimed.front();
     const auto [first, end] = std::ranges::equal_range(ranges_, range.file, {}, &Range::file);
     if (&range != &*first) {
         Lock lock(mutex_);
         while (readings_[range.file] == Reading::kUndecided && !stopping_)
             changed_.wait_for(lock, kFetchPoll);
-        return readings_[range.file] == Reading::kRanges ? &range : nullptr;
+        return readings_[range.file] == Reading::kRanges ? claimed : Request();
     }
     const manifest::WalkedFile& file = copy_->files()[range.file].listed;
     sources::FileDigest expected = copy_->source().fetch_digest(file, stopped_);
@@ -106,13 +119,15 @@ const RangeFetcher::Range* RangeFetcher::plan_request(const Range& range) {
     arriving_[range.file].expected = std::move(expected);
     readings_[range.file] = streams ? Reading::kStream : Reading::kRanges;
     changed_.notify_all();
-    if (!streams) return &range;
+    if (!streams) return claimed;
     for (auto covered = first; covered != end; ++covered) under_way_.insert(&*covered);
     next_range_ = std::max(next_range_, static_cast<std::size_t>(end - ranges_.begin()));
-    return &*std::prev(end);
+    return {first, end};
 }
 
-void RangeFetcher::fetch(const Range& first, const Range& last) {
+void RangeFetcher::fetch(Request request) {
+    const Range& first = request.front();
+    const Range& last = request.back();
     if (first.begin == last.end) return advance(last);
     const LocalCopy::File& file = copy_->files()[first.file];
     const auto begin = static_cast<off_t>(first.begin);
@@ -128,10 +143,18 @@ void RangeFetcher::fetch(const Range& first, const Range& last) {
         buffer.clear();
         for (; current != &last && current->end <= written; ++current) advance(*current);
     };
+    const auto start = std::chrono::steady_clock::now();
+    std::optional<sources::RequestSpan::Duration> first_byte;
     const auto take = [&](std::string_view bytes) {
+        if (!first_byte) first_byte = std::chrono::steady_clock::now() - start;
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
     };
     copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
+    if (first_byte && last.end < file.listed.size) {  // the end of a file may be short
+        const Lock lock(mutex_);
+        span_.observe(static_cast<int>(request.size()), *first_byte,
+                      std::chrono::steady_clock::now() - start);
+    }
     write_buffer();
     // Only a hint, which leaves little for the last flush.
     ::sync_file_range(out.get(), begin, static_cast<off_t>(last.end) - begin, SYNC_FILE_RANGE_WRITE);

@@ -4,12 +4,14 @@
 #include <exception>
 #include <map>
 #include <set>
+#include <span>
 #include <thread>
 
 #include "client/send/local_copy.hpp"
 #include "client/send/source_check.hpp"
 #include "common/base/mutex.hpp"
 #include "manifest/create.hpp"
+#include "sources/request_span.hpp"
 
 namespace shoal::client {
 
@@ -39,6 +41,8 @@ class RangeFetcher {
         std::uint64_t end = 0;
         std::uint64_t position = 0;  ///< the bytes of all earlier ranges
     };
+    /// Adjacent ranges of one file.
+    using Request = std::span<const Range>;
     enum class Reading : std::uint8_t { kUndecided, kRanges, kStream };
     struct Arriving {
         sources::FileDigest expected;
@@ -49,14 +53,14 @@ class RangeFetcher {
         std::uint64_t digested = 0;
     };
 
-    /// Waits while the next range is too far ahead of the oldest one. Returns null at the end.
-    const Range* claim_range();
+    /// Waits while the next range is too far ahead of the oldest one. Is empty at the end.
+    Request claim_request();
     void fetch_ranges();
-    /// Returns the last range that the request for `range` covers, or null if another request covers it. The
-    /// thread with a file's first range asks the source how to read the file, and the others wait for that.
-    const Range* plan_request(const Range& range);
-    /// Reads adjacent ranges of a file with one request.
-    void fetch(const Range& first, const Range& last);
+    /// Returns what to read for a claim: all of a file that is one stream, and nothing if another thread
+    /// reads that. The thread with a file's first range asks the source how to read it, and the others wait
+    /// for that.
+    Request plan_request(Request claimed);
+    void fetch(Request request);
     /// Records a range, extends the file's digest if no other thread is doing so, and verifies a complete
     /// file.
     void advance(const Range& range);
@@ -67,7 +71,7 @@ class RangeFetcher {
 
     const std::shared_ptr<LocalCopy> copy_;
     const SourceCheck check_;
-    const std::uint64_t range_size_;
+    const std::uint64_t range_size_;  ///< of the longest request
     std::vector<Range> ranges_;
     std::map<std::string_view, std::size_t> by_path_;
     std::atomic<std::uint64_t> bytes_done_;
@@ -80,6 +84,7 @@ class RangeFetcher {
     std::set<const Range*> under_way_ SHOAL_GUARDED_BY(mutex_);
     std::vector<LocalCopy::Progress> progress_ SHOAL_GUARDED_BY(mutex_);
     std::vector<Reading> readings_ SHOAL_GUARDED_BY(mutex_);  ///< by file
+    sources::RequestSpan span_ SHOAL_GUARDED_BY(mutex_);
     std::map<std::size_t, Arriving> arriving_ SHOAL_GUARDED_BY(mutex_);
     std::vector<std::size_t> wrong_files_ SHOAL_GUARDED_BY(mutex_);
     std::size_t fetching_ SHOAL_GUARDED_BY(mutex_) = 0;  ///< threads
