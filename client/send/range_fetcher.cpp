@@ -105,7 +105,8 @@ void RangeFetcher::fetch_ranges() {
 
 RangeFetcher::Request RangeFetcher::plan_request(Request claimed) {
     const Range& range = claimed.front();
-    const auto [first, end] = std::ranges::equal_range(ranges_, range.file, {}, &Range::file);
+    const auto first = std::ranges::lower_bound(ranges_, range.file, {}, &Range::file);
+    const auto end = std::ranges::upper_bound(ranges_, range.file, {}, &Range::file);
     if (&range != &*first) {
         Lock lock(mutex_);
         while (readings_[range.file] == Reading::kUndecided && !stopping_)

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <utility>
 
 #include "common/net/url.hpp"
 #include "common/text/percent_encoding.hpp"

@@ -13,6 +13,8 @@ from test_stored_formats import FOURTH_RELEASE, FixtureCase, replace_in, unpacke
 
 CBOR_INTEGER = rb"(?:[\x00-\x17]|\x18.|\x19.{2}|\x1a.{4}|\x1b.{8})"
 
+RANGE_PROBE = 1  # the byte of a large file that shows whether the hub supports ranges
+
 
 class InterruptedDownload(FixtureCase):
     def restore_inodes(self):
@@ -35,13 +37,13 @@ class InterruptedDownload(FixtureCase):
     def test_only_the_rest_is_downloaded(self):
         def check(box):
             self.restore_inodes()
-            self.assertEqual(self.bytes_from_the_hub(box), len(REMOTE_MODEL["weights"]) - MIB)
+            self.assertEqual(self.bytes_from_the_hub(box), len(REMOTE_MODEL["weights"]) - MIB + RANGE_PROBE)
         self.for_each("remote", check, FOURTH_RELEASE)
 
     def test_newer_state_is_ignored(self):
         with unpacked(f"remote-{FOURTH_RELEASE}") as box:
             replace_in(self.restore_inodes(), b"format\x01", b"format\x02")
-            self.assertEqual(self.bytes_from_the_hub(box), sum(map(len, REMOTE_MODEL.values())))
+            self.assertEqual(self.bytes_from_the_hub(box), sum(map(len, REMOTE_MODEL.values())) + RANGE_PROBE)
 
 
 class PushMounts(FixtureCase):
