@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <bit>
 #include <cerrno>
+#include <utility>
 
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
@@ -28,20 +29,29 @@ std::uint64_t range_size_for(std::uint64_t bytes) {
     return std::clamp<std::uint64_t>(std::bit_floor(bytes / (16 * kParallelRanges)), 1U << 20, 64U << 20);
 }
 
+/// Only large content is sent while it arrives, and so gains from shorter requests.
+int ranges_for_request(std::uint64_t bytes) {
+    return bytes >= 32U << 20 ? 4 : 1;
+}
+
 }  // namespace
 
 RangeFetcher::RangeFetcher(std::shared_ptr<LocalCopy> copy, SourceCheck check)
     : copy_(std::move(copy)),
       check_(std::move(check)),
       range_size_(range_size_for(copy_->missing_bytes())),
-      bytes_done_(copy_->total_bytes() - copy_->missing_bytes()) {
+      bytes_done_(copy_->total_bytes() - copy_->missing_bytes()),
+      readings_(copy_->files().size()),
+      span_(ranges_for_request(copy_->missing_bytes())) {
+    const std::uint64_t shortest =
+        range_size_ / static_cast<unsigned>(ranges_for_request(copy_->missing_bytes()));
     std::uint64_t position = 0;
     for (const LocalCopy::File& file : copy_->files()) {
         const std::size_t index = by_path_[file.on_disk] = progress_.size();
         progress_.push_back(file.stored);
         if (file.stored.verified) continue;
         const std::uint64_t size = file.listed.size;
-        const std::uint64_t step = size <= kMaxUnsplitBytes ? size : range_size_;
+        const std::uint64_t step = size <= std::max(kMaxUnsplitBytes, range_size_) ? size : shortest;
         std::uint64_t at = file.stored.bytes;
         do {  // an empty range only causes the verification
             ranges_.push_back({index, at, std::min(at + step, size), position});
@@ -58,7 +68,7 @@ RangeFetcher::~RangeFetcher() {
     stopping_ = true;
 }
 
-const RangeFetcher::Range* RangeFetcher::claim_range() {
+RangeFetcher::Request RangeFetcher::claim_request() {
     Lock lock(mutex_);
     for (; next_range_ < ranges_.size() && !stopping_; changed_.wait_for(lock, kFetchPoll)) {
         const Range* const next = &ranges_[next_range_];
@@ -66,22 +76,24 @@ const RangeFetcher::Range* RangeFetcher::claim_range() {
         if (next - oldest >= kMaxRangesAhead &&
             next->position - oldest->position >= kMaxRangesAhead * range_size_)
             continue;
-        ++next_range_;
-        under_way_.insert(next);
-        return next;
+        std::size_t count = 0;
+        for (; std::cmp_less(count, span_.ranges()) && next_range_ < ranges_.size() &&
+               ranges_[next_range_].file == next->file;
+             ++count)
+            under_way_.insert(&ranges_[next_range_++]);
+        return {next, count};
     }
-    return nullptr;
+    return {};
 }
 
 void RangeFetcher::fetch_ranges() {
-    while (const Range* const range = claim_range()) {
+    for (Request claimed = claim_request(); !claimed.empty(); claimed = claim_request()) {
         try {
-            fetch(*range);
-            advance(*range);
+            if (const Request request = plan_request(claimed); !request.empty()) fetch(request);
         } catch (const Error& error) {
             fail(std::current_exception());
             const Lock lock(mutex_);
-            if (error.code() == ExitCode::kMismatch) wrong_files_.push_back(range->file);
+            if (error.code() == ExitCode::kMismatch) wrong_files_.push_back(claimed.front().file);
         } catch (...) {
             fail(std::current_exception());
         }
@@ -91,26 +103,64 @@ void RangeFetcher::fetch_ranges() {
     changed_.notify_all();
 }
 
-void RangeFetcher::fetch(const Range& range) {
-    if (range.begin == range.end) return;
-    const LocalCopy::File& file = copy_->files()[range.file];
-    const auto begin = static_cast<off_t>(range.begin);
+RangeFetcher::Request RangeFetcher::plan_request(Request claimed) {
+    const Range& range = claimed.front();
+    const auto first = std::ranges::lower_bound(ranges_, range.file, {}, &Range::file);
+    const auto end = std::ranges::upper_bound(ranges_, range.file, {}, &Range::file);
+    if (&range != &*first) {
+        Lock lock(mutex_);
+        while (readings_[range.file] == Reading::kUndecided && !stopping_)
+            changed_.wait_for(lock, kFetchPoll);
+        return readings_[range.file] == Reading::kRanges ? claimed : Request();
+    }
+    const manifest::WalkedFile& file = copy_->files()[range.file].listed;
+    sources::FileDigest expected = copy_->source().fetch_digest(file, stopped_);
+    const bool streams = end - first > 1 && !copy_->source().accepts_ranges(file, stopped_);
+    const Lock lock(mutex_);
+    arriving_[range.file].expected = std::move(expected);
+    readings_[range.file] = streams ? Reading::kStream : Reading::kRanges;
+    changed_.notify_all();
+    if (!streams) return claimed;
+    for (auto covered = first; covered != end; ++covered) under_way_.insert(&*covered);
+    next_range_ = std::max(next_range_, static_cast<std::size_t>(end - ranges_.begin()));
+    return {first, end};
+}
+
+void RangeFetcher::fetch(Request request) {
+    const Range& first = request.front();
+    const Range& last = request.back();
+    if (first.begin == last.end) return advance(last);
+    const LocalCopy::File& file = copy_->files()[first.file];
+    const auto begin = static_cast<off_t>(first.begin);
     FileDescriptor out(::open(file.on_disk.c_str(), O_WRONLY | O_NOFOLLOW | O_CLOEXEC));
     if (out.get() < 0 || ::lseek(out.get(), begin, SEEK_SET) < 0) throw file_error(file.on_disk, errno);
     std::string buffer;
+    std::uint64_t written = first.begin;
+    const Range* current = &first;
     const auto write_buffer = [&] {
         if (const int reason = write_all(out.get(), buffer)) throw file_error(file.on_disk, reason);
         bytes_done_ += buffer.size();
+        written += buffer.size();
         buffer.clear();
+        for (; current != &last && current->end <= written; ++current) advance(*current);
     };
+    const auto start = std::chrono::steady_clock::now();
+    std::optional<sources::RequestSpan::Duration> first_byte;
     const auto take = [&](std::string_view bytes) {
+        if (!first_byte) first_byte = std::chrono::steady_clock::now() - start;
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
     };
-    copy_->source().read(file.listed, range.begin, range.end - range.begin, take, stopped_);
+    copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
+    if (first_byte && last.end < file.listed.size) {  // the end of a file may be short
+        const Lock lock(mutex_);
+        span_.observe(static_cast<int>(request.size()), *first_byte,
+                      std::chrono::steady_clock::now() - start);
+    }
     write_buffer();
     // Only a hint, which leaves little for the last flush.
-    ::sync_file_range(out.get(), begin, static_cast<off_t>(range.end) - begin, SYNC_FILE_RANGE_WRITE);
+    ::sync_file_range(out.get(), begin, static_cast<off_t>(last.end) - begin, SYNC_FILE_RANGE_WRITE);
     close_written(out, file.on_disk);
+    advance(last);
 }
 
 void RangeFetcher::advance(const Range& range) {
@@ -139,7 +189,7 @@ void RangeFetcher::advance(const Range& range) {
 
 void RangeFetcher::extend_digest(const LocalCopy::File& file, Arriving& arriving, std::uint64_t end) const {
     std::uint64_t at = std::exchange(arriving.digested, end);
-    const sources::FileDigest expected = copy_->source().digest(file.listed);
+    const sources::FileDigest& expected = arriving.expected;
     if (expected.hex.empty()) return;
     if (!arriving.digester) arriving.digester.emplace(expected.kind, file.listed.size);
     if (at == end) return;
@@ -156,16 +206,15 @@ void RangeFetcher::extend_digest(const LocalCopy::File& file, Arriving& arriving
 }
 
 void RangeFetcher::verify(const LocalCopy::File& file, Arriving& arriving) const {
-    const sources::ContentSource& source = copy_->source();
-    const sources::FileDigest expected = source.digest(file.listed);
+    const sources::FileDigest& expected = arriving.expected;
+    const bool is_etag = expected.kind == sources::FileDigest::Kind::kMd5;
     const std::string found = arriving.digester ? arriving.digester->finish() : "";
-    if (found != expected.hex && source.confirm_digest(file.listed, stopped_))
+    if (found != expected.hex && (!is_etag || copy_->source().confirm_digest(file.listed, stopped_)))
         throw Error(
             ExitCode::kMismatch, file.listed.path,
             fmt::format("the download has the digest {}, but the server lists {}", found, expected.hex),
-            expected.kind == sources::FileDigest::Kind::kMd5
-                ? "try again, or add --s3-no-md5 if the store's ETags are not MD5 digests"
-                : "run the same command to download that file again");
+            is_etag ? "try again, or add --s3-no-md5 if the store's ETags are not MD5 digests"
+                    : "run the same command to download that file again");
     manifest::WalkedFile local = file.listed;
     local.on_disk = file.on_disk;
     check_.refuse_secret(local);
@@ -211,8 +260,10 @@ bool RangeFetcher::has(const std::string& on_disk, std::uint64_t end) {
     return false;
 }
 
-void RangeFetcher::finish(const manifest::CreateProgressFunction& progress) {
+void RangeFetcher::finish(const manifest::CreateProgressFunction& progress,
+                          const std::function<void(const std::string&)>& warn) {
     for (const std::uint64_t total = copy_->total_bytes(); progress({bytes_done_, total});) {
+        if (warn) std::ranges::for_each(copy_->source().take_notices(), warn);
         Lock lock(mutex_);
         if (!stored_ && !failure_) changed_.wait_for(lock, kFetchPoll);
         if (failure_) std::rethrow_exception(failure_);

@@ -4,17 +4,19 @@
 #include <exception>
 #include <map>
 #include <set>
+#include <span>
 #include <thread>
 
 #include "client/send/local_copy.hpp"
 #include "client/send/source_check.hpp"
 #include "common/base/mutex.hpp"
 #include "manifest/create.hpp"
+#include "sources/request_span.hpp"
 
 namespace shoal::client {
 
 /// Fills a LocalCopy in the order of its files, with several ranges at a time, and checks the server's
-/// digests. It starts at once. For any thread.
+/// digests. A file whose server has no ranges is read as one stream. It starts at once. For any thread.
 class RangeFetcher {
   public:
     /// @param copy  is laid out, and is not used otherwise until finish() returns or this is destroyed
@@ -28,7 +30,9 @@ class RangeFetcher {
     /// small enough to be a secret has been checked by then. Throws the Error that has ended the download.
     bool has(const std::string& on_disk, std::uint64_t end);
     /// Returns when all files are verified and stored. Throws Error: kMismatch for a wrong digest.
-    void finish(const manifest::CreateProgressFunction& progress);
+    /// @param warn  gets the source's notices; if it is null, the caller takes them
+    void finish(const manifest::CreateProgressFunction& progress,
+                const std::function<void(const std::string&)>& warn = nullptr);
 
   private:
     struct Range {
@@ -37,7 +41,11 @@ class RangeFetcher {
         std::uint64_t end = 0;
         std::uint64_t position = 0;  ///< the bytes of all earlier ranges
     };
+    /// Adjacent ranges of one file.
+    using Request = std::span<const Range>;
+    enum class Reading : std::uint8_t { kUndecided, kRanges, kStream };
     struct Arriving {
+        sources::FileDigest expected;
         std::map<std::uint64_t, std::uint64_t>
             early;             ///< the ends of ranges after a gap, by their beginnings
         bool claimed = false;  ///< one thread is using the members below
@@ -45,10 +53,14 @@ class RangeFetcher {
         std::uint64_t digested = 0;
     };
 
-    /// Waits while the next range is too far ahead of the oldest one. Returns null at the end.
-    const Range* claim_range();
+    /// Waits while the next range is too far ahead of the oldest one. Is empty at the end.
+    Request claim_request();
     void fetch_ranges();
-    void fetch(const Range& range);
+    /// Returns what to read for a claim: all of a file that is one stream, and nothing if another thread
+    /// reads that. The thread with a file's first range asks the source how to read it, and the others wait
+    /// for that.
+    Request plan_request(Request claimed);
+    void fetch(Request request);
     /// Records a range, extends the file's digest if no other thread is doing so, and verifies a complete
     /// file.
     void advance(const Range& range);
@@ -59,7 +71,7 @@ class RangeFetcher {
 
     const std::shared_ptr<LocalCopy> copy_;
     const SourceCheck check_;
-    const std::uint64_t range_size_;
+    const std::uint64_t range_size_;  ///< of the longest request
     std::vector<Range> ranges_;
     std::map<std::string_view, std::size_t> by_path_;
     std::atomic<std::uint64_t> bytes_done_;
@@ -71,6 +83,8 @@ class RangeFetcher {
     std::size_t next_range_ SHOAL_GUARDED_BY(mutex_) = 0;
     std::set<const Range*> under_way_ SHOAL_GUARDED_BY(mutex_);
     std::vector<LocalCopy::Progress> progress_ SHOAL_GUARDED_BY(mutex_);
+    std::vector<Reading> readings_ SHOAL_GUARDED_BY(mutex_);  ///< by file
+    sources::RequestSpan span_ SHOAL_GUARDED_BY(mutex_);
     std::map<std::size_t, Arriving> arriving_ SHOAL_GUARDED_BY(mutex_);
     std::vector<std::size_t> wrong_files_ SHOAL_GUARDED_BY(mutex_);
     std::size_t fetching_ SHOAL_GUARDED_BY(mutex_) = 0;  ///< threads
