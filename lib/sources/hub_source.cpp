@@ -19,12 +19,13 @@ constexpr std::size_t kLfsDigits = 64;
 
 }  // namespace
 
-HubSource::HubSource(const std::string& url, std::string endpoint, std::string token)
+HubSource::HubSource(const std::string& url, std::string endpoint, std::string token, fetch::Route route)
     : url_(url),
       location_(parse_hub_url(url)),
       repository_(location_.owner + "/" + location_.repository),
       endpoint_(std::move(endpoint)),
-      token_(std::move(token)) {
+      token_(std::move(token)),
+      route_(route) {
     while (endpoint_.ends_with('/')) endpoint_.pop_back();
     if (!fetch::is_http(endpoint_) || endpoint_.find_first_of("@?#") != std::string::npos)
         throw Error(ExitCode::kUsage, "HF_ENDPOINT",
@@ -45,11 +46,12 @@ RemoteFile HubSource::at_hub(const std::string& target) const {
     RemoteFile file{url_, endpoint_ + target,
                     "check the name; for a private or gated repository, set HF_TOKEN or run 'hf auth login'"};
     file.listed = true;
-    if (token_.empty()) return file;
-    file.no_key_advice = "check the name, and that the token is valid and has access to the repository";
+    if (!token_.empty())
+        file.no_key_advice = "check the name, and that the token is valid and has access to the repository";
     // libcurl drops this header when a redirect changes the scheme, host or port.
     file.authorize = [this](fetch::HttpRequest& request) {
-        request.headers.push_back("Authorization: Bearer " + token_);
+        request.route = route_;
+        if (!token_.empty()) request.headers.push_back("Authorization: Bearer " + token_);
     };
     return file;
 }

@@ -14,7 +14,8 @@ class HubSource final : public ContentSource {
   public:
     /// Only `endpoint` gets the token. Throws Error (kUsage).
     explicit HubSource(const std::string& url, std::string endpoint = hub_endpoint_of_environment(),
-                       std::string token = hub_token_of_environment());
+                       std::string token = hub_token_of_environment(),
+                       fetch::Route route = fetch::Route::kFile);
 
     [[nodiscard]] std::string name() const override;
     [[nodiscard]] std::string identity() const override;
@@ -42,6 +43,7 @@ class HubSource final : public ContentSource {
     std::string repository_;  ///< ORG/REPO
     std::string endpoint_;
     std::string token_;
+    fetch::Route route_;
     std::string commit_;
     std::string directory_;                        ///< of the listed files; empty, or with a final slash
     std::map<std::string, std::string> versions_;  ///< by full path

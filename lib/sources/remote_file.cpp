@@ -116,6 +116,7 @@ std::string redirect_target(const fetch::HttpHead& head) {
 /// Makes one attempt, with its redirects; see RemoteFile::authorize.
 fetch::HttpHead send_authorized(const RemoteFile& file, const std::vector<std::string>& headers,
                                 const fetch::HttpSink& sink) {
+    if (file.send) return file.send(headers, sink);
     const auto server = [](const std::string& url) { return split_url(url).value_or(UrlText{}).server; };
     std::string next = file.url;
     for (long redirects = 0;; ++redirects) {

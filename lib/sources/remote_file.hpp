@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
@@ -11,6 +12,10 @@
 
 /// The requests for a file on a server. Each is repeated after a server error or a broken connection.
 namespace shoal::sources {
+
+/// Sends a GET with these headers, and returns and throws as fetch::send().
+using SendGet =
+    std::function<fetch::HttpHead(const std::vector<std::string>& headers, const fetch::HttpSink&)>;
 
 struct RemoteFile {
     std::string label;  ///< as the user wrote it, for messages
@@ -23,6 +28,8 @@ struct RemoteFile {
     bool listed = false;
     /// Sees the head of each response with content; may be null.
     std::function<void(const fetch::HttpHead&)> on_content{};
+    /// Makes each attempt in place of `url` and `authorize`; may be null.
+    SendGet send{};
 };
 
 /// A URL for messages, since its query may hold a signature.
