@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/net/host_list.hpp"
+#include "common/net/url.hpp"
 #include "common/posix/secret_file.hpp"
 
 namespace shoal::remote {
@@ -28,6 +29,12 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
         }
     }
     return daemons;
+}
+
+bool is_on_this_host(const RpcAddress& daemon) {
+    const std::string host = parse_url(daemon.url).value_or(Url()).host;  // "localhost" for a socket
+    const auto address = IpAddress::parse(host);
+    return address ? address->is_loopback() : host == "localhost";
 }
 
 std::string rpc_credentials(const std::string& option, const std::filesystem::path& file) {

@@ -31,6 +31,9 @@ struct RpcTargets {
 /// At least one. Throws Error.
 std::vector<RpcAddress> daemons_of(const RpcTargets& targets);
 
+/// Whether it is reached by a socket or a loopback address.
+bool is_on_this_host(const RpcAddress& daemon);
+
 /// "USER:PASSWORD" from the option or from the file; empty where neither is given. Throws Error (kUsage,
 /// kFileSystem).
 std::string rpc_credentials(const std::string& option, const std::filesystem::path& file);

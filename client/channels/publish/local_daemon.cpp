@@ -7,7 +7,6 @@
 #include "client/remote/add_request.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "common/base/error.hpp"
-#include "common/net/ip_address.hpp"
 #include "common/text/base64.hpp"
 #include "manifest/manifest.hpp"
 
@@ -19,14 +18,6 @@ using nlohmann::json;
 constexpr int kSeeding = 6;
 constexpr int kDownloading = 4;
 constexpr int kLocalError = 3;
-
-bool is_on_this_host(const remote::RpcAddress& address) {
-    std::string host = address.url.substr(address.url.find("//") + 2);
-    host =
-        host.starts_with('[') ? host.substr(1, host.find(']') - 1) : host.substr(0, host.find_first_of(":/"));
-    const auto literal = IpAddress::parse(host);
-    return !address.unix_socket.empty() || host == "localhost" || (literal && literal->is_loopback());
-}
 
 }  // namespace
 
