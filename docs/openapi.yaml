@@ -304,6 +304,53 @@ paths:
       responses:
         "200": {description: Done, content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
+  /api/v1/answers:
+    post:
+      tags: [tracker]
+      operationId: offerAnswers
+      summary: A mirror offers the answers of its upstreams. A closed fleet requires a member's token.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: array
+              items:
+                type: object
+                required: [key, time, sha256]
+                properties: {key: {type: string}, time: {type: integer}, sha256: {type: string}}
+      responses:
+        "200":
+          description: The keys whose bodies the tracker wants, and a text that changes when the tracker restarts
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [instance, wanted]
+                properties: {instance: {type: string}, wanted: {type: array, items: {type: string}}}
+        "400": {$ref: "#/components/responses/Error"}
+  /api/v1/answers/{answer}:
+    parameters:
+      - {name: answer, in: path, required: true, schema: {type: string, pattern: "^[0-9a-fA-F]{40}$"}}
+    get:
+      tags: [tracker]
+      operationId: getAnswer
+      summary: The newest answer with this key
+      responses:
+        "200":
+          description: Its body, which is empty if there is none
+          headers: {Shoal-Time: {description: Milliseconds since 1970, schema: {type: string, pattern: "^-?[0-9]+$"}}}
+          content: {application/octet-stream: {schema: {type: string}}}
+        "400": {$ref: "#/components/responses/Error"}
+    put:
+      tags: [tracker]
+      operationId: putAnswer
+      summary: Keeps up to 1 MiB, unless the tracker has a newer answer. A closed fleet requires a member's token.
+      parameters:
+        - {name: time, in: query, required: true, description: Milliseconds since 1970, schema: {type: integer}}
+      requestBody: {content: {application/octet-stream: {schema: {type: string}}}}
+      responses:
+        "200": {description: Done, content: {application/json: {schema: {type: object, maxProperties: 0}}}}
+        "400": {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
       tags: [tracker]

@@ -2,7 +2,7 @@ shoal_unit_test(tracker_tests
   LIBRARIES shoal_tracker_access shoal_tracker_desk shoal_tracker_udp shoal_tracker_protocol shoal_tracker_swarm shoal_tracker_shared shoal_tracker_store shoal_tracker_web
     shoal_manifest SQLiteCpp
   SOURCES
-    access_control_test.cpp announce_query_test.cpp api_query_test.cpp answer_test.cpp client_name_test.cpp id_test.cpp journal_test.cpp
+    access_control_test.cpp announce_query_test.cpp api_query_test.cpp answer_table_test.cpp answer_test.cpp client_name_test.cpp id_test.cpp journal_test.cpp
     lease_table_test.cpp metrics_test.cpp registration_test.cpp selection_test.cpp size_estimate_test.cpp
     sqlite_store_test.cpp store_contract_test.cpp torrent_list_test.cpp tracker_path_test.cpp udp_packet_test.cpp udp_responder_test.cpp
     desk/announce_desk_test.cpp

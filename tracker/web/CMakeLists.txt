@@ -4,6 +4,8 @@ file(READ page.html SHOAL_PAGE_HTML)
 configure_file(page.cpp.in page.cpp @ONLY)
 
 add_library(shoal_tracker_web STATIC
+  answer_routes.cpp
+  answer_table.cpp
   api.cpp
   api_query.cpp
   channel_routes.cpp

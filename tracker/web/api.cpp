@@ -67,11 +67,12 @@ void Api::handle(const http::Request& request, http::Response& response) {
         return torrent(request, path.substr(kTorrents.size() + 1), response);
     if (ChannelRoutes::owns(path)) return channels_.handle(request, response);
     if (path.starts_with(kLeasesPath)) return answer_lease(leases_, request, response);
+    if (AnswerRoutes::owns(path)) return answers_.handle(request, response);
     if (path != kStatus && path != kEvents) {
-        return answer_error(
-            response, 404,
-            "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
-            "/api/v1/channels, /api/v1/channels/NAME, /api/v1/leases/KEY, /api/v1/status and /api/v1/events");
+        return answer_error(response, 404,
+                            "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
+                            "/api/v1/channels, /api/v1/channels/NAME, /api/v1/leases/KEY, /api/v1/answers, "
+                            "/api/v1/status and /api/v1/events");
     }
     if (!reads(request)) return answer_method_not_allowed(response, "GET, HEAD");
     if (path == kEvents) return events(response);

@@ -12,6 +12,7 @@
 #include "common/http/message.hpp"
 #include "tracker/access/access_lists.hpp"
 #include "tracker/model/record.hpp"
+#include "tracker/web/answer_routes.hpp"
 #include "tracker/web/channel_routes.hpp"
 #include "tracker/web/torrent_list.hpp"
 #include "tracker/web/torrent_registry.hpp"
@@ -82,6 +83,7 @@ class Api {
     std::function<bool()> persist_;
     TorrentRegistry registry_;
     ChannelRoutes channels_;
+    AnswerRoutes answers_;
     std::shared_ptr<http::EventChannel> channel_ = std::make_shared<http::EventChannel>();
 };
 

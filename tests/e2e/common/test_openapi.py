@@ -108,6 +108,7 @@ class Answers(DaemonTest):
         self.tracker_api()
         self.channels()
         self.leases()
+        self.answers()
         self.unwritable_database()
         self.daemon_pages()
         self.daemon_with_a_full_disk()
@@ -127,6 +128,17 @@ class Answers(DaemonTest):
         for method in ("PUT", "DELETE"):
             self.check(port, method, "/api/v1/leases/{lease}?holder=one", 200, lease=HASH)
             self.check(port, method, "/api/v1/leases/{lease}", 400, lease=HASH)
+
+    def answers(self):
+        port = self.tracker_of().port
+        offer = json.dumps([{"key": HASH, "time": 7, "sha256": "0" * 64}])
+        self.assertEqual(self.check(port, "POST", "/api/v1/answers", 200, offer)[1]["wanted"], [HASH])
+        self.check(port, "POST", "/api/v1/answers", 400, "[1]")
+        self.check(port, "PUT", "/api/v1/answers/{answer}?time=7", 200, "text", answer=HASH)
+        self.check(port, "PUT", "/api/v1/answers/{answer}", 400, "text", answer=HASH)
+        headers, body = self.check(port, "GET", "/api/v1/answers/{answer}", 200, answer=HASH)
+        self.assertEqual((headers["Shoal-Time"], body), ("7", "text"))
+        self.check(port, "GET", "/api/v1/answers/{answer}", 400, answer="short")
 
     def announces(self):
         keys = self.folder / "keys"
