@@ -19,8 +19,9 @@ tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy pr
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     sudo nftables strace xfsprogs btrfs-progs docker-registry skopeo podman
     ffmpeg minisign casync rsync bindfs python3-fusepy nginx-light librsvg2-bin redis-server groff-base mandoc zsh fish)
-# Docker's own package containerd.io conflicts with Debian's.
+# Docker's own packages conflict with Debian's.
 command -v containerd >/dev/null || tests+=(containerd)
+command -v dockerd >/dev/null || tests+=(docker.io)
 browser=(chromium)
 bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)

@@ -111,9 +111,9 @@ void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
 
 void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
     const OptionGroup group(command, "Mirror");
-    add_value(
-        command, "--mirror-upstream", options.mirror_upstreams, "URL",
-        "Mirror this registry or model hub; repeatable. NAME=URL gives it another name than its host's");
+    add_value(command, "--mirror-upstream", options.mirror_upstreams, "URL",
+              "Mirror this registry or model hub; repeatable. NAME=URL gives it another name than its "
+              "host's, and '*' stands for any registry that a local client names");
     add_endpoints(command, "--mirror-listen", options.mirror_listen,
                   "Address and port of the mirror; default: 127.0.0.1:9180");
     add_value(command, "--mirror-dir", options.mirror_dir, "DIR",
@@ -123,6 +123,8 @@ void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
     add_value(
         command, "--mirror-tracker", options.mirror_trackers, "URL",
         "Share blobs with the mirrors that use this tracker; repeatable; default: the fleet's trackers");
+    command.add_flag("--mirror-no-stale", options.mirror_no_stale,
+                     "Let pulls fail while an upstream is down, instead of serving its earlier answers");
 }
 
 CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {

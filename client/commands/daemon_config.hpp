@@ -43,6 +43,7 @@ struct DaemonCommandOptions {
     std::filesystem::path mirror_dir;
     std::uint64_t mirror_cache_size = std::uint64_t{50} << 30;
     std::vector<std::string> mirror_trackers;
+    bool mirror_no_stale = false;
     std::string log_format = "text";
     std::string log_level = "info";
     bool check_config = false;

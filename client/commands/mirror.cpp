@@ -1,5 +1,5 @@
 #include <algorithm>
-#include <cstdlib>
+#include <random>
 
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
@@ -47,22 +47,56 @@ void run_mirror_remove(const MirrorCommandOptions& options) {
                     "try again when their pulls have ended");
 }
 
+remote::Replies<std::vector<remote::Preheated>> preheat_daemons(const MirrorCommandOptions& options,
+                                                                const std::function<bool()>& stopped) {
+    std::random_device random;
+    const std::string job = fmt::format("{:08x}{:08x}", random(), random());
+    // All daemons start before the first is awaited, so that they form one swarm.
+    ask_daemons(options.rpc, [&](remote::Rpc& daemon) {
+        remote::Preheater preheater(daemon, options.preheat, stopped);
+        for (const std::string& name : options.names)
+            if (!stopped()) preheater.start(job, name);
+        return true;
+    });
+    auto replies = remote::ask_each(options.rpc, [&](remote::Rpc& daemon) {
+        remote::Preheater preheater(daemon, options.preheat, stopped);
+        std::vector<remote::Preheated> results;
+        results.reserve(options.names.size());
+        for (const std::string& name : options.names) results.push_back(preheater.finish(job, name));
+        return results;
+    });
+    if (stopped())
+        throw Error(ExitCode::kInterrupted, "mirror preheat", "interrupted", "the daemons continue to pull");
+    return replies;
+}
+
 void run_mirror_preheat(const MirrorCommandOptions& options) {
     if (options.names.empty())
         throw Error(ExitCode::kUsage, "mirror preheat", "no image or model was specified",
                     "pass NAME/REPOSITORY:TAG or hf://ORG/REPO");
-    ::setenv("no_proxy", "*",
-             1);  // Every request goes to this host, and a proxy must not see the hub's token.
     const StopSignal stop;
-    remote::Preheater preheater(options.rpc, options.preheat, [&stop] { return stop.requested(); });
+    const auto stopped = [&stop] { return stop.requested(); };
     nlohmann::json list = nlohmann::json::array();
-    for (const std::string& name : options.names) {
-        const remote::Preheated done = preheater.preheat(name);
-        list.push_back({{"reference", name}, {"blobs", done.blobs}, {"size", done.size}});
+    const auto show = [&](const std::string& host, const remote::Preheated& done) {
+        list.push_back(
+            with_host({{"reference", done.reference}, {"blobs", done.blobs}, {"size", done.size}}, host));
         if (!options.json)
-            fmt::print("preheated {}: {}, {}\n", name, count_of(done.blobs, "blob"), format_size(done.size));
+            fmt::print("{}preheated {}: {}, {}\n", host_prefix(host), done.reference,
+                       count_of(done.blobs, "blob"), format_size(done.size));
+    };
+    remote::Replies<std::vector<remote::Preheated>> replies;
+    if (const auto daemons = daemons_of(options.rpc);
+        daemons.size() == 1 && is_on_this_host(daemons.front())) {
+        remote::RpcClient daemon(daemons.front());
+        remote::Preheater preheater(daemon, options.preheat, stopped);
+        for (const std::string& name : options.names) show({}, preheater.pull_here(name));
+    } else {
+        replies = preheat_daemons(options, stopped);
     }
+    for (const auto& [host, results] : replies.answers)
+        for (const remote::Preheated& done : results) show(host, done);
     if (options.json) print_json(list);
+    finish(replies);
 }
 
 void run_mirror(const MirrorCommandOptions& options) {
@@ -70,7 +104,7 @@ void run_mirror(const MirrorCommandOptions& options) {
         throw Error(ExitCode::kUsage, "--all", "applies only to 'shoal mirror remove'");
     if (options.action == "preheat") return run_mirror_preheat(options);
     if (options.preheat != remote::PreheatOptions())
-        throw Error(ExitCode::kUsage, "--platform, --auth-file and --hub",
+        throw Error(ExitCode::kUsage, "--platform, --auth-file, --hub and --send-credentials",
                     "apply only to 'shoal mirror preheat'");
     options.action == "list" ? run_mirror_list(options) : run_mirror_remove(options);
 }
@@ -92,12 +126,13 @@ std::vector<ActionHelp> mirror_actions() {
              credentials,
              "shoal mirror remove 5f3a09\nshoal mirror remove docker.io/library/python"},
             {"preheat",
-             "Pull images or models into this host's cache",
+             "Pull images or models into the cache",
              "REF",
              "NAME/REPOSITORY[:TAG|@DIGEST] or hf://ORG/REPO[@REV]",
-             {"--platform", "--auth-file", "--hub", "--rpc", "--json"},
+             {"--platform", "--auth-file", "--hub", "--send-credentials", "--rpc", "--json"},
              credentials,
-             "shoal mirror preheat docker.io/library/python:3.12\nshoal mirror preheat hf://org/model"}};
+             "shoal mirror preheat docker.io/library/python:3.12\nshoal mirror preheat hf://org/model --rpc "
+             "'gpu[01-64]'"}};
 }
 
 }  // namespace
@@ -120,6 +155,9 @@ void setup_mirror(CLI::App& app) {
               "'docker login' write. Credential helpers are not supported");
     add_value(command, "--hub", options.preheat.hub, "NAME",
               "Upstream for hf://; by default, the one that HF_ENDPOINT refers to, or else Hugging Face");
+    command.add_flag(
+        "--send-credentials", options.preheat.send_credentials,
+        "Send your registry password or hub token to the daemons of other hosts, over the RPC connection");
     command.footer("Examples:\n  shoal mirror list\n  shoal mirror preheat hf://org/model");
 }
 

@@ -42,6 +42,7 @@ constexpr std::chrono::seconds kLockPatience{5};
 constexpr std::chrono::milliseconds kFlushPause{250};
 constexpr int kScanEvery = 10;                   // ticks between looks at the whole watch folder
 constexpr std::chrono::seconds kStopLimit{20};   // for the last saves
+constexpr std::chrono::seconds kPullLimit{60};   // before those; systemd and Kubernetes allow 90 s for both
 constexpr std::chrono::seconds kFetchLimit{30};  // for a torrent that is added by URL
 
 std::int64_t system_seconds() {
@@ -142,7 +143,7 @@ class Daemon::Parts {
     ~Parts() { stop_serving(); }
 
     void run(const StopSignal& stop) {
-        wake_.add(stop.file_descriptor());
+        wake_.add(stop.file_descriptor(), 0, Poller::Trigger::kChange);
         engine_.load();
         channels_.load();
         if (mirror_) mirror_->start();
@@ -157,6 +158,9 @@ class Daemon::Parts {
         while (!stop.requested() && !engine_.close_requested() && !options_.must_restart()) {
             next_tick = step(next_tick);
         }
+        notifier_.send(options_.must_restart() ? "RELOADING=1" : "STOPPING=1");
+        log::info("stopping");
+        if (mirror_) finish_pulls(next_tick);
         finish();
     }
 
@@ -279,9 +283,17 @@ class Daemon::Parts {
         notifier_.send("READY=1");
     }
 
+    /// podman does not resume a response, and fails if the next blob of its image is refused.
+    void finish_pulls(SteadyTime next_tick) {
+        mirror_->refuse_new_pulls();
+        if (!mirror_->is_busy()) return;
+        log::info("waiting for the mirror's running pulls");
+        wake_.ready();  // takes the stop signal's event
+        const SteadyTime limit = std::chrono::steady_clock::now() + kPullLimit;
+        while (mirror_->is_busy() && std::chrono::steady_clock::now() < limit) next_tick = step(next_tick);
+    }
+
     void finish() {
-        notifier_.send(options_.must_restart() ? "RELOADING=1" : "STOPPING=1");
-        log::info("stopping");
         // Answers what is being asked, so that a session-close gets its success.
         const SteadyTime limit = std::chrono::steady_clock::now() + kStopLimit;
         loop_.drain([this] { engine_.flush_state(); });

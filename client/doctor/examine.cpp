@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "client/doctor/machine_checks.hpp"
+#include "client/doctor/mirror_checks.hpp"
 #include "client/doctor/network_checks.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/metainfo/torrent_source.hpp"
-#include "common/net/url.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::doctor {
@@ -56,8 +56,7 @@ Subject subject_of(const DoctorOptions& options) {
 std::optional<std::uint16_t> daemons_port(const remote::RpcTargets& options) {
     try {
         const remote::RpcAddress daemon = daemons_of(options).front();
-        const std::string host = parse_url(daemon.url).value_or(Url()).host;  // "localhost" for a socket
-        if (!host.starts_with("127.") && !host.starts_with("localhost") && host != "::1") return std::nullopt;
+        if (!is_on_this_host(daemon)) return std::nullopt;
         remote::RpcClient client(daemon);
         return client.call("session-get", {{"fields", {"peer-port"}}}).at("peer-port").get<std::uint16_t>();
     } catch (const Error&) {
@@ -116,6 +115,7 @@ std::vector<Check> examine(const DoctorOptions& options) {
         checks.push_back(fleet ? Check{"DHT node " + node, Check::State::kWarn,
                                        "not checked: a closed fleet does not use the DHT", ""}
                                : check_dht_node(node));
+    for (Check& check : check_mirror(options.rpc)) checks.push_back(std::move(check));
     return checks;
 }
 

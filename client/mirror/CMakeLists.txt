@@ -1,4 +1,7 @@
 add_library(shoal_mirror STATIC
+  answers/answer_sharing.cpp
+  answers/answer_store.cpp
+  answers/public_answers.cpp
   cache/blob_cache.cpp
   cache/blob_directory.cpp
   cache/blob_file.cpp
@@ -11,15 +14,25 @@ add_library(shoal_mirror STATIC
   cache/piece_feed.cpp
   cache/remote_blob.cpp
   cache/sent_prefixes.cpp
+  cache/tracker_servers.cpp
   cache/verifier.cpp
   mirror.cpp
+  preheat_jobs.cpp
   web/blob_response.cpp
+  web/credentials.cpp
   web/exchange.cpp
+  web/failure.cpp
+  web/hub_answers.cpp
   web/hub_routes.cpp
+  web/registry_manifests.cpp
   web/registry_routes.cpp
-  web/registry_tokens.cpp
+  web/repository.cpp
+  web/request_counters.cpp
   web/routes.cpp
-  web/upstream_client.cpp)
+  web/token_route.cpp
+  web/upstream_choice.cpp
+  web/upstream_client.cpp
+  web/upstream_tokens.cpp)
 target_link_libraries(shoal_mirror
   PUBLIC shoal_common shoal_fetch shoal_http shoal_receive shoal_sources
-  PRIVATE shoal_metrics shoal_url shoal_warnings nlohmann_json::nlohmann_json)
+  PRIVATE shoal_metrics shoal_preheat shoal_url shoal_warnings SQLiteCpp nlohmann_json::nlohmann_json)

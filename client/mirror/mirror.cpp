@@ -25,6 +25,7 @@ Mirror::Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread 
 
 void Mirror::start() {
     cache_.load();
+    answers_.start();
     server_.start();
     for (const Endpoint& address : server_.addresses())
         log::info("mirror port", {{"address", address.to_string()}});
@@ -32,12 +33,24 @@ void Mirror::start() {
         log::warning("the mirror shares nothing, because there is no fleet file and no --mirror-tracker");
 }
 
+void Mirror::refuse_new_pulls() {
+    refusing_pulls_ = true;
+    preheats_.cancel();
+}
+
+bool Mirror::is_busy() {
+    return requests_.thread_count() > 0 ||
+           std::chrono::steady_clock::now() < last_response_.load() + std::chrono::seconds(1);
+}
+
 void Mirror::stop() {
     stopping_ = true;
+    preheats_.cancel();
     server_.stop();
     cache_.close();
     requests_.join();
     context_.threads.join();
+    answers_.stop();
 }
 
 void Mirror::accept(const http::Request& request, http::Response& response) {
@@ -48,6 +61,7 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
             "403: the mirror refuses web pages and unknown host names; use its IP address, or allow the name "
             "with --rpc-host-name\n";
     } else if (requests_.thread_count() >= kMaxRequests) {
+        routes_.counters.add_failure({}, Cause::kOverloaded);
         response.status = 503;
         response.headers.emplace_back("Retry-After", "1");
         response.body = "503: the mirror has too many requests\n";
@@ -56,7 +70,10 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
             [this, client = std::make_shared<Exchange>(request, stopping_)](FileDescriptor socket) {
                 client->attach(std::move(socket));
                 try {
-                    start_task(requests_, "mirror request", [this, client] { serve(*client); });
+                    start_task(requests_, "mirror request", [this, client] {
+                        serve(*client);
+                        last_response_ = std::chrono::steady_clock::now();
+                    });
                 } catch (const std::system_error& failure) {
                     log::error("the mirror cannot start a thread", {{"why", failure.what()}});
                 }
@@ -65,32 +82,49 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
 }
 
 void Mirror::serve(Exchange& client) {
+    const auto began = std::chrono::steady_clock::now();
     try {
+        if (refusing_pulls_ && client.is_ping()) return client.refuse(503, "the daemon is stopping");
         answer(client);
+        // Without credentials, 401 is only the challenge.
+        if (client.status() == 401 && client.header("authorization").empty()) return;
+        if (const auto cause = cause_of(client.status()))
+            report_failure(client, cause, "the upstream answers " + std::to_string(client.status()));
     } catch (const std::exception& failure) {
-        if (client.is_disconnected()) return;
+        if (client.is_disconnected()) {
+            if (!client.has_begun() && std::chrono::steady_clock::now() > began + std::chrono::seconds(5))
+                report_failure(client, Cause::kTimeout, "the client left before the upstream answered");
+            return;
+        }
         const std::string why = without_url_secrets(failure.what());
+        report_failure(client, cause_of(failure), why);
         const auto* const refusal = dynamic_cast<const HttpError*>(&failure);
-        const long status = refusal != nullptr ? refusal->status : 502;
-        // Clients try routes and registries that they can do without.
-        log::write(status == 404 ? log::Level::kInfo : log::Level::kWarning, "mirror request failed",
-                   {{"path", client.path}, {"why", why}});
         // Otherwise the connection closes before the stated length, which every client notices.
-        if (!client.has_begun()) client.refuse(status, why);
+        if (!client.has_begun()) client.refuse(refusal != nullptr ? refusal->status : 502, why);
     }
 }
 
+void Mirror::report_failure(const Exchange& client, std::optional<Cause> cause, const std::string& why) {
+    if (cause) routes_.counters.add_failure(client.upstream, *cause);
+    // Clients try routes and registries that they can do without.
+    log::write(cause && cause != Cause::kUnknownUpstream ? log::Level::kWarning : log::Level::kInfo,
+               "mirror request failed", {{"path", client.path}, {"why", why}});
+}
+
 void Mirror::answer(Exchange& client) {
-    const std::optional<BlobRequest> request = route(client, context_.options, http_);
+    const std::optional<BlobRequest> request = route(client, routes_);
     if (!request) return;
     const RemoteBlob& remote = request->remote;
     BlobResponse response(client, *request, context_);
     BlobHandle handle;
+    const auto open = [&] {
+        if (!response.is_excerpt() || cache_.has_complete(remote.id))
+            handle = cache_.open(remote, std::chrono::steady_clock::now());
+    };
     if (!request->may_share)
         log::warning("a private blob is cached and shared only in a closed fleet",
                      {{"source", remote.source}});
-    else if (remote.id.size > 0 &&
-             !on_main_thread_([&] { handle = cache_.open(remote, std::chrono::steady_clock::now()); }))
+    else if (remote.id.size > 0 && !on_main_thread_(open))
         throw HttpError(503, "the daemon is stopping");
     response.send(std::move(handle));
 }
@@ -105,9 +139,16 @@ std::string Mirror::metrics() const {
     page.sample({{"source", "cache"}}, counters.cache_bytes);
     page.counter("shoal_mirror_digest_failures_total", "Copies of blobs that did not match their digest.",
                  counters.digest_failures);
+    routes_.counters.write(page);
     page.gauge("shoal_mirror_cache_bytes", "Size of the cached and arriving blobs.", cache_.size());
     page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", context_.options.limit);
     return page.take();
+}
+
+daemon::PreheatProgress Mirror::preheat(const std::string& id, const daemon::PreheatRequest& request) {
+    if (!is_upstream_name(request.upstream))
+        throw Error(ExitCode::kUsage, "upstream", "this is not the name of an upstream");
+    return preheats_.follow(id, server_.addresses().front().to_string(), request);
 }
 
 daemon::MirrorView Mirror::view() {

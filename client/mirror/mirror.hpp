@@ -5,7 +5,9 @@
 #include <string>
 
 #include "client/mirror/cache/blob_cache.hpp"
-#include "client/mirror/web/upstream_client.hpp"
+#include "client/mirror/preheat_jobs.hpp"
+#include "client/mirror/web/exchange.hpp"
+#include "client/mirror/web/route_context.hpp"
 #include "common/http/server.hpp"
 
 namespace shoal::mirror {
@@ -24,6 +26,10 @@ class Mirror final : public daemon::MirrorControl {
     ~Mirror() override { stop(); }
 
     void start();
+    /// Sends the clients that begin a pull to the upstream. Those that have begun one are still served.
+    void refuse_new_pulls();
+    /// Whether a response is running, or has just ended so that its client may request the next blob.
+    [[nodiscard]] bool is_busy();
     /// Ends all responses and downloads. OnMainThread must no longer wait.
     void stop();
 
@@ -32,17 +38,23 @@ class Mirror final : public daemon::MirrorControl {
     [[nodiscard]] std::string metrics() const;
     [[nodiscard]] daemon::MirrorView view() override;
     daemon::BlobRemoval remove(const std::string& digest) override { return cache_.remove(digest); }
+    daemon::PreheatProgress preheat(const std::string& id, const daemon::PreheatRequest& request) override;
 
   private:
     void accept(const http::Request& request, http::Response& response);
     void serve(Exchange& client);
     void answer(Exchange& client);
+    void report_failure(const Exchange& client, std::optional<Cause> cause, const std::string& why);
 
     CacheContext context_;
     BlobCache cache_{context_};
     const OnMainThread on_main_thread_;
     const Admits admits_;
-    UpstreamClient http_;
+    PublicAnswers answers_{context_.options, context_.trackers};
+    RouteContext routes_{context_.options, answers_};
+    PreheatJobs preheats_;
+    std::atomic<TimePoint> last_response_{};
+    std::atomic<bool> refusing_pulls_ = false;
     std::atomic<bool> stopping_ = false;
     ThreadPool requests_{ThreadPool::kUnlimited};
     http::Server server_;

@@ -59,6 +59,13 @@ nlohmann::json mirror_json(const MirrorState& state) {
     return state;
 }
 
+std::string mirror_url(const std::string& address) {
+    const bool any = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
+    if (!any) return "http://" + address;
+    return (address.starts_with('[') ? "http://[::1]" : "http://127.0.0.1") +
+           address.substr(address.rfind(':'));
+}
+
 MirrorRemoval remove_blobs(Rpc& daemon, const std::vector<std::string>& selectors) {
     const std::vector<MirrorBlob> blobs = mirror_state(daemon).blobs;
     MirrorRemoval removal;

@@ -35,6 +35,8 @@ struct MirrorState {
 /// first digits, a source, or the first components of a source.
 MirrorState mirror_state(Rpc& daemon, const std::vector<std::string>& selectors = {});
 nlohmann::json mirror_json(const MirrorState& state);
+/// Returns the URL at which its own host reaches a mirror that listens on `address`.
+std::string mirror_url(const std::string& address);
 
 struct MirrorRemoval {
     std::vector<std::string> removed;    ///< digests

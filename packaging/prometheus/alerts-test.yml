@@ -249,6 +249,36 @@ tests:
       - eval_time: 15m
         alertname: ShoalHookFailed
         exp_alerts: []
+  - name: a mirror keeps failing, and another fails once
+    interval: 1m
+    input_series:
+      - series: 'shoal_mirror_failed_requests_total{instance="a",upstream="docker.io",cause="tls"}'
+        values: '0+1x30'
+      - series: 'shoal_mirror_failed_requests_total{instance="b",upstream="docker.io",cause="denied"}'
+        values: '0x2 1x28'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ShoalMirrorBypassed
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: ShoalMirrorBypassed
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", upstream: "docker.io", cause: "tls"}
+            exp_annotations: {summary: 'Requests to the mirror of a keep failing (docker.io: tls)'}
+  - name: a mirror serves stale answers
+    interval: 1m
+    input_series:
+      - series: 'shoal_mirror_stale_answers_total{instance="a",upstream="docker.io"}'
+        values: '0x5 1x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ShoalMirrorStale
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: ShoalMirrorStale
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", upstream: "docker.io"}
+            exp_annotations: {summary: 'The mirror of a serves earlier answers, because docker.io fails'}
   - name: a watched file is refused
     interval: 1m
     input_series:

@@ -74,6 +74,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refused a file of its watch folder"
+      - alert: ShoalMirrorBypassed
+        expr: increase(shoal_mirror_failed_requests_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests to the mirror of {{ $labels.instance }} keep failing ({{ $labels.upstream }}: {{ $labels.cause }})"
+      - alert: ShoalMirrorStale
+        expr: increase(shoal_mirror_stale_answers_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The mirror of {{ $labels.instance }} serves earlier answers, because {{ $labels.upstream }} fails"
       - alert: ShoalOpenFilesNearLimit
         expr: process_open_fds{job=~"shoal|shoal-tracker"} / process_max_fds > 0.8
         for: 5m

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -30,12 +31,28 @@ struct MirrorView {
 
 enum class BlobRemoval { kRemoved, kBusy, kUnknown };
 
+struct PreheatRequest {
+    std::string reference;  ///< an image or an hf:// URL
+    std::string upstream;
+    std::vector<std::string> platforms;
+    std::string credentials;  ///< USER:PASSWORD for a registry, or a hub's token; may be empty
+};
+
+struct PreheatProgress {
+    bool done = false;
+    std::string error{};
+    std::map<std::string, std::uint64_t> blobs{};  ///< sizes by digest, after a success
+};
+
 /// What the RPC can do with the mirror. It is used on the daemon's main thread.
 class MirrorControl {
   public:
     virtual ~MirrorControl() = default;
     [[nodiscard]] virtual MirrorView view() = 0;
     virtual BlobRemoval remove(const std::string& digest) = 0;
+    /// Starts a pull, unless one with this ID is known. The ID is forgotten when its end has been returned.
+    /// Throws Error.
+    virtual PreheatProgress preheat(const std::string& id, const PreheatRequest& request) = 0;
 };
 
 }  // namespace shoal::daemon

@@ -38,10 +38,26 @@ json mirror_remove(MirrorControl& mirror, const json& arguments) {
     return result;
 }
 
+json mirror_preheat(MirrorControl& mirror, const json& arguments) {
+    const auto required = [&](const char* name) {
+        std::string value = text_argument(arguments, name).value_or("");
+        if (value.empty()) throw Error(ExitCode::kUsage, name, "this argument is required");
+        return value;
+    };
+    const PreheatRequest request{required("reference"), required("upstream"),
+                                 texts_argument(arguments, "platforms").value_or(std::vector<std::string>()),
+                                 text_argument(arguments, "credentials").value_or("")};
+    if (request.credentials.find_first_of("\r\n") != std::string::npos)
+        throw Error(ExitCode::kUsage, "credentials", "must be one line");
+    const PreheatProgress progress = mirror.preheat(required("id"), request);
+    return {{"done", progress.done}, {"error", progress.error}, {"blobs", progress.blobs}};
+}
+
 }  // namespace
 
 MirrorMethod find_mirror_method(const std::string& name) {
     if (name == "mirror-get") return mirror_get;
+    if (name == "mirror-preheat") return mirror_preheat;
     return name == "mirror-remove" ? mirror_remove : nullptr;
 }
 

@@ -32,40 +32,39 @@ BlobCache::BlobCache(CacheContext& context) : context_(context) {
 
 void BlobCache::load() {
     for (const BlobDirectory& directory : BlobDirectory::load_all(context_.options.directory)) {
-        const std::string& digest = directory.id.digest;
-        if (entries_.contains(digest) || (directory.closed && !context_.options.closed)) {
+        const std::string key = directory.id.key();
+        if (entries_.contains(key) || (directory.closed && !context_.options.closed)) {
             directory.remove();
             continue;
         }
-        guarded(digest, [&] {
-            CacheEntry& entry = entries_.try_emplace(digest, context_, directory, 0).first->second;
+        guarded(key, [&] {
+            CacheEntry& entry = entries_.try_emplace(key, context_, directory, 0).first->second;
             entry.seed();
-            digests_[entry.torrent()] = digest;
+            keys_[entry.torrent()] = key;
         });
     }
     make_room(0);
 }
 
 BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
-    const std::string& digest = remote.id.digest;
+    const std::string key = remote.id.key();
     work(now);
-    erase_if_changed(digest);
+    erase_if_changed(key);
     BlobHandle handle;
-    guarded(digest, [&] {
-        if (!entries_.contains(digest)) {
+    guarded(key, [&] {
+        if (!entries_.contains(key)) {
             if (active_.size() >= kMaxDownloads || !make_room(remote.id.size))
                 throw Error(ExitCode::kFileSystem, remote.source, "the cache has no room for this blob",
                             "check --mirror-cache-size and the free space");
             BlobDirectory directory{{}, remote.id, remote.source, context_.options.closed};
             directory.create(context_.options.directory);
-            entries_.try_emplace(digest, context_, directory,
-                                 failures_.contains(digest) ? failures_[digest] : 0);
+            entries_.try_emplace(key, context_, directory, failures_.contains(key) ? failures_[key] : 0);
         }
-        CacheEntry& entry = entries_.at(digest);
+        CacheEntry& entry = entries_.at(key);
         if (entry.directory().id.size != remote.id.size) return;
         handle = entry.open(remote, now);
-        digests_[entry.torrent()] = digest;
-        active_.insert(digest);
+        keys_[entry.torrent()] = key;
+        active_.insert(key);
     });
     return handle;
 }
@@ -80,91 +79,100 @@ bool BlobCache::make_room(std::uint64_t bytes) {
             {excess, wanted - spare_space(context_.options.directory), entries_.size() >= kMaxBlobs ? 1 : 0});
     if (excess <= 0) return true;
     std::multimap<std::int64_t, const BlobId*> unused;
-    for (const auto& [digest, entry] : entries_)
+    for (const auto& [key, entry] : entries_)
         if (entry.is_complete() && entry.readers() == 0)
             unused.emplace(entry.directory().last_used, &entry.directory().id);
     std::vector<std::string> evicted;
     for (auto next = unused.begin(); excess > 0; ++next) {
         if (next == unused.end()) return false;
-        evicted.push_back(next->second->digest);
+        evicted.push_back(next->second->key());
         excess -= static_cast<std::int64_t>(next->second->size);
     }
-    for (const std::string& digest : evicted) erase(digest);
+    for (const std::string& key : evicted) erase(key);
     return true;
 }
 
 daemon::BlobRemoval BlobCache::remove(const std::string& digest) {
-    if (!entries_.contains(digest)) return daemon::BlobRemoval::kUnknown;
-    if (entries_.at(digest).readers() > 0) return daemon::BlobRemoval::kBusy;
-    erase(digest);
-    return daemon::BlobRemoval::kRemoved;
+    std::vector<std::string> keys;
+    for (auto next = entries_.lower_bound(digest);
+         next != entries_.end() && next->second.directory().id.digest == digest; ++next) {
+        if (next->second.readers() > 0) return daemon::BlobRemoval::kBusy;
+        keys.push_back(next->first);
+    }
+    for (const std::string& key : keys) erase(key);
+    return keys.empty() ? daemon::BlobRemoval::kUnknown : daemon::BlobRemoval::kRemoved;
+}
+
+bool BlobCache::has_complete(const BlobId& id) const {
+    const auto found = entries_.find(id.key());
+    return found != entries_.end() && found->second.is_complete();
 }
 
 void BlobCache::close() {
     active_.clear();
-    digests_.clear();
+    keys_.clear();
     entries_.clear();
 }
 
-void BlobCache::guarded(const std::string& digest, const std::function<void()>& step) {
+void BlobCache::guarded(const std::string& key, const std::function<void()>& step) {
     try {
         step();
     } catch (const std::exception& failure) {
-        log::warning("a blob is neither cached nor shared", {{"digest", digest}, {"why", failure.what()}});
-        erase(digest);
+        log::warning("a blob is neither cached nor shared", {{"digest", key}, {"why", failure.what()}});
+        erase(key);
     }
 }
 
-void BlobCache::erase(const std::string& digest) {
-    const auto node = entries_.extract(digest);
+void BlobCache::erase(const std::string& key) {
+    const auto node = entries_.extract(key);
     if (!node) return;
-    active_.erase(digest);
-    digests_.erase(node.mapped().torrent());
+    active_.erase(key);
+    keys_.erase(node.mapped().torrent());
     node.mapped().remove();
 }
 
 void BlobCache::handle(const client::Event& event) {
-    const auto found = digests_.find(client::torrent_of(event));
-    if (found == digests_.end() || found->first == 0) return;
-    const std::string digest = found->second;
-    guarded(digest, [&] { entries_.at(digest).handle(event); });
+    const auto found = keys_.find(client::torrent_of(event));
+    if (found == keys_.end() || found->first == 0) return;
+    const std::string key = found->second;
+    guarded(key, [&] { entries_.at(key).handle(event); });
 }
 
 void BlobCache::work(TimePoint now) {
     last_work_ = now;
     context_.wake->take();
     context_.leases.take_answers();
-    for (const std::string& digest : std::vector(active_.begin(), active_.end()))
-        guarded(digest, [&] { advance(digest, now); });
+    for (const std::string& key : std::vector(active_.begin(), active_.end()))
+        guarded(key, [&] { advance(key, now); });
     if (now < next_check_) return;
     next_check_ = now + std::chrono::seconds(1);
     check_some_files();
 }
 
-void BlobCache::advance(const std::string& digest, TimePoint now) {
+void BlobCache::advance(const std::string& key, TimePoint now) {
     using State = BlobFile::State;
-    CacheEntry& entry = entries_.at(digest);
+    CacheEntry& entry = entries_.at(key);
     const client::TorrentId torrent = entry.torrent();
     const State state = entry.work(now);
     if (state == State::kHashing) return;
-    active_.erase(digest);
-    if (entry.torrent() != torrent) digests_.erase(torrent);
+    active_.erase(key);
+    if (entry.torrent() != torrent) keys_.erase(torrent);
     if (state == State::kVerified) {
-        failures_.erase(digest);
+        failures_.erase(key);
         return;
     }
     if (state == State::kMismatch) {
         log::error("a blob does not match its digest and is discarded",
-                   {{"digest", digest}, {"source", entry.directory().source}});
-        if (!entry.is_complete()) ++failures_[digest];
+                   {{"digest", key}, {"source", entry.directory().source}});
+        if (!entry.is_complete()) ++failures_[key];
     }
-    erase(digest);
+    erase(key);
 }
 
-void BlobCache::erase_if_changed(const std::string& digest) {
-    if (!entries_.contains(digest) || !entries_.at(digest).has_changed()) return;
-    log::warning("a cached blob was changed or deleted, and is discarded", {{"digest", digest}});
-    erase(digest);
+void BlobCache::erase_if_changed(const std::string& key) {
+    if (!entries_.contains(key) || !entries_.at(key).has_changed()) return;
+    log::warning("a cached blob was changed or deleted, and is discarded", {{"digest", key}});
+    erase(key);
 }
 
 void BlobCache::check_some_files() {
@@ -183,20 +191,20 @@ std::vector<int> BlobCache::file_descriptors() const {
 
 std::optional<TimePoint> BlobCache::deadline() const {
     if (active_.empty()) return std::nullopt;
-    return last_work_ + std::chrono::milliseconds(200);
+    return last_work_ + std::chrono::milliseconds(50);
 }
 
 std::uint64_t BlobCache::size() const {
     std::uint64_t bytes = 0;
-    for (const auto& [digest, entry] : entries_) bytes += entry.directory().id.size;
+    for (const auto& [key, entry] : entries_) bytes += entry.directory().id.size;
     return bytes;
 }
 
 std::vector<daemon::BlobView> BlobCache::views() const {
     std::vector<daemon::BlobView> views;
-    for (const auto& [digest, entry] : entries_) {
+    for (const auto& [key, entry] : entries_) {
         const BlobDirectory& blob = entry.directory();
-        views.push_back({digest, blob.id.size, blob.source, entry.is_complete(), entry.readers(),
+        views.push_back({blob.id.digest, blob.id.size, blob.source, entry.is_complete(), entry.readers(),
                          blob.last_used / 1'000'000'000});
     }
     return views;

@@ -22,6 +22,7 @@ class BlobCache {
     /// Returns an empty handle if the blob does not fit or the disk fails.
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
     daemon::BlobRemoval remove(const std::string& digest);
+    [[nodiscard]] bool has_complete(const BlobId& id) const;
     /// Ends all downloads, and keeps the files.
     void close();
 
@@ -38,18 +39,18 @@ class BlobCache {
     /// Evicts the least recently used blobs, but none if that would not be enough.
     bool make_room(std::uint64_t bytes);
     /// Removes the entry if `step` throws.
-    void guarded(const std::string& digest, const std::function<void()>& step);
-    void erase(const std::string& digest);
-    void advance(const std::string& digest, TimePoint now);
-    void erase_if_changed(const std::string& digest);
+    void guarded(const std::string& key, const std::function<void()>& step);
+    void erase(const std::string& key);
+    void advance(const std::string& key, TimePoint now);
+    void erase_if_changed(const std::string& key);
     void check_some_files();
 
     CacheContext& context_;
     FileLock lock_;
-    std::map<std::string, CacheEntry> entries_;  ///< by digest, like the next two
+    std::map<std::string, CacheEntry> entries_;  ///< by BlobId::key(), like the next two
     std::set<std::string> active_;
     std::map<std::string, int> failures_;
-    std::map<client::TorrentId, std::string> digests_;
+    std::map<client::TorrentId, std::string> keys_;
     TimePoint last_work_{};
     TimePoint next_check_{};
     std::string last_checked_;

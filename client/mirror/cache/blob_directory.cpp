@@ -31,6 +31,7 @@ bool read_record(BlobDirectory& directory) {
         const nlohmann::json record = parse_json(read_file(path, 1 << 20));
         record.at("digest").get_to(directory.id.digest);
         record.at("size").get_to(directory.id.size);
+        directory.id.scope = record.value("scope", "");
         record.at("source").get_to(directory.source);
         record.at("closed").get_to(directory.closed);
         record.at("stamp").get_to(directory.stamp);
@@ -85,8 +86,9 @@ std::string BlobDirectory::current_stamp() const {
 
 void BlobDirectory::commit(int content) const {
     if (::fsync(content) != 0) throw file_error(path.native(), errno);
-    const nlohmann::json record{{"format", kRecordFormat}, {"digest", id.digest}, {"size", id.size},
-                                {"source", source},        {"closed", closed},    {"stamp", stamp}};
+    nlohmann::json record{{"format", kRecordFormat}, {"digest", id.digest}, {"size", id.size},
+                          {"source", source},        {"closed", closed},    {"stamp", stamp}};
+    if (!id.scope.empty()) record["scope"] = id.scope;
     write_file_atomically(path / kRecordName, dump_json(record), Overwrite::kYes);
 }
 

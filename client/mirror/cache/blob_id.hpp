@@ -19,7 +19,12 @@ inline bool is_digest(std::string_view text) {
 struct BlobId {
     std::string digest;
     std::uint64_t size = 0;
+    /// The upstream whose blobs are kept apart from all others; empty for the shared ones.
+    std::string scope{};
 
+    bool operator==(const BlobId&) const = default;
+    /// Identifies it in the cache.
+    [[nodiscard]] std::string key() const { return scope.empty() ? digest : digest + ' ' + scope; }
     [[nodiscard]] std::string file_name() const;
     /// A piece reaches clients and peers only when it is complete, so smaller blobs have smaller pieces.
     [[nodiscard]] std::uint64_t piece_size() const;

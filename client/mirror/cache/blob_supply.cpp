@@ -41,10 +41,11 @@ void BlobSupply::work(TimePoint now) {
     if (lease_.empty()) return set_fetching(true);
     prefer_next_pieces();
     if (now < next_decision_ && context_.leases.answer(lease_) == facts_.lease) return;
-    next_decision_ = now + std::chrono::milliseconds(400);
     update_facts(now);
+    next_decision_ = now + std::chrono::milliseconds(facts_.seeds_absent && received_ == 0 ? 50 : 400);
     const FetchRule::Decision decision = rule_.decide(facts_);
     set_fetching(decision.fetch);
+    if (decision.seed_is_absent) context_.seeds_absent_until = now + std::chrono::minutes(1);
     if (decision.ask_for_lease) context_.leases.ask(lease_, now);
     if (!decision.fetch && facts_.lease == LeaseAnswer::kGranted) context_.leases.release(lease_);
     // The holder may have announced after this host, or to another tracker.
@@ -63,12 +64,14 @@ void BlobSupply::prefer_next_pieces() {
 
 void BlobSupply::update_facts(TimePoint now) {
     const client::TorrentStatus status = context_.swarm.status(transfer_.id());
+    announced_ = announced_ || std::ranges::all_of(context_.trackers, &TrackerServer::is_down);
     const std::uint64_t received = status.downloaded + feed_->received();
     if (std::exchange(received_, received) != received || (announced_ && !facts_.announced))
         last_progress_ = now;
     facts_.idle = std::chrono::duration_cast<std::chrono::milliseconds>(now - last_progress_);
     facts_.announced = announced_;
     facts_.listed_seed = status.tracker_seeds.value_or(0) > 0;
+    facts_.seeds_absent = now < context_.seeds_absent_until;
     facts_.has_peers = status.peers > 0;
     facts_.has_seed = status.seeds > 0;
     const std::vector<int> holders = context_.swarm.availability(transfer_.id());

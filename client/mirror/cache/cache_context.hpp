@@ -21,7 +21,9 @@ struct CacheContext {
     const MirrorOptions& options;
     client::Swarm& swarm;
     SentPrefixes sent{options.prefix_directory};
-    Leases leases{options.trackers, options.authorize};
+    TrackerServers trackers = tracker_servers(options.trackers);
+    Leases leases{trackers, options.authorize};
+    TimePoint seeds_absent_until{};  ///< see FetchFacts::seeds_absent
     // The session's threads use these two until they end, which is after the mirror.
     std::shared_ptr<Counters> counters = std::make_shared<Counters>();
     std::shared_ptr<WakeEvent> wake = std::make_shared<WakeEvent>();  ///< for the main thread

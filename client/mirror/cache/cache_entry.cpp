@@ -13,7 +13,9 @@ CacheEntry::CacheEntry(CacheContext& context, BlobDirectory directory, int failu
     : context_(context),
       directory_(std::move(directory)),
       shared_(!context.options.trackers.empty() && failures < 2),
-      swarm_name_(shared_ ? std::to_string(failures) : random_name()),
+      swarm_name_(shared_ ? std::to_string(failures) +
+                                (directory_.id.scope.empty() ? "" : ' ' + directory_.id.scope)
+                          : random_name()),
       lease_(shared_
                  ? hashing::hex_digest(hashing::Algorithm::kSha1, directory_.id.digest + ' ' + swarm_name_)
                  : "") {
@@ -100,7 +102,9 @@ BlobFile::State CacheEntry::work(TimePoint now) {
     directory_.stamp = *verified_stamp_;
     verified_at_ = now;
     file_.reset();
-    supply_.reset();  // the lease expires by itself, which gives the other hosts time to find this one
+    supply_.reset();
+    context_.leases.forget(
+        lease_);  // it expires by itself, which gives the other hosts time to find this one
     if (!shared_) transfer_.leave();
     return state;
 }

@@ -6,9 +6,11 @@ namespace {
 using namespace std::chrono_literals;
 
 /// How long peers have to send something before the host asks for the lease.
-std::chrono::seconds time_for_peers(const FetchFacts& facts) {
+std::chrono::milliseconds time_for_peers(const FetchFacts& facts) {
     if (!facts.announced) return 3s;
-    if (facts.listed_seed) return 5s;
+    // A tracker lists a host that has vanished for all of its blobs.
+    if (facts.listed_seed && !facts.seeds_absent) return 3s;
+    if (facts.listed_seed && facts.lease == LeaseAnswer::kNone) return 100ms;
     return facts.lease == LeaseAnswer::kNone ? 0s : 1s;
 }
 
@@ -26,7 +28,8 @@ FetchRule::Decision FetchRule::decide(const FetchFacts& facts) {
     const bool holds = facts.lease == LeaseAnswer::kGranted && !facts.has_seed;
     if (!holds && facts.idle >= time_for_holder(facts)) independent_ = true;
     if (holds || independent_) return {true, facts.idle < 10s};
-    return {false, !facts.has_seed && !facts.peer_has_next && facts.idle >= time_for_peers(facts)};
+    const bool ask = !facts.has_seed && !facts.peer_has_next && facts.idle >= time_for_peers(facts);
+    return {false, ask, ask && facts.listed_seed && !facts.seeds_absent};
 }
 
 }  // namespace shoal::mirror

@@ -10,12 +10,13 @@ enum class LeaseAnswer { kNone, kGranted, kDenied, kUnreachable };
 struct FetchFacts {
     /// Since the last byte from any source, or since the first answer of a tracker.
     std::chrono::milliseconds idle{0};
-    bool announced = false;    ///< a tracker has answered, or the only one has failed
+    bool announced = false;    ///< a tracker has answered, or all have failed
     bool listed_seed = false;  ///< by a tracker
     bool has_peers = false;
     bool has_seed = false;                   ///< among the connected peers
     bool peer_has_next = false;              ///< the first missing piece
     LeaseAnswer lease = LeaseAnswer::kNone;  ///< the latest one
+    bool seeds_absent = false;               ///< a listed seed of another blob has recently failed to connect
 };
 
 /// Decides whether this host downloads a blob from the upstream. Normally only the holder of the lease does.
@@ -23,7 +24,8 @@ class FetchRule {
   public:
     struct Decision {
         bool fetch = false;
-        bool ask_for_lease = false;  ///< which also renews it
+        bool ask_for_lease = false;   ///< which also renews it
+        bool seed_is_absent = false;  ///< the wait for a listed seed has been in vain
     };
 
     Decision decide(const FetchFacts& facts);

@@ -5,8 +5,6 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
-#include "common/base/log.hpp"
-#include "common/net/url.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::mirror {
@@ -16,20 +14,26 @@ std::string random_name() {
     return fmt::format("{:08x}{:08x}{:08x}{:08x}", random(), random(), random(), random());
 }
 
-Leases::Leases(const std::vector<std::string>& trackers, const fetch::Authorize& authorize)
-    : http_(0, authorize) {
-    for (const std::string& url : trackers)
-        if (fetch::is_http(url)) servers_.emplace_back(split_url(url).value().server);
+std::optional<bool> grants_lease(std::string_view body) {
+    const auto answer = try_parse_json(body);
+    if (!answer.contains("granted")) return std::nullopt;
+    return answer["granted"] == true;
 }
 
 fetch::HttpLoop::Id Leases::send(const char* method, const std::string& key, const Lease& lease) {
-    fetch::HttpRequest request;
-    request.method = method;
-    request.url = fmt::format("{}/api/v1/leases/{}?holder={}", servers_.at(lease.tracker), key, holder_);
-    request.route = fetch::Route::kTrackerApi;
-    request.redirects = false;
-    request.timeout = std::chrono::seconds(3);
-    return http_.ask(std::move(request), 4096);
+    return http_.ask(
+        trackers_.at(lease.tracker).request(method, fmt::format("leases/{}?holder={}", key, holder_)), 4096);
+}
+
+void Leases::ask_next(const std::string& key, Lease& lease) {
+    for (; lease.tracker < trackers_.size(); ++lease.tracker) {
+        if (trackers_[lease.tracker].is_down()) continue;
+        lease.pending = send("PUT", key, lease);
+        return;
+    }
+    lease.tracker = 0;
+    // A holder goes on without the trackers, because its peers depend on it.
+    if (lease.answer != LeaseAnswer::kGranted) lease.answer = LeaseAnswer::kUnreachable;
 }
 
 void Leases::ask(const std::string& key, std::chrono::steady_clock::time_point now) {
@@ -37,7 +41,7 @@ void Leases::ask(const std::string& key, std::chrono::steady_clock::time_point n
     if (lease.pending != 0 || now < lease.next_request) return;
     lease.next_request = now + std::chrono::seconds(1);
     lease.tracker = 0;
-    lease.pending = send("PUT", key, lease);
+    ask_next(key, lease);
 }
 
 LeaseAnswer Leases::answer(const std::string& key) const {
@@ -58,18 +62,12 @@ void Leases::take_answers() {
 
 void Leases::take_answer(const std::string& key, Lease& lease, const fetch::HttpLoop::News& news) {
     lease.pending = 0;
-    const auto body = try_parse_json(news.body);
-    if (!news.error && news.head.status == 200 && body.contains("granted")) {
-        lease.answer = body["granted"] == true ? LeaseAnswer::kGranted : LeaseAnswer::kDenied;
-    } else if (lease.tracker + 1 < servers_.size()) {
-        ++lease.tracker;
-        lease.pending = send("PUT", key, lease);
-    } else if (lease.answer != LeaseAnswer::kGranted && lease.answer != LeaseAnswer::kUnreachable) {
-        // A holder goes on without the trackers, because its peers depend on it.
-        lease.answer = LeaseAnswer::kUnreachable;
-        log::warning("no tracker grants leases, so several hosts may download a blob",
-                     {{"why", news.error ? news.error->what() : news.head.reason}});
+    if (const auto granted = grants_lease(news.body); granted && !news.error && news.head.status == 200) {
+        lease.answer = *granted ? LeaseAnswer::kGranted : LeaseAnswer::kDenied;
+        return;
     }
+    trackers_.at(lease.tracker++).set_down(news.error ? news.error->what() : news.head.reason);
+    ask_next(key, lease);
 }
 
 }  // namespace shoal::mirror

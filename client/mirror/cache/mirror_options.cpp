@@ -11,6 +11,7 @@ Upstream parse_upstream(const std::string& value) {
     const auto refusal = [&](std::string_view why, std::string_view advice) {
         return Error(ExitCode::kUsage, "--mirror-upstream " + without_url_secrets(value), why, advice);
     };
+    if (value == kAnyUpstream) return {value, "https://" + value};
     std::string_view text = value;
     const bool named = !fetch::is_http(text);
     Upstream upstream;
@@ -26,8 +27,7 @@ Upstream parse_upstream(const std::string& value) {
     // Docker Hub's images are named after another host than the one that serves them.
     upstream.url = url->host == "docker.io" ? "https://registry-1.docker.io" : text;
     if (!named) upstream.name = url->host == "registry-1.docker.io" ? "docker.io" : url->host;
-    if (upstream.name.empty() || upstream.name == "v2" ||
-        upstream.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:") != std::string::npos)
+    if (!is_upstream_name(upstream.name))
         throw refusal("this name cannot be used", "use lower-case letters, digits, dots and hyphens");
     return upstream;
 }
@@ -52,12 +52,9 @@ const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::strin
     return nullptr;
 }
 
-const Upstream* take_upstream(const std::vector<Upstream>& upstreams, std::string_view& path) {
-    std::string_view rest = path;
-    const Upstream* const named = find_upstream(upstreams, take_until(rest, '/'));
-    if (named == nullptr) return upstreams.size() == 1 ? &upstreams.front() : nullptr;
-    path = rest;
-    return named;
+bool is_upstream_name(std::string_view text) {
+    return !text.empty() && text != "v2" &&
+           text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:") == std::string_view::npos;
 }
 
 }  // namespace shoal::mirror

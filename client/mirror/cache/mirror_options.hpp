@@ -12,6 +12,9 @@ namespace shoal::mirror {
 
 using Upstream = daemon::MirrorUpstream;
 
+/// The name of the upstream that stands for any registry which a client names.
+inline constexpr std::string_view kAnyUpstream = "*";
+
 struct MirrorOptions {
     std::vector<Upstream> upstreams;  ///< empty: the daemon has no mirror
     std::vector<Endpoint> listen{*Endpoint::parse("127.0.0.1:9180")};
@@ -20,15 +23,15 @@ struct MirrorOptions {
     std::uint64_t limit = 0;                 ///< bytes
     std::vector<std::string> trackers;       ///< empty: nothing is shared
     bool closed = false;                     ///< only the members of a fleet can be peers
+    bool stale = true;                       ///< earlier answers replace those of an upstream that fails
     fetch::Authorize authorize;              ///< for requests to the trackers
 };
 
-/// Parses values of the form [NAME=]URL. Throws Error (kUsage).
+/// Parses values of the form [NAME=]URL, and kAnyUpstream. Throws Error (kUsage).
 std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values);
 /// Finds an upstream by its name or by the HOST[:PORT] of its URL. Returns null if there is none.
 const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name);
-/// Removes a leading "NAME/" from `path` and returns that upstream. A single upstream needs no name. Returns
-/// null if `path` selects none.
-const Upstream* take_upstream(const std::vector<Upstream>& upstreams, std::string_view& path);
+/// Whether the text can name an upstream in a path.
+bool is_upstream_name(std::string_view text);
 
 }  // namespace shoal::mirror

@@ -2,20 +2,15 @@
 
 #include <algorithm>
 
-#include "sources/remote_file.hpp"
-
 namespace shoal::mirror {
 
 void RemoteBlob::download(std::uint64_t begin, std::uint64_t end, Counters& counters,
                           const hashing::ByteSink& sink, const sources::Stopped& stopped) const {
     constexpr std::uint64_t kMaxRange = std::uint64_t{16}
                                         << 30;  // the hub serves its largest files only in ranges
-    sources::RemoteFile file{source, url};
+    sources::RemoteFile file{source, {}};
     file.listed = true;
-    if (!authorization.empty())
-        file.authorize = [this](fetch::HttpRequest& request) {
-            request.headers.push_back("Authorization: " + authorization);
-        };
+    file.send = send;
     const auto counted = [&](std::string_view bytes) {
         counters.upstream_bytes += bytes.size();
         if (bytes.size() > end - begin)

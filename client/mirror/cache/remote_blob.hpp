@@ -4,7 +4,7 @@
 #include <string>
 
 #include "client/mirror/cache/blob_id.hpp"
-#include "sources/content_source.hpp"
+#include "sources/remote_file.hpp"
 
 namespace shoal::mirror {
 
@@ -18,9 +18,8 @@ struct Counters {
 /// A blob that the upstream has allowed one client to read.
 struct RemoteBlob {
     BlobId id;
-    std::string source;  ///< UPSTREAM/REPOSITORY[/PATH], for people
-    std::string url;
-    std::string authorization;  ///< the client's header; may be empty
+    std::string source;     ///< UPSTREAM/REPOSITORY[/PATH], for people
+    sources::SendGet send;  ///< requests it on behalf of that client
 
     /// Passes the bytes from `begin` up to `end` to `sink`. Retries and throws as sources::download().
     void download(std::uint64_t begin, std::uint64_t end, Counters& counters, const hashing::ByteSink& sink,

@@ -67,14 +67,25 @@ void BlobResponse::begin() {
     client_.send_head(asked_ ? 206 : 200, range_.end - range_.begin);
 }
 
+bool BlobResponse::is_excerpt() const {
+    // The parts of a parallel download are larger, and must come from the swarm.
+    constexpr std::uint64_t kMaxExcerpt = 1 << 20;
+    return asked_ && !client_.header("range").ends_with('-') && range_.end - range_.begin <= kMaxExcerpt &&
+           id_.size > kMaxExcerpt && !request_.upstream_failed;
+}
+
+void BlobResponse::send_excerpt() {
+    const auto take = [this](std::string_view bytes) {
+        begin();
+        client_.send(bytes);
+    };
+    request_.remote.download(range_.begin, range_.end, *context_.counters, take, client_.stopped());
+}
+
 void BlobResponse::send(BlobHandle handle) {
     using State = BlobFile::State;
-    // Each of a parallel download's ranges would cost a download of the whole blob.
-    if (!handle.file && range_.end < id_.size)
-        throw HttpError(
-            501,
-            request_.remote.source +
-                ": this blob cannot be cached, so a part of it cannot be verified: request the whole blob");
+    // Verifying each of a parallel download's ranges would cost a download of the whole blob.
+    if (!handle.file && (is_excerpt() || range_.end < id_.size)) return send_excerpt();
     const State state = handle.file ? send_from_cache(handle) : State::kAbandoned;
     if (state == State::kMismatch && position_ > range_.begin) throw mismatch();
     Verifier verifier =
@@ -152,8 +163,7 @@ void BlobResponse::send_from_upstream(Verifier& verifier) {
         if (more && (batch.size() >= kBatchBytes || Clock::now() >= due)) flush();
     };
     if (client_.is_disconnected()) throw Disconnected();
-    request_.remote.download(verifier.position(), id_.size, *context_.counters, take,
-                             [this] { return client_.is_disconnected(); });
+    request_.remote.download(verifier.position(), id_.size, *context_.counters, take, client_.stopped());
     flush();
 }
 

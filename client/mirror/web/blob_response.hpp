@@ -23,15 +23,20 @@ struct BlobRequest {
     RemoteBlob remote;
     bool may_share = false;
     bool client_verifies = false;
+    bool upstream_failed = false;  ///< an earlier answer has authorised it
 };
 
 /// Sends a blob or a range of it while it arrives. The last byte waits until the whole blob has matched its
-/// digest. If the cache fails, the same response continues from the upstream.
+/// digest. If the cache fails, the same response continues from the upstream. Only an excerpt is not
+/// verified.
 class BlobResponse {
   public:
     /// Throws HttpError if the range is refused.
     BlobResponse(Exchange& client, const BlobRequest& request, CacheContext& context);
 
+    /// Whether the client wants only a little of a large blob, such as a header, and does not resume a
+    /// download.
+    [[nodiscard]] bool is_excerpt() const;
     /// Throws if the response cannot be completed.
     void send(BlobHandle handle);
 
@@ -39,6 +44,7 @@ class BlobResponse {
     /// Returns the final state, after sending all hashed bytes but the last of the range.
     BlobFile::State send_from_cache(const BlobHandle& handle);
     void send_from_upstream(Verifier& verifier);
+    void send_excerpt();
     void send_cached(const BlobHandle& handle, std::uint64_t end);
     void begin();
     /// Throws unless the client may combine this range with the bytes that it has.

@@ -5,6 +5,7 @@
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
@@ -17,12 +18,22 @@
 #include "common/text/text.hpp"
 
 namespace shoal::mirror {
+namespace {
+
+std::string field_of(std::string_view query, std::string_view name) {
+    for (std::string_view pair : split_at(query, '&'))
+        if (take_until(pair, '=') == name) return percent_decoded(pair).value_or("");
+    return {};
+}
+
+}  // namespace
 
 Exchange::Exchange(const http::Request& request, const std::atomic<bool>& stopping)
     : method(request.method),
       path(request.path),
       query(request.query),
       body(request.body),
+      address(request.remote.address),
       stopping_(stopping) {
     for (const http::Header& line : request.headers) {
         std::string& value = headers_[lower_case(line.name)];
@@ -36,9 +47,13 @@ std::string Exchange::header(const std::string& name) const {
 }
 
 std::string Exchange::parameter(std::string_view name) const {
-    for (std::string_view pair : split_at(query, '&'))
-        if (take_until(pair, '=') == name) return percent_decoded(pair).value_or("");
-    return {};
+    return field_of(query, name);
+}
+
+std::string Exchange::form_field(std::string_view name) const {
+    std::string form = body;
+    std::ranges::replace(form, '+', ' ');
+    return field_of(form, name);
 }
 
 bool Exchange::is_disconnected() const {
@@ -73,10 +88,11 @@ void Exchange::send_head(long status, std::optional<std::uint64_t> length) {
     http::Response response;
     response.status = static_cast<int>(status);
     response.content_type.clear();
+    if (status != 401) response_headers.erase("www-authenticate");
     for (const auto& [name, value] : response_headers) response.headers.emplace_back(name, printable(value));
     std::string head;
     http::write_response_head(response, length, 11, false, http::http_date(time_of_day()), head);
-    begun_ = true;
+    status_ = status;
     send(head);
 }
 

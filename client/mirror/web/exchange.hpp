@@ -1,29 +1,19 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
+#include "client/mirror/web/failure.hpp"
 #include "common/http/message.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::mirror {
 
 using Headers = std::map<std::string, std::string>;  ///< by lower-case name
-
-/// An error with the status that the client gets, if the response has not begun.
-struct HttpError : std::runtime_error {
-    HttpError(long code, const std::string& message) : std::runtime_error(message), status(code) {}
-    long status;
-};
-
-/// The client has disconnected, or the daemon is stopping.
-struct Disconnected : std::runtime_error {
-    Disconnected() : std::runtime_error("the client has disconnected") {}
-};
 
 /// One request of a client and its response, on a thread that may block. The connection is closed afterwards.
 /// The sending functions throw Disconnected.
@@ -36,17 +26,30 @@ class Exchange {
     const std::string path;  ///< still escaped, like the query
     const std::string query;
     const std::string body;
+    const IpAddress address;  ///< of the client
     /// Repeated headers are joined by commas. Returns an empty string for a missing one.
     [[nodiscard]] std::string header(const std::string& name) const;
     /// Returns the decoded value, or an empty string.
     [[nodiscard]] std::string parameter(std::string_view name) const;
+    /// The same for a form in the body.
+    [[nodiscard]] std::string form_field(std::string_view name) const;
+    /// Whether it asks for the API's version, as podman and Docker do at the start of a pull.
+    [[nodiscard]] bool is_ping() const { return path == "/v2" || path == "/v2/"; }
+    [[nodiscard]] bool is_ollama() const { return header("user-agent").starts_with("ollama/"); }
     /// "http://HOST:PORT", as the client has addressed the mirror.
     [[nodiscard]] std::string origin() const { return "http://" + header("host"); }
 
-    /// Sent with any response.
+    /// The label under which a failure is counted.
+    std::string upstream;
+    /// Sent with any response, except that WWW-Authenticate needs the status 401.
     Headers response_headers;
-    [[nodiscard]] bool has_begun() const { return begun_; }
+    [[nodiscard]] bool has_begun() const { return status_ != 0; }
+    /// 0 until the response has begun.
+    [[nodiscard]] long status() const { return status_; }
     [[nodiscard]] bool is_disconnected() const;
+    [[nodiscard]] std::function<bool()> stopped() const {
+        return [this] { return is_disconnected(); };
+    }
     void send_head(long status, std::optional<std::uint64_t> length);
     void send(std::string_view bytes);
     void send_file(int file, std::uint64_t begin, std::uint64_t end);
@@ -62,7 +65,7 @@ class Exchange {
     Headers headers_;
     const std::atomic<bool>& stopping_;
     FileDescriptor socket_;
-    bool begun_ = false;
+    long status_ = 0;
 };
 
 }  // namespace shoal::mirror

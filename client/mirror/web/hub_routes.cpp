@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "client/mirror/web/hub_answers.hpp"
 #include "client/mirror/web/routes.hpp"
 #include "common/net/url.hpp"
 #include "common/text/dump_json.hpp"
@@ -15,10 +16,6 @@ namespace shoal::mirror {
 namespace {
 
 using Components = std::span<const std::string_view>;
-
-bool is_commit(std::string_view revision) {
-    return sources::is_lower_hex(revision, 40);
-}
 
 /// Returns the position of `action` after a repository that begins at `first`, or 0. Old repositories have no
 /// organisation. A revision follows the action.
@@ -43,23 +40,56 @@ void remove_xet_hashes(std::string& body) {
     body = dump_json(document);
 }
 
-void relay_api(Exchange& client, const Upstream& upstream, Components path, UpstreamClient& http) {
-    const std::string url = fmt::format("{}/{}{}{}", upstream.url, fmt::join(path, "/"),
-                                        client.query.empty() ? "" : "?", client.query);
+/// The same for the API and for files.
+std::string repository_url(const ChosenUpstream& upstream, Components name) {
+    return fmt::format("{}/{}", upstream.url, fmt::join(name[0] == "models" ? name.subspan(1) : name, "/"));
+}
+
+/// Returns an empty string unless the body describes a repository.
+std::string commit_of_description(const std::string& body) {
+    const nlohmann::json description = try_parse_json(body);
+    return description.contains("sha") && description["sha"].is_string()
+               ? description["sha"].get<std::string>()
+               : "";
+}
+
+void relay_api(Exchange& client, RouteContext& context, const Access& access, Components path) {
+    const std::string query = client.query.empty() ? "" : '?' + client.query;
+    const UpstreamRequest request =
+        forwarded(client, fmt::format("{}/{}{}", access.upstream.url, fmt::join(path, "/"), query));
+    const auto send = [&](const Access& asking, const sources::Stopped& stopped) {
+        fetch::HttpAnswer answer = context.http.ask(asking, request, stopped);
+        remove_xet_hashes(answer.body);
+        answer.head.length = request.method == "HEAD" ? answer.head.length : answer.body.size();
+        return answer;
+    };
     const std::size_t action = std::max(find_action(path, 2, "revision"), find_action(path, 2, "tree"));
-    fetch::HttpAnswer answer = http.ask(client, {client.method, url, client.header("authorization"),
-                                                 action != 0 && is_commit(path[action + 1])});
-    remove_xet_hashes(answer.body);
-    relay(client, answer);
+    const bool describes_main = action == 0 && path.size() == 4;
+    if (client.method != "GET" || (action == 0 && !describes_main))
+        return relay(client, send(access, client.stopped()));
+
+    Repository repository(client, context, access,
+                          repository_url(access.upstream, path.subspan(1, describes_main ? 3 : action - 1)));
+    const bool is_tree = !describes_main && path[action] == "tree";
+    const std::string_view revision = describes_main ? "main" : path[action + 1];
+    const HubAnswers kept(context.answers, repository.url(), revision,
+                          fmt::format("{}/{}{}", is_tree ? "tree" : "revision",
+                                      fmt::join(path.subspan(describes_main ? 4 : action + 2), "/"), query));
+    const Repository::Reply reply =
+        repository.ask({send, [&] { return kept.recall(); }, is_commit(revision)});
+    if (reply.anonymous)
+        kept.remember(*reply.anonymous, is_tree ? "" : commit_of_description(reply.anonymous->body));
+    relay(client, reply.answer);
 }
 
 /// Follows only the redirects within the hub, because the one to its storage has the file's digest and size.
-fetch::HttpAnswer describe_file(const Exchange& client, UpstreamRequest request, UpstreamClient& http) {
-    const std::string server(split_url(request.url).value().server);
-    request.redirects = false;
+fetch::HttpAnswer describe_file(UpstreamClient& http, const std::string& url, const Access& access,
+                                const sources::Stopped& stopped) {
+    const std::string server(split_url(url).value().server);
+    UpstreamRequest request{.method = "HEAD", .url = url, .redirects = false};
     std::string commit;
     for (long count = 0; count <= fetch::kMaxRedirects; ++count) {
-        fetch::HttpAnswer answer = http.ask(client, request);
+        fetch::HttpAnswer answer = http.ask(access, request, stopped);
         commit = answer.head.fields.emplace("x-repo-commit", commit).first->second;
         const std::string location = answer.head.field("location");
         request.url = location.starts_with('/') ? server + location : location;
@@ -85,17 +115,22 @@ std::optional<BlobId> blob_of(const fetch::HttpHead& head) {
 }
 
 /// @param action  the position of "resolve" in `path`
-std::optional<BlobRequest> resolve_file(Exchange& client, const Upstream& upstream, Components path,
-                                        std::size_t action, bool closed, UpstreamClient& http) {
-    const std::string repository = fmt::format("{}", fmt::join(path.first(action), "/"));
+std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context, const Access& access,
+                                        Components path, std::size_t action) {
+    const ChosenUpstream& upstream = access.upstream;
+    const std::string name = fmt::format("{}", fmt::join(path.first(action), "/"));
     const std::string file = fmt::format("{}", fmt::join(path.subspan(action + 2), "/"));
     const auto url_at = [&](std::string_view revision) {
-        return fmt::format("{}/{}/resolve/{}/{}", upstream.url, repository, revision, file);
+        return fmt::format("{}/{}/resolve/{}/{}", upstream.url, name, revision, file);
     };
-    const std::string authorization = client.header("authorization");
     const std::string_view revision = path[action + 1];
-    const fetch::HttpAnswer answer =
-        describe_file(client, {"HEAD", url_at(revision), authorization, is_commit(revision)}, http);
+    Repository repository(client, context, access, repository_url(upstream, path.first(action)));
+    const HubAnswers kept(context.answers, repository.url(), revision, "resolve/" + file);
+    const Repository::Reply reply =
+        repository.ask({std::bind_front(describe_file, std::ref(context.http), url_at(revision)),
+                        [&] { return kept.recall(); }, is_commit(revision)});
+    if (reply.anonymous) kept.remember(*reply.anonymous, reply.anonymous->head.field("x-repo-commit"));
+    const fetch::HttpAnswer& answer = reply.answer;
     if (answer.head.status >= 400) {
         relay(client, answer);
         return std::nullopt;
@@ -113,18 +148,20 @@ std::optional<BlobRequest> resolve_file(Exchange& client, const Upstream& upstre
         return std::nullopt;
     }
     const std::string source =
-        percent_decoded(fmt::format("{}/{}/{}", upstream.name, repository, file)).value_or("");
-    return BlobRequest{{*blob, source, url_at(commit), authorization},
-                       closed || authorization.empty() ||
-                           blob_of(describe_file(client, {"HEAD", url_at(commit)}, http).head).has_value(),
-                       false};
+        percent_decoded(fmt::format("{}/{}/{}", upstream.name, name, file)).value_or("");
+    const bool is_public = reply.stale || (reply.anonymous && blob_of(reply.anonymous->head) == blob);
+    return BlobRequest{.remote = {*blob, source, context.http.downloader(access, url_at(commit))},
+                       .may_share = context.options.closed || is_public,
+                       .upstream_failed = reply.stale};
 }
 
 }  // namespace
 
-std::optional<BlobRequest> route_hub(Exchange& client, const MirrorOptions& options, UpstreamClient& http) {
+std::optional<BlobRequest> route_hub(Exchange& client, RouteContext& context) {
     std::string_view rest = std::string_view(client.path).substr(1);
-    const Upstream& upstream = require_upstream(take_upstream(options.upstreams, rest), options);
+    const ChosenUpstream upstream = UpstreamChoice(context.options.upstreams, client.address).take_hub(rest);
+    client.upstream = upstream.label();
+    const Access access{upstream, {}, credentials_of(client.header("authorization"), upstream.name)};
     const std::vector<std::string_view> path = split_at(rest, '/');
     const bool api =
         path.size() > 1 && path[0] == "api" &&
@@ -132,14 +169,14 @@ std::optional<BlobRequest> route_hub(Exchange& client, const MirrorOptions& opti
     const bool lists_paths = api && path.size() == 6 && path[4] == "paths-info";
     if (client.method == "POST" && !lists_paths) throw HttpError(405, "the mirror is read-only");
     if (api) {
-        relay_api(client, upstream, path, http);
+        relay_api(client, context, access, path);
         return std::nullopt;
     }
     const std::size_t action =
         find_action(path, path[0] == "datasets" || path[0] == "spaces" ? 1 : 0, "resolve");
     if (action == 0)
         throw HttpError(404, "the mirror serves only /v2/, and a hub's repository API and files");
-    return resolve_file(client, upstream, path, action, options.closed, http);
+    return resolve_file(client, context, access, path, action);
 }
 
 }  // namespace shoal::mirror

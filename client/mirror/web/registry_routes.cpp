@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
-#include "client/mirror/web/registry_tokens.hpp"
 #include "client/mirror/web/routes.hpp"
+#include "client/mirror/web/token_route.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 
@@ -23,14 +23,34 @@ std::string query_without_namespace(const Exchange& client) {
     return query;
 }
 
+/// Tries an upstream for `shoal doctor`, with the daemon's own proxy and certificate authorities.
+void check_upstream(Exchange& client, const ChosenUpstream& upstream, UpstreamClient& http) {
+    client.upstream = upstream.label();
+    const fetch::HttpHead head =
+        http.ask({upstream, {}, {}}, {"GET", upstream.url + "/v2/"}, client.stopped()).head;
+    if (is_outage(head.status)) throw HttpError(502, "it answers " + head.reason, cause_of(head.status));
+    if (head.status == 401) {
+        // No particular repository is known, so any answer shows that the token service works.
+        if (const auto token = token_request(head, "shoal/doctor", {})) {
+            const fetch::HttpHead service =
+                http.ask({upstream, {}, {}}, {"GET", token->url}, client.stopped()).head;
+            if (is_outage(service.status))
+                throw HttpError(502, "its token service answers " + service.reason, cause_of(service.status));
+        }
+    }
+    client.respond(200, "{}");
+}
+
 /// Answers the requests that name no repository, and returns whether this is one.
-bool answer_login(Exchange& client, const MirrorOptions& options, RegistryTokens& tokens) {
-    if (client.path == RegistryTokens::kPath) {
-        tokens.issue(options.upstreams);
-    } else if (client.path != "/v2" && client.path != "/v2/") {
+bool answer_without_repository(Exchange& client, const UpstreamChoice& choice, UpstreamClient& http) {
+    if (client.path == kTokenPath) {
+        issue_token(client, choice);
+    } else if (client.path == "/v2/_check") {
+        check_upstream(client, choice.registry(client.parameter("ns")), http);
+    } else if (!client.is_ping()) {
         return false;
     } else if (client.header("authorization").empty()) {
-        tokens.challenge({});
+        challenge(client, {});
         client.refuse(401, "request a token");
     } else {
         client.respond(200, "{}");
@@ -38,13 +58,108 @@ bool answer_login(Exchange& client, const MirrorOptions& options, RegistryTokens
     return true;
 }
 
+/// Asks for the permission to read a blob, and for its size. The result looks like the answer to a HEAD,
+/// which some registries refuse or answer wrongly. A GET of one byte then decides.
+fetch::HttpAnswer probe_blob(UpstreamClient& http, const std::string& url, const Access& access,
+                             const sources::Stopped& stopped) {
+    fetch::HttpAnswer answer = http.ask(access, {.method = "HEAD", .url = url, .renew = false}, stopped);
+    if (answer.head.status == 200 && answer.head.length.value_or(0) > 0) return answer;
+    fetch::HttpSink sink;
+    sink.stopped = stopped;
+    sink.head = [](const fetch::HttpHead& head) { return head.status != 200; };  // which ignores the range
+    sink.body = [&](std::string_view bytes) { return answer.body.append(bytes).size() < (64 << 10); };
+    fetch::HttpHead& head = answer.head = http.send(access, {"GET", url, {"Range: bytes=0-0"}}, sink);
+    if (head.status == 206 || head.status == 416) {
+        head.length =
+            head.status == 416
+                ? 0
+                : parse_number<std::uint64_t>(head.content_range.substr(head.content_range.rfind('/') + 1));
+        head.status = 200;
+        answer.body.clear();
+    }
+    return answer;
+}
+
+/// Without its size a blob has no swarm. The client verifies it, and the connection's end is the blob's.
+void pass_through(Exchange& client, UpstreamClient& http, const Access& access, const std::string& url) {
+    log::warning("a blob is neither cached nor shared",
+                 {{"path", client.path}, {"why", "its size is not known"}});
+    fetch::HttpSink sink;
+    sink.stopped = client.stopped();
+    sink.head = [&](const fetch::HttpHead& head) {
+        if (head.status == 200) client.send_head(200, head.length);
+        return head.status == 200;
+    };
+    sink.body = [&](std::string_view bytes) {
+        client.send(bytes);
+        return true;
+    };
+    const fetch::HttpHead head = http.send(access, {"GET", url}, sink);
+    if (head.status != 200)
+        throw HttpError(502, "the upstream answers " + head.reason, cause_of(head.status));
+}
+
+std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, Repository& repository,
+                                      const std::string& digest) {
+    const Access& access = repository.access();
+    const std::string url = repository.url() + "/blobs/" + digest;
+    // Anybody can run a registry that confirms every digest, so it gets no blob of another upstream.
+    const std::string scope = access.upstream.configured ? "" : access.upstream.name;
+    // A client skips the layers that it has, so a host may have got this one from another repository.
+    const Subject subject{repository.url(), "blob " + BlobId{digest, 0, scope}.key(), true};
+    const auto recall = [&] {
+        auto answer = context.answers.recall(subject);
+        return answer && answer->head.status == 200 && answer->head.length ? answer : std::nullopt;
+    };
+    const Repository::Reply reply =
+        repository.ask({std::bind_front(probe_blob, std::ref(context.http), url), recall, true});
+    const fetch::HttpHead& head = reply.answer.head;
+    if (reply.anonymous && reply.anonymous->head.status == 404) context.answers.forget(subject);
+    if (head.status != 200) {
+        relay(client, reply.answer);
+        return std::nullopt;
+    }
+    // A login page also has the status 200.
+    const auto is_page = [&](const fetch::HttpHead& one) {
+        return one.field("docker-content-digest") != digest &&
+               one.field("content-type").starts_with("text/html");
+    };
+    if (is_page(head))
+        throw HttpError(502, access.upstream.name + " answers with a web page instead of this blob");
+    const bool is_public =
+        reply.stale || (reply.anonymous && reply.is_public() && !is_page(reply.anonymous->head));
+    if (is_public && !reply.stale) {
+        fetch::HttpAnswer size;
+        size.head.status = 200;
+        size.head.length = head.length;
+        context.answers.remember(subject, size);
+    }
+    describe_blob(client, digest);
+    client.response_headers["docker-content-digest"] = digest;
+    // ollama requests a blob's ranges from this address, and older versions fail without one.
+    if (client.is_ollama())
+        client.response_headers["location"] = fmt::format("{}/v2/{}/{}/blobs/{}", client.origin(),
+                                                          access.upstream.name, access.repository, digest);
+    if (client.method == "HEAD")
+        client.send_head(200, head.length);
+    else if (!head.length)
+        pass_through(client, context.http, access, url);
+    else
+        return BlobRequest{.remote = {{digest, *head.length, scope},
+                                      fmt::format("{}/{}", access.upstream.name, access.repository),
+                                      context.http.downloader(access, url)},
+                           .may_share = context.options.closed || is_public,
+                           .client_verifies = true,
+                           .upstream_failed = reply.stale};
+    return std::nullopt;
+}
+
 }  // namespace
 
-std::optional<BlobRequest> route_registry(Exchange& client, const MirrorOptions& options,
-                                          UpstreamClient& http) {
+std::optional<BlobRequest> route_registry(Exchange& client, RouteContext& context) {
     client.response_headers["docker-distribution-api-version"] = "registry/2.0";
-    RegistryTokens tokens(client, http);
-    if (answer_login(client, options, tokens)) return std::nullopt;
+    const UpstreamChoice choice(context.options.upstreams, client.address);
+    if (answer_without_repository(client, choice, context.http)) return std::nullopt;
 
     std::string_view name = std::string_view(client.path).substr(std::string_view("/v2/").size());
     const std::string reference = percent_decoded(take_last(name)).value_or("");
@@ -52,41 +167,27 @@ std::optional<BlobRequest> route_registry(Exchange& client, const MirrorOptions&
     const bool is_blob = kind == "blobs" && is_digest(reference);
     if (!is_blob && kind != "manifests" && kind != "tags" && kind != "referrers")
         throw HttpError(404, "the mirror serves only manifests, blobs, tags and referrers");
-    const std::string space = client.parameter("ns");
-    std::string_view repository = name;
-    const Upstream& upstream = require_upstream(space.empty() ? take_upstream(options.upstreams, repository)
-                                                              : find_upstream(options.upstreams, space),
-                                                options);
-    if (!space.empty()) client.response_headers["oci-namespace"] = space;
+    std::string_view path = name;
+    const ChosenUpstream upstream = take_registry(client, choice, path);
+    client.upstream = upstream.label();
+    if (path.empty()) throw HttpError(404, "the request names no repository");
+    if (const std::string space = client.parameter("ns"); !space.empty())
+        client.response_headers["oci-namespace"] = space;
+    challenge(client, name);  // sent only with the status 401
 
-    const std::string url =
-        fmt::format("{}/v2/{}/{}/{}{}", upstream.url, repository, kind, percent_encoded(reference, ":"),
-                    is_blob ? "" : query_without_namespace(client));
-    const std::string authorization = tokens.upstream_authorization();
-    const fetch::HttpAnswer answer = http.ask(client, {is_blob ? "HEAD" : client.method, url, authorization,
-                                                       is_digest(reference) && kind != "referrers"});
-    if (answer.head.status == 401 && space.empty()) tokens.challenge(name);
-    if (!is_blob || answer.head.status != 200) {
-        relay(client, answer);
-        return std::nullopt;
+    Repository repository(
+        client, context,
+        {upstream, std::string(path), credentials_of(client.header("authorization"), upstream.name)},
+        fmt::format("{}/v2/{}", upstream.url, path));
+    if (is_blob) return route_blob(client, context, repository, reference);
+    if (kind == "manifests") {
+        serve_manifest(client, context, repository, reference);
+    } else {
+        const std::string url = fmt::format("{}/{}/{}{}", repository.url(), kind,
+                                            percent_encoded(reference, ":"), query_without_namespace(client));
+        relay(client, context.http.ask(repository.access(), forwarded(client, url), client.stopped()));
     }
-    // A login page also has the status 200.
-    const std::string confirmed = answer.head.field("docker-content-digest");
-    if (!answer.head.length ||
-        (confirmed != reference && answer.head.field("content-type").starts_with("text/html")))
-        throw HttpError(502, upstream.name + " does not report the size of this blob");
-    describe_blob(client, reference);
-    client.response_headers["docker-content-digest"] = reference;
-    if (client.method == "HEAD") {
-        client.send_head(200, answer.head.length);
-        return std::nullopt;
-    }
-    return BlobRequest{{{reference, *answer.head.length},
-                        fmt::format("{}/{}", upstream.name, repository),
-                        url,
-                        authorization},
-                       options.closed || authorization.empty() || tokens.is_public(upstream, repository, url),
-                       true};
+    return std::nullopt;
 }
 
 }  // namespace shoal::mirror

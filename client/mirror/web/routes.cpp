@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "client/mirror/web/token_route.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 
@@ -21,19 +22,38 @@ bool is_plain_path(const std::string& path) {
 
 }  // namespace
 
-std::optional<BlobRequest> route(Exchange& client, const MirrorOptions& options, UpstreamClient& http) {
+std::optional<BlobRequest> route(Exchange& client, RouteContext& context) {
     if (!is_plain_path(client.path)) throw HttpError(400, "the path is not valid");
     const bool registry = client.path == "/v2" || client.path.starts_with("/v2/");
-    if (client.method != "GET" && client.method != "HEAD" && (registry || client.method != "POST"))
+    const bool may_post = !registry || client.path == kTokenPath;
+    if (client.method != "GET" && client.method != "HEAD" && (!may_post || client.method != "POST"))
         throw HttpError(405, "the mirror is read-only");
-    return registry ? route_registry(client, options, http) : route_hub(client, options, http);
+    return registry ? route_registry(client, context) : route_hub(client, context);
 }
 
-const Upstream& require_upstream(const Upstream* upstream, const MirrorOptions& options) {
-    if (upstream != nullptr) return *upstream;
-    std::string names;
-    for (const Upstream& known : options.upstreams) names += (names.empty() ? "" : ", ") + known.name;
-    throw HttpError(404, "the request names none of the upstreams, which are: " + names);
+UpstreamRequest forwarded(const Exchange& client, std::string url) {
+    UpstreamRequest request{client.method, std::move(url)};
+    if (client.method == "POST") request.body = client.body;
+    for (const char* name : {"accept", "content-type"})
+        if (const std::string value = client.header(name); !value.empty())
+            request.headers.push_back(fmt::format("{}: {}", name, value));
+    return request;
+}
+
+void relay(Exchange& client, const fetch::HttpAnswer& answer) {
+    for (const char* name :
+         {"content-type", "docker-content-digest", "etag", "oci-filters-applied", "ratelimit", "retry-after",
+          "www-authenticate", "x-error-code", "x-error-message", "x-repo-commit"})
+        if (const std::string value = answer.head.field(name); !value.empty())
+            client.response_headers.emplace(name, value);
+    if (const auto next = sources::next_page_query(answer.head)) {
+        const std::string space = client.parameter("ns");
+        client.response_headers["link"] =
+            fmt::format("<{}{}?{}{}>; rel=\"next\"", client.origin(), client.path, *next,
+                        space.empty() ? "" : "&ns=" + percent_encoded(space));
+    }
+    if (client.method == "HEAD") return client.send_head(answer.head.status, answer.head.length);
+    client.respond(answer.head.status, answer.body);
 }
 
 void describe_blob(Exchange& client, std::string_view etag) {

@@ -8,7 +8,7 @@
 
 #include "client/remote/daemons.hpp"
 #include "client/remote/mirror_calls.hpp"
-#include "client/remote/preheat/image.hpp"
+#include "client/remote/preheat/preheat_pull.hpp"
 
 namespace shoal::remote {
 
@@ -16,37 +16,46 @@ struct PreheatOptions {
     std::vector<std::string> platforms;  ///< see image_blobs()
     std::filesystem::path auth_file;     ///< see registry_login()
     std::string hub;                     ///< the upstream for hf://; empty: the one of HF_ENDPOINT
+    bool send_credentials = false;       ///< also to the daemons of other hosts
 
     bool operator==(const PreheatOptions&) const = default;
 };
 
 struct Preheated {
+    std::string reference;
     std::size_t blobs = 0;
     std::uint64_t size = 0;
 };
 
-/// Fills the cache of this host's mirror by pulling through it, with the user's credentials.
+/// Fills the cache of one daemon's mirror with images and hf:// URLs. The functions throw Error, also if the
+/// mirror has not kept every blob.
 class Preheater {
   public:
-    /// Asks the daemon for its mirror. Throws Error, with kUsage unless it is one daemon on this host.
-    Preheater(const RpcTargets& targets, PreheatOptions options, std::function<bool()> stopped);
+    /// Asks the daemon for its mirror.
+    /// @param daemon  outlives this object
+    Preheater(Rpc& daemon, PreheatOptions options, std::function<bool()> stopped);
 
-    /// Takes an image or an hf:// URL. Throws Error, also if the mirror has not kept every blob.
-    Preheated preheat(const std::string& reference);
+    /// Pulls through the mirror, which must be on this host.
+    Preheated pull_here(const std::string& reference);
+    /// Lets the daemon begin to pull.
+    /// @param job  a name that no other command uses
+    void start(const std::string& job, const std::string& reference);
+    /// Waits for the result of start().
+    Preheated finish(const std::string& job, const std::string& reference);
 
   private:
     /// @param name  its name or HOST[:PORT]
-    [[nodiscard]] const MirrorUpstream& upstream(const std::string& name) const;
-    [[nodiscard]] const MirrorUpstream& hub() const;
+    [[nodiscard]] MirrorUpstream upstream(const std::string& name) const;
+    [[nodiscard]] MirrorUpstream hub() const;
     [[nodiscard]] std::string upstream_names() const;
-    [[nodiscard]] BlobSizes pull_image(const std::string& reference) const;
-    [[nodiscard]] BlobSizes pull_model(const std::string& reference) const;
+    [[nodiscard]] PreheatPull plan(const std::string& reference, bool with_credentials) const;
+    [[nodiscard]] nlohmann::json arguments(const std::string& job, const std::string& reference) const;
+    Preheated require_kept(const std::string& reference, BlobSizes blobs);
 
-    RpcClient daemon_;
+    Rpc& daemon_;
     PreheatOptions options_;
     std::function<bool()> stopped_;
-    std::vector<MirrorUpstream> upstreams_;
-    std::string mirror_;  ///< http://ADDRESS:PORT
+    MirrorState mirror_;
 };
 
 }  // namespace shoal::remote

@@ -20,9 +20,21 @@ TEST(FetchRule, WithoutASeedAHostAsksAtOnce) {
     EXPECT_TRUE(asks({.announced = true, .has_peers = true}));
     EXPECT_FALSE(fetches({.announced = true}));
     EXPECT_FALSE(asks({.announced = true, .lease = LeaseAnswer::kDenied}));
-    EXPECT_FALSE(asks({.idle = 3s, .announced = true, .listed_seed = true}));
+    EXPECT_FALSE(asks({.idle = 2s, .announced = true, .listed_seed = true}));
     EXPECT_TRUE(asks({.idle = 6s, .announced = true, .listed_seed = true}));
     EXPECT_FALSE(asks({.idle = 6s, .announced = true, .has_peers = true, .peer_has_next = true}));
+}
+
+TEST(FetchRule, AVanishedSeedIsAwaitedOnce) {
+    EXPECT_TRUE(FetchRule().decide({.idle = 3s, .announced = true, .listed_seed = true}).seed_is_absent);
+    EXPECT_FALSE(FetchRule()
+                     .decide({.idle = 3s, .announced = true, .listed_seed = true, .has_seed = true})
+                     .seed_is_absent);
+    const auto later =
+        FetchRule().decide({.idle = 100ms, .announced = true, .listed_seed = true, .seeds_absent = true});
+    EXPECT_TRUE(later.ask_for_lease);
+    EXPECT_FALSE(later.seed_is_absent);
+    EXPECT_FALSE(asks({.announced = true, .listed_seed = true, .seeds_absent = true}));
 }
 
 TEST(FetchRule, AHolderRenewsOnlyWhileItReceivesAndYieldsToASeed) {

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "client/mirror/web/blob_response.hpp"
-#include "client/mirror/web/registry_tokens.hpp"
+#include "client/mirror/web/upstream_tokens.hpp"
 
 namespace shoal::mirror {
 namespace {
@@ -29,10 +29,6 @@ TEST(MirrorParsing, Upstreams) {
     const auto upstreams = parse_upstreams({"https://docker.io/", "own=http://images.example:5000/v2/"});
     EXPECT_EQ(find_upstream(upstreams, "docker.io")->url, "https://registry-1.docker.io");
     EXPECT_EQ(find_upstream(upstreams, "images.example:5000")->url, "http://images.example:5000");
-    std::string_view path = "own/team/app";
-    EXPECT_EQ(take_upstream(upstreams, path), &upstreams[1]);
-    EXPECT_EQ(path, "team/app");
-    EXPECT_EQ(take_upstream(upstreams, path), nullptr);
 }
 
 TEST(MirrorParsing, TheManifestThatAllVersionsMustDerive) {

@@ -161,7 +161,7 @@ class Cache(MirrorSite):
         host = self.host("a", "--mirror-dir", disk)
         self.assert_body(host.open())
         self.assert_body(host.open(Range=f"bytes={MIB}-"), REST, 206)
-        self.assertEqual(host.open(Range="bytes=0-9").status, 501)
+        self.assert_body(host.open(Range=f"bytes=1-{2 * MIB}"), WEIGHTS[1:2 * MIB + 1], 206)
         self.fault(wrong_at=SIZE - 1)
         self.assert_fails(host.open())
 
@@ -174,9 +174,20 @@ class Cache(MirrorSite):
         self.assert_body(response, REST)
         self.assertIn("cannot download a blob", host.daemon.output())
 
-    def test_the_daemon_stops_during_a_download(self):
+    def test_a_stopping_daemon_finishes_running_pulls_and_begins_no_others(self):
+        host = self.host()
+        hold = self.fault(hold_at=2 * MIB)
+        response = self.begin(host)
+        host.daemon.process.terminate()
+        host.daemon.wait_for("waiting for the mirror's running pulls")
+        self.assertEqual(host.open("/v2/").status, 503)
+        self.assert_body(host.open("/org/model/resolve/main/config.json"), b"{}")
+        hold.released.set()
+        self.assert_body(response, REST)
+        self.assertEqual((host.daemon.wait(), self.hub.body_bytes), (0, SIZE + 2))
+
+    def test_a_stopping_daemon_does_not_wait_for_a_download_without_a_client(self):
         host = self.host()
         self.fault(hold_at=2 * MIB)
-        response = self.begin(host)
+        self.begin(host).close()
         self.assertEqual(host.daemon.stop(), 0)
-        self.assert_fails(response)

@@ -35,6 +35,12 @@ class Requests(MirrorSite):
         head = self.host().open(method="HEAD")
         self.assertEqual((head.status, head.getheader("Content-Length")), (200, None))
 
+    def test_a_small_range_of_a_cold_file_does_not_download_it(self):
+        host = self.host()
+        for asked, part in (("0-100000", WEIGHTS[:100001]), ("-5", WEIGHTS[-5:])):
+            self.assert_body(host.open(Range=f"bytes={asked}"), part, 206)
+        self.assertEqual((self.hub.body_bytes, host.files()), (100006, []))
+
     def test_ranges_of_a_cold_and_of_a_cached_file(self):
         host = self.host()
         for asked, part in ((f"{MIB}-{2 * MIB}", WEIGHTS[MIB:2 * MIB + 1]), ("0-0", WEIGHTS[:1]), ("7-", WEIGHTS[7:]), ("-5", WEIGHTS[-5:])):
@@ -81,14 +87,10 @@ class Requests(MirrorSite):
         host.start()
         self.assertEqual(host.files(), [])
 
-    def test_during_an_outage_only_public_commits_are_served(self):
-        private = PRIVATE.replace("main", self.hub.commit("org/private", {"weights": WEIGHTS}, private=True))
-        requests = ((FILE.replace("main", self.commit), {}), (FILE, {}), (private, {"Authorization": f"Bearer {self.hub.token}"}))
+    def test_a_token_for_another_host_reaches_no_upstream(self):
         host = self.host()
-        for path, headers in requests:
-            self.assert_body(host.open(path, **headers))
-        self.fault(status=503, times=None)
-        self.assertEqual([host.open(path, **headers).status for path, headers in requests], [200, 503, 503])
+        self.assertEqual(host.open("/other.example" + FILE, Authorization="Bearer other").status, 404)
+        self.assertEqual((self.hub.requests, host.metric('failed_requests_total{upstream="",cause="unknown_upstream"}')), ([], 1))
 
 
 class WithoutAFleet(MirrorSite):

@@ -78,6 +78,46 @@ class Commands(MirrorFleet):
             self.mirror("preheat", "hf://org/model@v1")
         self.assertEqual(hub.body_bytes, sum(map(len, files.values())))
 
+    def test_preheat_a_fleet_from_a_host_without_a_daemon(self):
+        registry, hub, private = self.start_registry("token"), self.start_hub(), Image("private")
+        registry.push("team/secret:v1", private)
+        hub.commit("org/model", {"config.json": b"{}"})
+        auth_file(self.folder / "containers/auth.json", {registry.address: LOGIN})
+        (self.folder / "rpc.token").write_text("token-of-the-test")
+        self.environment = {"http_proxy": f"http://{self.origin.address}:1", "no_proxy": self.origin.address}
+        self.start_tracker(self.fleet)
+        for host in self.hosts[:2]:
+            self.start_mirror(host, "--rpc-listen", "0.0.0.0:9091", "--rpc-token-file", "rpc.token", images=registry.url, models=hub.endpoint)
+        addresses = [host.address for host in self.hosts[:2]]
+
+        def preheat(*words, code=0, more=()):
+            return self.shoal(self.origin, "mirror", "preheat", *words, "--rpc", ",".join([*addresses, *more]), "--rpc-token-file", "rpc.token", code=code)
+
+        def pull_everywhere():
+            self.assertEqual([(one["host"], one["blobs"]) for one in json.loads(preheat("images/public/app:v1", "--json"))],
+                             [(address, 3) for address in addresses])
+            listed = self.shoal(self.origin, "mirror", "list", "--json", "--rpc", ",".join(addresses), "--rpc-token-file", "rpc.token")
+            return [{blob["digest"] for blob in mirror["blobs"]} for mirror in json.loads(listed)]
+
+        self.assert_shared(registry, "public/app:v1", pull_everywhere)
+        self.assertIn("--send-credentials", preheat("images/team/secret:v1", code=1))
+        self.assertEqual(preheat("images/team/secret:v1", "hf://org/model", "--hub", "models", "--send-credentials").count(": preheated"), 4)
+        self.assertIn("1 of 3 daemons", preheat("images/public/app:v1", code=1, more=[self.origin.address]))
+        self.assertNotIn("registry-password", self.logs())
+
+    def test_doctor_tries_each_upstream(self):
+        registry, hub = self.start_public_registry(), self.start_hub()
+        self.start_mirrors(1, images=registry.url, models=hub.endpoint, gone=f"http://{self.origin.address}:1")
+
+        def states():
+            self.shoal(self.member, "doctor", "--json", code=1)
+            checks = json.JSONDecoder().raw_decode(self.outputs[-1])[0]["checks"]
+            return {check["check"]: check["state"] for check in checks if check["check"].startswith("upstream")}
+
+        self.assertEqual(states(), {"upstream images": "ok", "upstream models": "ok", "upstream gone": "fail"})
+        registry.token_status = 503
+        self.assertEqual(states()["upstream images"], "fail")
+
     def test_remove_keeps_ambiguous_and_busy_blobs(self):
         hub = self.start_hub(lfs_from=1)
         twins = [content for content in (b"%d" % n for n in range(1000)) if hashlib.sha256(content).hexdigest().startswith("5ef6")][:2]
@@ -100,8 +140,7 @@ class Commands(MirrorFleet):
         self.start_mirrors(1, images=f"http://{self.origin.address}:5000")
         for words, message in (("remove", "--all"), ("remove abcd --all", "either"), ("list --all", "only"), ("list --hub x", "only"),
                                ("lsit", "'list'"), ("preheat", "no image"), ("preheat app:v1", "full name"),
-                               ("preheat images/../app", "full name"), ("preheat other/app", "images"),
-                               (f"preheat images/app --rpc {self.origin.address}", "this host")):
+                               ("preheat images/../app", "full name"), ("preheat other/app", "images")):
             self.assertIn(message, self.mirror(*words.split(), code=2), words)
         self.assertIn("502", self.mirror("preheat", "images/app", code=1))
         self.start_daemon(self.origin, self.fleet)

@@ -177,8 +177,9 @@ scrape_configs:
             return answer.read().decode()
 
     def test_every_panel_and_every_alert_has_its_data(self):
+        mirror = ("--mirror-upstream", f"http://127.0.0.1:{free_port()}", "--mirror-listen", "127.0.0.1:0")
         origin, *followers = (self.start_host(f"host-{number}", "--on-done", hook, *options) for number, (hook, *options) in enumerate(
-            [("true",), ("true",), ("false",), ("true",), ("true", "--limit-down", "100kB/s")]))
+            [("true", *mirror), ("true",), ("false",), ("true",), ("true", "--limit-down", "100kB/s")]))
         small = large_file(self.folder / "host-0" / "content" / "model.bin", 6 << 20)
         # The host with a limit takes minutes for it: there is a download to be seen, however long the rest takes.
         large = large_file(self.folder / "host-0" / "content" / "day.bin", 96 << 20)

@@ -196,13 +196,14 @@ class PullFailed(AssertionError):
 
 @dataclasses.dataclass
 class Clients:
-    """containerd, podman and skopeo on one host. Each pull starts with empty storage, and returns digests that include the image's ID."""
+    """containerd, podman, skopeo and Docker Engine on one host. Each pull starts with empty storage, and returns digests that include the image's ID."""
 
     host: Host
     folder: pathlib.Path
     registry: Registry
     mirror: str = ""  # ADDRESS:PORT/NAME; empty: they pull directly
     login: str = ""
+    identity_token: str = ""  # for podman and skopeo
 
     def skopeo(self, name: str, *options: str) -> set[str]:
         home = self._home()
@@ -230,11 +231,26 @@ class Clients:
                       "--hosts-dir", home, *(["--user", self.login] if self.login else []), f"{self.registry.address}/{name}")
         return {f"sha256:{path.name}" for path in home.glob("root/io.containerd.content.v1.content/blobs/sha256/*")}
 
+    def docker(self, name: str) -> set[str]:
+        """Docker Engine mirrors only Docker Hub, which a test host cannot reach."""
+        home = self._home()
+        (home / "daemon.json").write_text(json.dumps({"registry-mirrors": [f"http://{self.mirror.partition('/')[0]}"]}))
+        script = 'mount -t tmpfs tmpfs /etc/docker 2>/dev/null; exec "$@"'
+        engine = _isolated("sh", "-c", script, "sh", tool("dockerd"), "--config-file", home / "daemon.json", "--data-root", home / "root",
+                           "--host", f"unix://{home}/sock", "--storage-driver", "vfs", "--bridge", "none", "--iptables=false", "--ip-forward=false")
+        with Background(engine, home / "log", self.host, env={"PATH": os.environ["PATH"]}) as running:
+            running.wait_for("API listen on")
+            self._run(home, "docker", "--host", f"unix://{home}/sock", "pull", name)
+            return set(self._run(home, "docker", "--host", f"unix://{home}/sock", "images", "--quiet", "--no-trunc").split())
+
     def _home(self) -> pathlib.Path:
         home = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
         mirror = f'[[registry.mirror]]\nlocation = "{self.mirror}"\ninsecure = true\n' if self.mirror else ""
         (home / "registries.conf").write_text(f'[[registry]]\nlocation = "{self.registry.address}"\ninsecure = true\n{mirror}')
         auth_file(home / "auth.json", {server: self.login for server in (self.registry.address, self.mirror) if server and self.login})
+        if self.identity_token:
+            entry = {"auth": base64.b64encode(b"00000000:").decode(), "identitytoken": self.identity_token}
+            (home / "auth.json").write_text(json.dumps({"auths": {self.mirror: entry}}))
         return home
 
     def _run(self, home: pathlib.Path, name: str, *words: Any) -> str:

@@ -10,6 +10,8 @@ _DEBIAN_PACKAGES = {
     "bridge": "iproute2",
     "ctr": "containerd",
     "curl": "curl",
+    "docker": "docker.io",
+    "dockerd": "docker.io",
     "groff": "groff-base",
     "ip": "iproute2",
     "mkfs.btrfs": "btrfs-progs",

@@ -1,12 +1,15 @@
 """A closed fleet whose three hosts can each run a mirror. The tracker and the upstreams run on `origin`."""
 
+import hashlib
 import json
 import os
+import re
 
-from fleet_support import FleetCase
+from fleet_support import FleetCase, bearer
 from shoal_testing import namespaces
 from shoal_testing.hub import Hub
 from shoal_testing.processes import wait_until
+from shoal_testing.public_registry import PublicRegistry
 from shoal_testing.registry import Clients, Image, Registry
 
 MIRROR = "127.0.0.1:9180"
@@ -26,6 +29,9 @@ class MirrorFleet(FleetCase):
     def start_registry(self, auth="", port=5000):
         return self.enterContext(Registry(self.origin, self.folder / f"registry{port}", auth, port))
 
+    def start_public_registry(self, port=5000, **options):
+        return self.enterContext(PublicRegistry(self.origin, self.folder / f"registry{port}", port, **options))
+
     def start_hub(self, **options):
         with namespaces.inside(self.origin.namespace):
             hub = Hub((self.origin.address, 8000), **options)
@@ -34,12 +40,25 @@ class MirrorFleet(FleetCase):
 
     def start_mirror(self, host, *options, fleet=None, **upstreams):
         daemon = self.start_daemon(host, fleet or self.fleet, *(f"--mirror-upstream={name}={url}" for name, url in upstreams.items()), *options)
-        daemon.wait_for("mirror port")
+        daemon.wait_for("listening for peers")
+        return daemon
 
     def start_mirrors(self, count, **upstreams):
-        self.start_tracker(self.fleet)
-        for host in self.hosts[:count]:
-            self.start_mirror(host, **upstreams)
+        self.tracker = self.start_tracker(self.fleet)
+        return [self.start_mirror(host, **upstreams) for host in self.hosts[:count]]
+
+    def ask_mirror(self, host, path, **more):
+        return self.request(host, path, server=("127.0.0.1", 9180), **more)
+
+    def metric(self, host, name):
+        page = self.request(host, "/metrics", server=("127.0.0.1", 9091))[1].decode()
+        return int(re.search(rf"^shoal_mirror_{re.escape(name)} (\d+)", page, re.M)[1])
+
+    def wait_until_shared(self, image):
+        """Until the tracker has the answers for the blobs of an image, which a mirror sends in the background after those for its manifest."""
+        for digest in image.blobs:
+            path = "/api/v1/answers/" + hashlib.sha1(f"blob {digest}".encode()).hexdigest()
+            wait_until(lambda: self.request(self.origin, path, headers=bearer(self.token("read")))[1], f"the tracker has {digest}")
 
     def clients(self, number, registry, name="images", login=""):
         return Clients(self.hosts[number], self.folder, registry, f"{MIRROR}/{name}", login)

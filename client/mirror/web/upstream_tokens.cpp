@@ -1,0 +1,92 @@
+#include "client/mirror/web/upstream_tokens.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "client/mirror/web/failure.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/percent_encoding.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/text.hpp"
+#include "hashing/hex_digest.hpp"
+
+namespace shoal::mirror {
+
+std::map<std::string, std::string> parse_bearer_challenge(std::string_view header) {
+    std::map<std::string, std::string> parameters;
+    if (!equal_ignoring_case(take_until(header, ' '), "Bearer")) return parameters;
+    while (!header.empty()) {
+        std::string& value = parameters[lower_case(trimmed(take_until(header, '=')))];
+        if (header.starts_with('"')) {
+            header.remove_prefix(1);
+            value = take_until(header, '"');
+        }
+        value += trimmed(take_until(header, ','));
+    }
+    return parameters;
+}
+
+std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, std::string_view repository,
+                                                const Credentials& credentials) {
+    auto parameters = parse_bearer_challenge(refusal.field("www-authenticate"));
+    fetch::HttpRequest request;
+    request.url = parameters["realm"];
+    if (request.url.empty()) return std::nullopt;
+    if (refusal.url.starts_with("https:") && !request.url.starts_with("https:"))
+        throw HttpError(502, "the upstream names a token service without TLS");
+    // The challenge of /v2/ has no scope, or a placeholder.
+    const std::string scope = refusal.url.ends_with("/v2/") || parameters["scope"].empty()
+                                  ? fmt::format("repository:{}:pull", repository)
+                                  : parameters["scope"];
+    const std::string query =
+        fmt::format("service={}&scope={}", percent_encoded(parameters["service"]), percent_encoded(scope));
+    if (credentials.kind == Credentials::Kind::kIdentityToken) {
+        request.method = "POST";
+        request.headers = {"Content-Type: application/x-www-form-urlencoded"};
+        request.body = fmt::format("grant_type=refresh_token&client_id=shoal&{}&refresh_token={}", query,
+                                   percent_encoded(credentials.value));
+        return request;
+    }
+    request.url += (request.url.find('?') == std::string::npos ? '?' : '&') + query;
+    if (credentials.kind == Credentials::Kind::kBasic)
+        request.headers = {"Authorization: Basic " + credentials.value};
+    return request;
+}
+
+Grant parse_grant(std::string_view body) {
+    const nlohmann::json answer = try_parse_json(body);
+    for (const char* name : {"token", "access_token"}) {
+        if (!answer.contains(name) || !answer[name].is_string() || answer[name] == "") continue;
+        Grant grant{"Bearer " + printable(answer[name].get<std::string>())};  // it cannot add a header line
+        if (answer.contains("expires_in") && answer["expires_in"].is_number_unsigned())
+            grant.lifetime = std::chrono::seconds(
+                std::min<std::uint64_t>(answer["expires_in"].get<std::uint64_t>(), 3600));
+        return grant;
+    }
+    throw HttpError(502, "the upstream's token service returned no token");
+}
+
+std::string Grants::key(std::string_view server, std::string_view repository,
+                        const Credentials& credentials) {
+    return hashing::hex_digest(hashing::Algorithm::kSha256,
+                               fmt::format("{}\n{}\n{}\n{}", server, repository,
+                                           static_cast<int>(credentials.kind), credentials.value));
+}
+
+std::optional<std::string> Grants::find(const std::string& key, Time now) const {
+    const Lock lock(mutex_);
+    const auto found = grants_.find(key);
+    if (found == grants_.end() || now >= found->second.second) return std::nullopt;
+    return found->second.first;
+}
+
+void Grants::add(const std::string& key, const Grant& grant, Time now) {
+    constexpr std::size_t kMaxGrants = 4096;
+    const Lock lock(mutex_);
+    if (grants_.size() >= kMaxGrants) grants_.clear();
+    grants_[key] = {grant.authorization, now + std::chrono::milliseconds(grant.lifetime) * 9 / 10};
+}
+
+}  // namespace shoal::mirror
