@@ -1,13 +1,18 @@
 #!/usr/bin/env -S python3 -B
 """Pulls through the daemons' mirrors, beside direct pulls in the same run.
 
-cold        skopeo pulls an image of --size from docker-registry: one host directly, all hosts directly, and all hosts through empty mirrors.
+cold        skopeo pulls an image of --size from docker-registry: one host directly, and all hosts through empty mirrors. All hosts also
+            pull directly if the registry's link can carry them.
+outage      A new host pulls that image from one peer while the registry is down, and one host pulls it directly before.
+vanished    A host pulls it after the only host that has it has lost its link.
+burst       All hosts pull the same --blobs blobs of 10 KiB, through empty mirrors and directly.
 first-byte  The time to the first byte of a cold layer's body, and to its first MiB: directly, and for the slowest host when all ask at once.
 cached      curl reads a cached file over loopback, alternately from the mirror and from nginx.
 memory      The peak resident memory of two daemons that pull one large file at once.
 
-Hosts are network namespaces of one closed fleet, and times are real. The first two cases limit the links, so that two cores can carry all
-hosts. The last two use unlimited links and a mock hub. It needs root, docker-registry, skopeo, nginx and curl, and twice --large-size on disk."""
+Hosts are network namespaces of one closed fleet, and times are real. `burst`, `cached` and `memory` have unlimited links, and the last two use a
+mock hub. The other cases limit the links, so that two cores can carry all hosts.
+It needs root, docker-registry, skopeo, nginx and curl, and twice --large-size on disk."""
 
 import argparse
 import contextlib
@@ -59,25 +64,70 @@ def download_rate(host: Host, url: str, size: int) -> float:
     return size / seconds / 1e6
 
 
+def pull(site: Site, registry: Registry, hosts: list[Host], mirror: str = f"{MIRROR}/up") -> float:
+    """The seconds until the last host has the image."""
+    began = time.monotonic()
+    at_once(hosts, lambda host: Clients(host, site.folder, registry, mirror).skopeo("app:v1"))
+    return time.monotonic() - began
+
+
+def upstream_copies(registry: Registry, image: Image) -> float:
+    """Call it before any direct pull."""
+    wait_until(lambda: registry.blob_bytes() + registry.blob_bytes(to_mirrors=False) >= image.size, "the registry logs its responses")
+    if registry.blob_bytes(to_mirrors=False):
+        raise command.Failure("skopeo fell back to the registry")
+    return registry.blob_bytes() / image.size
+
+
 def cold(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
     with new_site(folder, asked.hosts) as site:
         site.keep_files_in_memory()
         registry, image = serve_image(site, asked)
-
-        def pull(hosts: list[Host], mirror: str = "") -> float:
-            began = time.monotonic()
-            at_once(hosts, lambda host: Clients(host, site.folder, registry, mirror).skopeo("app:v1"))
-            return time.monotonic() - began
-
         processors = machine.Processors()
-        mirrored = pull(site.hosts, f"{MIRROR}/up")
+        mirrored = pull(site, registry, site.hosts)
         busy, _ = processors.busy()
-        wait_until(lambda: registry.blob_bytes() + registry.blob_bytes(to_mirrors=False) >= image.size, "the registry logs its responses")
-        if registry.blob_bytes(to_mirrors=False):
-            raise command.Failure("skopeo fell back to the registry")
-        alone = pull(site.hosts[:1])
-        return {"one host directly, s": alone, "all hosts directly, s": pull(site.hosts), "all hosts through mirrors, s": mirrored,
-                "mirrors / one host": mirrored / alone, "upstream copies": registry.blob_bytes() / image.size, "processors busy": busy}
+        copies = upstream_copies(registry, image)
+        alone = pull(site, registry, site.hosts[:1], "")
+        together = {"all hosts directly, s": pull(site, registry, site.hosts, "")} if asked.upstream_rate >= asked.hosts * asked.rate else {}
+        return {"one host directly, s": alone, **together, "all hosts through mirrors, s": mirrored, "mirrors / one host": mirrored / alone,
+                "upstream copies": copies, "processors busy": busy}
+
+
+def outage(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
+    with new_site(folder, 2) as site:
+        site.keep_files_in_memory()
+        registry, _ = serve_image(site, asked)
+        pull(site, registry, site.hosts[:1])
+        direct = pull(site, registry, site.hosts[1:], "")
+        registry.server.stop()
+        mirrored = pull(site, registry, site.hosts[1:])
+        return {"directly, s": direct, "during the outage, s": mirrored, "outage / directly": mirrored / direct}
+
+
+def vanished(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
+    with new_site(folder, 2) as site:
+        site.keep_files_in_memory()
+        registry, _ = serve_image(site, asked)
+        pull(site, registry, site.hosts[:1])
+        direct = pull(site, registry, site.hosts[1:], "")
+        run([tool("ip"), "link", "set", "eth0", "down"], site.hosts[0], check=True)
+        mirrored = pull(site, registry, site.hosts[1:])
+        return {"directly, s": direct, "through the mirror, s": mirrored, "difference, s": mirrored - direct}
+
+
+def burst(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
+    with new_site(folder, asked.hosts) as site:
+        site.keep_files_in_memory()
+        registry = site.stack.enter_context(Registry(site.server, site.folder / "registry"))
+        image = Image("burst", (4096,) * (asked.blobs - 1))
+        registry.push("app:v1", image)
+        site.start_mirrors(registry.url)
+        processors = machine.Processors()
+        mirrored = pull(site, registry, site.hosts)
+        busy, _ = processors.busy()
+        copies, blobs = upstream_copies(registry, image), asked.hosts * asked.blobs
+        return {"through mirrors, blobs/s": blobs / mirrored, "directly, blobs/s": blobs / pull(site, registry, site.hosts, ""),
+                "upstream copies": copies, "processors busy": busy}
 
 
 def first_byte(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
@@ -129,7 +179,7 @@ def memory(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
         return {"larger peak, MiB": max(peaks), "smaller peak, MiB": min(peaks), "slower host, MB/s": min(rates), "upstream copies": hub.body_bytes / size}
 
 
-CASES = {"cold": cold, "first-byte": first_byte, "cached": cached, "memory": memory}
+CASES = {"cold": cold, "outage": outage, "vanished": vanished, "burst": burst, "first-byte": first_byte, "cached": cached, "memory": memory}
 
 
 def main(arguments: list[str]) -> None:
@@ -139,6 +189,7 @@ def main(arguments: list[str]) -> None:
                                        ("--rate", units.rate, "40Mbit/s", "of each host's link"),
                                        ("--upstream-rate", units.rate, "400Mbit/s", "of the registry's link"),
                                        ("--cached-size", units.size, "512MiB", "of the file in `cached`"),
+                                       ("--blobs", options.whole, "1000", "in `burst`"),
                                        ("--large-size", units.size, "10GB", "of the file in `memory`")):
         parser.add_argument(name, type=options.checked(parse), default=default, help=f"{what} (%(default)s)")
     asked = options.parse(parser, arguments)

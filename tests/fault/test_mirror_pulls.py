@@ -14,20 +14,19 @@ class Pulls(MirrorFleet):
     def setUp(self) -> None:
         super().setUp()
         self.pool = self.enterContext(ThreadPoolExecutor())
-        self.registry, self.image = self.start_public_registry(), Image("app")
+        self.registry, self.image = self.start_public_registry(), Image("app", (1_500_000,))
         for name in ("app:v1", "team/secret:v1"):
             self.registry.push(name, self.image)
         self.daemons = self.start_mirrors(3, images=self.registry.url)
 
     def begin_pulls(self, *pulls, name: str = "app:v1", login: str = "") -> list[Future]:
-        """The first host downloads the large layer, which pauses when all hosts have its beginning and the other blobs."""
+        """The first host downloads the layer, which pauses when all hosts have its beginning."""
         self.hold = self.registry.hold(self.image.layers[0], HELD_AT)
         started = []
         for number, pull in enumerate(pulls):
             started.append(self.pool.submit(pull, self.clients(number, self.registry, login=login), name))
             self.assertTrue(self.hold.reached.wait(PATIENCE))
-            expected = self.image.size - len(self.image.blobs[self.image.layers[0]]) + HELD_AT
-            wait_until(lambda: sum(self.metric(self.hosts[number], f'bytes_total{{source="{source}"}}') for source in ("upstream", "peer")) >= expected,
+            wait_until(lambda: sum(self.metric(self.hosts[number], f'bytes_total{{source="{source}"}}') for source in ("upstream", "peer")) >= HELD_AT,
                        f"host {number} waits for the rest")
         return started
 
@@ -68,7 +67,7 @@ class Pulls(MirrorFleet):
         self.wait_until_shared(self.image)
 
     def test_the_registry_dies_while_a_second_host_begins_and_the_first_finishes(self) -> None:
-        pulls = self.begin_pulls(Clients.skopeo)
+        pulls = self.begin_pulls(Clients.podman)  # which gets the configuration first
         self.wait_until_shared(self.image)
         self.registry.status = 503
         pulls.append(self.pool.submit(self.clients(1, self.registry).podman, "app:v1"))

@@ -191,7 +191,7 @@ std::vector<int> BlobCache::file_descriptors() const {
 
 std::optional<TimePoint> BlobCache::deadline() const {
     if (active_.empty()) return std::nullopt;
-    return last_work_ + std::chrono::milliseconds(50);
+    return last_work_ + std::chrono::milliseconds(200);
 }
 
 std::uint64_t BlobCache::size() const {

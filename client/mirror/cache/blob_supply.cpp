@@ -41,12 +41,13 @@ void BlobSupply::work(TimePoint now) {
     if (lease_.empty()) return set_fetching(true);
     prefer_next_pieces();
     if (now < next_decision_ && context_.leases.answer(lease_) == facts_.lease) return;
+    next_decision_ = now + std::chrono::milliseconds(400);
     update_facts(now);
-    next_decision_ = now + std::chrono::milliseconds(facts_.seeds_absent && received_ == 0 ? 50 : 400);
     const FetchRule::Decision decision = rule_.decide(facts_);
     set_fetching(decision.fetch);
     if (decision.seed_is_absent) context_.seeds_absent_until = now + std::chrono::minutes(1);
     if (decision.ask_for_lease) context_.leases.ask(lease_, now);
+    if (context_.leases.answer(lease_) != facts_.lease) context_.wake->signal();  // all trackers are down
     if (!decision.fetch && facts_.lease == LeaseAnswer::kGranted) context_.leases.release(lease_);
     // The holder may have announced after this host, or to another tracker.
     if (!decision.fetch) transfer_.ask_for_peers(facts_.idle, true);

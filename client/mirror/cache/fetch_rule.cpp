@@ -6,11 +6,11 @@ namespace {
 using namespace std::chrono_literals;
 
 /// How long peers have to send something before the host asks for the lease.
-std::chrono::milliseconds time_for_peers(const FetchFacts& facts) {
+std::chrono::seconds time_for_peers(const FetchFacts& facts) {
     if (!facts.announced) return 3s;
-    // A tracker lists a host that has vanished for all of its blobs.
+    // A tracker lists a host that has vanished for all of its blobs. If another seed does connect, the holder
+    // stops, so asking too early costs the fleet little.
     if (facts.listed_seed && !facts.seeds_absent) return 3s;
-    if (facts.listed_seed && facts.lease == LeaseAnswer::kNone) return 100ms;
     return facts.lease == LeaseAnswer::kNone ? 0s : 1s;
 }
 

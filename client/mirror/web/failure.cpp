@@ -21,7 +21,7 @@ std::optional<Cause> cause_of(const std::exception& failure) {
     const auto* const transfer = dynamic_cast<const fetch::TransferError*>(&failure);
     if (transfer == nullptr) return Cause::kOther;
     if (transfer->kind == fetch::TransferError::Kind::kTimeout) return Cause::kTimeout;
-    if (transfer->summary.find("SSL") != std::string::npos) return Cause::kTls;
+    if (transfer->kind == fetch::TransferError::Kind::kCertificate) return Cause::kTls;
     return transfer->code() == ExitCode::kNoPeer ? Cause::kUnreachable : Cause::kOther;
 }
 

@@ -58,10 +58,9 @@ fetch::HttpSink collecting(std::string& body, const sources::Stopped& stopped) {
 
 /// The query of a redirect's target may hold a signature.
 [[noreturn]] void throw_transfer_error(const std::string& url, ExitCode code, fetch::TransferError::Kind kind,
-                                       const std::string& summary, std::string_view why) {
+                                       std::string_view why) {
     fetch::TransferError failure(code, sources::without_query(url), why);
     failure.kind = kind;
-    failure.summary = summary;
     throw fetch::TransferError(failure);
 }
 
@@ -108,10 +107,10 @@ fetch::HttpHead UpstreamClient::transfer(const ChosenUpstream& upstream, fetch::
         head = connection.send(request, timed);
     } catch (const fetch::TransferError& failure) {
         if (request.url == sources::without_query(request.url)) throw;
-        throw_transfer_error(request.url, failure.code(), failure.kind, failure.summary, failure.detail);
+        throw_transfer_error(request.url, failure.code(), failure.kind, failure.detail);
     } catch (const Error&) {
         if (!silent) throw;
-        throw_transfer_error(request.url, ExitCode::kNoPeer, fetch::TransferError::Kind::kTimeout, {},
+        throw_transfer_error(request.url, ExitCode::kNoPeer, fetch::TransferError::Kind::kTimeout,
                              "the server sends nothing");
     }
     lock.lock();

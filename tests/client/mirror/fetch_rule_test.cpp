@@ -30,11 +30,9 @@ TEST(FetchRule, AVanishedSeedIsAwaitedOnce) {
     EXPECT_FALSE(FetchRule()
                      .decide({.idle = 3s, .announced = true, .listed_seed = true, .has_seed = true})
                      .seed_is_absent);
-    const auto later =
-        FetchRule().decide({.idle = 100ms, .announced = true, .listed_seed = true, .seeds_absent = true});
+    const auto later = FetchRule().decide({.announced = true, .listed_seed = true, .seeds_absent = true});
     EXPECT_TRUE(later.ask_for_lease);
     EXPECT_FALSE(later.seed_is_absent);
-    EXPECT_FALSE(asks({.announced = true, .listed_seed = true, .seeds_absent = true}));
 }
 
 TEST(FetchRule, AHolderRenewsOnlyWhileItReceivesAndYieldsToASeed) {

@@ -84,6 +84,7 @@ class Commands(MirrorFleet):
         hub.commit("org/model", {"config.json": b"{}"})
         auth_file(self.folder / "containers/auth.json", {registry.address: LOGIN})
         (self.folder / "rpc.token").write_text("token-of-the-test")
+        (self.folder / "rpc.token").chmod(0o600)
         self.environment = {"http_proxy": f"http://{self.origin.address}:1", "no_proxy": self.origin.address}
         self.start_tracker(self.fleet)
         for host in self.hosts[:2]:

@@ -235,7 +235,8 @@ class Clients:
         """Docker Engine mirrors only Docker Hub, which a test host cannot reach."""
         home = self._home()
         (home / "daemon.json").write_text(json.dumps({"registry-mirrors": [f"http://{self.mirror.partition('/')[0]}"]}))
-        script = 'mount -t tmpfs tmpfs /etc/docker 2>/dev/null; exec "$@"'
+        # The engine writes a key to /etc/docker, and does not start without control groups, which a test host's /sys lacks.
+        script = '{ [ ! -d /etc/docker ] || mount -t tmpfs tmpfs /etc/docker; } && mount -t cgroup2 -o ro none /sys/fs/cgroup && exec "$@"'
         engine = _isolated("sh", "-c", script, "sh", tool("dockerd"), "--config-file", home / "daemon.json", "--data-root", home / "root",
                            "--host", f"unix://{home}/sock", "--storage-driver", "vfs", "--bridge", "none", "--iptables=false", "--ip-forward=false")
         with Background(engine, home / "log", self.host, env={"PATH": os.environ["PATH"]}) as running:
