@@ -143,7 +143,9 @@ class Daemon::Parts {
     ~Parts() { stop_serving(); }
 
     void run(const StopSignal& stop) {
-        wake_.add(stop.file_descriptor(), 0, Poller::Trigger::kChange);
+        Poller wake_or_stop;  // the signal's descriptor stays readable, so finish_pulls() waits without it
+        wake_or_stop.add(wake_.file_descriptor());
+        wake_or_stop.add(stop.file_descriptor());
         engine_.load();
         channels_.load();
         if (mirror_) mirror_->start();
@@ -156,7 +158,7 @@ class Daemon::Parts {
         notifier_.send("READY=1");
         SteadyTime next_tick = std::chrono::steady_clock::now();
         while (!stop.requested() && !engine_.close_requested() && !options_.must_restart()) {
-            next_tick = step(next_tick);
+            next_tick = step(next_tick, wake_or_stop);
         }
         notifier_.send(options_.must_restart() ? "RELOADING=1" : "STOPPING=1");
         log::info("stopping");
@@ -178,7 +180,7 @@ class Daemon::Parts {
         if (mirror_) mirror_->stop();
     }
 
-    SteadyTime step(SteadyTime next_tick) {
+    SteadyTime step(SteadyTime next_tick, const Poller& wake) {
         const bool busy = more_to_join_ || (watch_ && watch_->more());
         SteadyTime until = busy ? std::chrono::steady_clock::now() : next_tick;
         for (const auto& deadline :
@@ -187,7 +189,7 @@ class Daemon::Parts {
         const auto left =
             std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
         for (const client::Event& event :
-             swarm_->wait(std::max(left, std::chrono::milliseconds(0)), wake_.file_descriptor())) {
+             swarm_->wait(std::max(left, std::chrono::milliseconds(0)), wake.file_descriptor())) {
             if (const auto* const item = std::get_if<client::ItemReceived>(&event))
                 channels_.take_item(*item);
             engine_.handle(event);
@@ -288,9 +290,9 @@ class Daemon::Parts {
         mirror_->refuse_new_pulls();
         if (!mirror_->is_busy()) return;
         log::info("waiting for the mirror's running pulls");
-        wake_.ready();  // takes the stop signal's event
         const SteadyTime limit = std::chrono::steady_clock::now() + kPullLimit;
-        while (mirror_->is_busy() && std::chrono::steady_clock::now() < limit) next_tick = step(next_tick);
+        while (mirror_->is_busy() && std::chrono::steady_clock::now() < limit)
+            next_tick = step(next_tick, wake_);
     }
 
     void finish() {
