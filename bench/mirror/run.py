@@ -5,7 +5,7 @@ cold        skopeo pulls an image of --size from docker-registry: one host direc
             pull directly if the registry's link can carry them.
 outage      A new host pulls that image from one peer while the registry is down, and one host pulls it directly before.
 vanished    A host pulls it after the only host that has it has lost its link.
-burst       All hosts pull the same --blobs blobs of 10 KiB, through empty mirrors and directly.
+burst       curl on all hosts gets the same --blobs blobs of 10 KiB, three at a time, through empty mirrors and directly.
 first-byte  The time to the first byte of a cold layer's body, and to its first MiB: directly, and for the slowest host when all ask at once.
 cached      curl reads a cached file over loopback, alternately from the mirror and from nginx.
 memory      The peak resident memory of two daemons that pull one large file at once.
@@ -122,12 +122,22 @@ def burst(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
         image = Image("burst", (4096,) * (asked.blobs - 1))
         registry.push("app:v1", image)
         site.start_mirrors(registry.url)
+
+        def blobs_a_second(server: str) -> float:
+            # skopeo would need more processor time than the mirrors.
+            urls = site.folder / "urls"
+            urls.write_text("".join(f"url = http://{server}/v2/app/blobs/{digest}\noutput = /dev/null\n" for digest in image.blobs))
+            began = time.monotonic()
+            at_once(site.hosts, lambda host: run([tool("curl"), "-sSf", "--noproxy", "*", "--fail-early", "--parallel", "--parallel-immediate",
+                                                  "--parallel-max", "3", "--config", urls], host, check=True))
+            return len(site.hosts) * len(image.blobs) / (time.monotonic() - began)
+
         processors = machine.Processors()
-        mirrored = pull(site, registry, site.hosts)
+        mirrored = blobs_a_second(MIRROR)
         busy, _ = processors.busy()
-        copies, blobs = upstream_copies(registry, image), asked.hosts * asked.blobs
-        return {"through mirrors, blobs/s": blobs / mirrored, "directly, blobs/s": blobs / pull(site, registry, site.hosts, ""),
-                "upstream copies": copies, "processors busy": busy}
+        copies = upstream_copies(registry, image)
+        return {"through mirrors, blobs/s": mirrored, "directly, blobs/s": blobs_a_second(registry.address), "upstream copies": copies,
+                "processors busy": busy}
 
 
 def first_byte(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
