@@ -67,7 +67,7 @@ def download_rate(host: Host, url: str, size: int) -> float:
 def pull(site: Site, registry: Registry, hosts: list[Host], mirror: str = f"{MIRROR}/up") -> float:
     """The seconds until the last host has the image."""
     began = time.monotonic()
-    at_once(hosts, lambda host: Clients(host, site.folder, registry, mirror).skopeo("app:v1"))
+    at_once(hosts, lambda host: Clients(host, site.folder, registry, mirror).skopeo("app:v1", layout="oci"))
     return time.monotonic() - began
 
 

@@ -59,6 +59,8 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
         supply_ = std::make_unique<BlobSupply>(context_, transfer_, remote, file_, lease_, now);
         client::TorrentSpec spec;
         spec.draft = supply_->hooks();
+        // A connection costs more than one piece does. A host dials until it has a third of these.
+        if (directory_.id.pieces() == 1) spec.peer_limit = 12;
         join(std::move(spec));
     }
     return {file_, pin_, is_complete()};

@@ -205,11 +205,12 @@ class Clients:
     login: str = ""
     identity_token: str = ""  # for podman and skopeo
 
-    def skopeo(self, name: str, *options: str) -> set[str]:
+    def skopeo(self, name: str, *options: str, layout: str = "dir") -> set[str]:
+        """With the layout "dir" it pulls one layer at a time, and with "oci" six, like podman."""
         home = self._home()
         self._run(home, "skopeo", "--registries-conf", home / "registries.conf", "copy", *options, f"docker://{self.registry.address}/{name}",
-                  f"dir:{home}/image")
-        return {f"sha256:{path.name}" for path in (home / "image").glob("?" * 64)}
+                  f"{layout}:{home}/image")
+        return {f"sha256:{path.name}" for path in (home / "image").rglob("?" * 64)}
 
     def podman(self, name: str) -> set[str]:
         home = self._home()
