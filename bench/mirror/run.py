@@ -127,9 +127,13 @@ def burst(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
             # skopeo would need more processor time than the mirrors.
             urls = site.folder / "urls"
             urls.write_text("".join(f"url = http://{server}/v2/app/blobs/{digest}\noutput = /dev/null\n" for digest in image.blobs))
+
+            def get_all(host: Host) -> None:
+                run([tool("curl"), "-sSf", "--noproxy", "*", "--fail-early", "--parallel", "--parallel-immediate", "--parallel-max", "3", "--config", urls],
+                    host, check=True)
+
             began = time.monotonic()
-            at_once(site.hosts, lambda host: run([tool("curl"), "-sSf", "--noproxy", "*", "--fail-early", "--parallel", "--parallel-immediate",
-                                                  "--parallel-max", "3", "--config", urls], host, check=True))
+            at_once(site.hosts, get_all)
             return len(site.hosts) * len(image.blobs) / (time.monotonic() - began)
 
         processors = machine.Processors()

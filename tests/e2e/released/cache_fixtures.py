@@ -81,6 +81,17 @@ def push_mounts(box: Sandbox, _: str) -> list[str]:
     return ["cache/shoal/mounts"]
 
 
+def mirror_answers(box: Sandbox, _: str) -> list[str]:
+    """The daemon is killed, so the answers are still in the write-ahead log."""
+    start_hub(box, BLOBS)
+    box.tracker("--db", ":memory:")
+    daemon = start_mirror(box)
+    assert pull(box, "cached").read() == BLOBS["cached"]
+    box.wait(lambda: list(ROOT.glob("state/mirror/*/record.json")), "the record of the blob")
+    daemon.stop(signal.SIGKILL)
+    return ["state/mirror"]
+
+
 def mirror_cache(box: Sandbox, _: str) -> list[str]:
     hub = start_hub(box, BLOBS)
     box.tracker("--db", ":memory:")

@@ -1,11 +1,16 @@
 """The blobs and the records of unverified bytes that the mirror of an earlier release stored. See released/README.md."""
 
+import contextlib
 import http.client
 import json
+import sqlite3
 
 from cache_fixtures import BLOBS, MIB, pull, start_hub, start_mirror
 from released_support import ROOT, read, write
+from shoal_testing.hub import Fault
 from test_stored_formats import FOURTH_RELEASE, FixtureCase, unpacked
+
+FIRST_ANSWERS = "93986b3"
 
 
 def restamp_blob(**changes):
@@ -51,6 +56,25 @@ class Blobs(FixtureCase):
             directory = restamp_blob(format=2)
             hub = start(box)
             self.assertEqual((pull(box, "cached").read(), hub.body_bytes, directory.exists()), (BLOBS["cached"], len(BLOBS["cached"]), False))
+
+
+class Answers(FixtureCase):
+    def test_a_file_is_served_by_its_branch_while_the_hub_is_down(self):
+        def check(box):
+            restamp_blob()
+            start(box).faults.append(Fault(status=503, times=None))
+            self.assertEqual(pull(box, "cached").read(), BLOBS["cached"])
+        self.for_each("answers", check, FIRST_ANSWERS)
+
+    def test_a_newer_database_is_replaced(self):
+        with unpacked(f"answers-{FIRST_ANSWERS}") as box:
+            restamp_blob()
+            with contextlib.closing(sqlite3.connect(ROOT / "state/mirror/shoal-answers.db")) as database:
+                database.execute("PRAGMA user_version = 2")
+            hub = start(box)
+            for status, expected in ((503, 503), (None, 200), (503, 200)):
+                hub.faults = [Fault(status=status, times=None)]
+                self.assertEqual(pull(box, "cached").status, expected)
 
 
 class SentPrefixes(FixtureCase):
