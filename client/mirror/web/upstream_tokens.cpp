@@ -58,7 +58,8 @@ std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, 
 Grant parse_grant(std::string_view body) {
     const nlohmann::json answer = try_parse_json(body);
     for (const char* name : {"token", "access_token"}) {
-        if (!answer.contains(name) || !answer[name].is_string() || answer[name] == "") continue;
+        if (!answer.contains(name) || !answer[name].is_string() || answer[name].get<std::string>().empty())
+            continue;
         Grant grant{"Bearer " + printable(answer[name].get<std::string>())};  // it cannot add a header line
         if (answer.contains("expires_in") && answer["expires_in"].is_number_unsigned())
             grant.lifetime = std::chrono::seconds(
