@@ -35,13 +35,14 @@ const std::string& version_of_file(const HubFile& file) {
 
 }  // namespace
 
-HubSource::HubSource(const std::string& url, std::string endpoint, bool survives_outages)
+HubSource::HubSource(const std::string& url, std::string endpoint, std::string token, bool is_mirror)
     : url_(url),
       location_(parse_hub_url(url)),
       repository_(location_.owner + "/" + location_.repository),
       endpoint_(std::move(endpoint)),
-      token_(hub_token_of_environment()),
-      gate_(std::make_shared<RequestGate>(survives_outages)) {
+      token_(std::move(token)),
+      route_(is_mirror ? fetch::Route::kDirect : fetch::Route::kFile),
+      gate_(std::make_shared<RequestGate>(!is_mirror)) {
     while (endpoint_.ends_with('/')) endpoint_.pop_back();
     if (!fetch::is_http(endpoint_) || endpoint_.find_first_of("@?#") != std::string::npos)
         throw Error(ExitCode::kUsage, "HF_ENDPOINT",
@@ -62,6 +63,7 @@ RemoteFile HubSource::at_hub(const std::string& target) const {
     RemoteFile file{url_, endpoint_ + target,
                     "check the name; for a private or gated repository, set HF_TOKEN or run 'hf auth login'"};
     file.listed = true;
+    file.route = route_;
     file.gate = gate_;
     if (token_.empty()) return file;
     file.no_key_advice = "check the name, and that the token is valid and has access to the repository";

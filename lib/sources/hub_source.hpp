@@ -22,9 +22,12 @@ struct HubFile {
 class HubSource final : public ContentSource {
   public:
     /// On the hub of the environment, which alone gets the token. Throws Error (kUsage).
-    explicit HubSource(const std::string& url) : HubSource(url, hub_endpoint_of_environment(), true) {}
-    /// Through a mirror, whose errors are not waited out, because it has made its own retries.
-    HubSource(const std::string& url, std::string mirror) : HubSource(url, std::move(mirror), false) {}
+    explicit HubSource(const std::string& url)
+        : HubSource(url, hub_endpoint_of_environment(), hub_token_of_environment(), false) {}
+    /// Through a mirror, and through no proxy, which could not reach it and must not see the token. Its
+    /// errors are not waited out, because it has made its own retries.
+    HubSource(const std::string& url, std::string mirror, std::string token)
+        : HubSource(url, std::move(mirror), std::move(token), true) {}
 
     [[nodiscard]] std::string name() const override;
     [[nodiscard]] std::string identity() const override;
@@ -46,7 +49,7 @@ class HubSource final : public ContentSource {
     [[nodiscard]] std::vector<HubFile> list_repository(const Stopped& stopped) const;
 
   private:
-    HubSource(const std::string& url, std::string endpoint, bool survives_outages);
+    HubSource(const std::string& url, std::string endpoint, std::string token, bool is_mirror);
 
     /// @param in_ranges  finds out where the hub redirects to, unless that is known
     [[nodiscard]] RemoteFile content(const manifest::WalkedFile& file, bool in_ranges,
@@ -65,6 +68,7 @@ class HubSource final : public ContentSource {
     std::string repository_;  ///< ORG/REPO
     std::string endpoint_;
     std::string token_;
+    fetch::Route route_;
     std::shared_ptr<RequestGate> gate_;
     std::string commit_;
     std::string directory_;  ///< of the listed files; empty, or with a final slash

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
@@ -34,6 +35,10 @@ class Redirect {
     std::string target_ SHOAL_GUARDED_BY(mutex_);
 };
 
+/// Sends a GET with these headers, and returns and throws as fetch::send().
+using SendGet =
+    std::function<fetch::HttpHead(const std::vector<std::string>& headers, const fetch::HttpSink&)>;
+
 struct RemoteFile {
     std::string label;  ///< as the user wrote it, for messages
     std::string url;
@@ -54,6 +59,9 @@ struct RemoteFile {
     /// Is shared with the other files of the source. If it is null, a request has five retries of its own.
     std::shared_ptr<RequestGate> gate{};
     std::shared_ptr<const Authorities> authorities{};  ///< null: those of the environment
+    fetch::Route route = fetch::Route::kFile;
+    /// Makes each attempt in place of `url` and `authorize`; may be null.
+    SendGet send{};
 };
 
 /// A URL for messages, since its query may hold a signature.

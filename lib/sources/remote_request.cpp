@@ -107,6 +107,7 @@ fetch::HttpAnswer RemoteRequest::send(std::string url) {
         request.url = std::exchange(url, {});
         request.headers = headers;
         request.authorities = file_.authorities;
+        request.route = file_.route;
         if (kind_ == Kind::kHead) {
             request.method = "HEAD";
             request.redirects = false;
@@ -134,7 +135,7 @@ fetch::HttpAnswer RemoteRequest::send(std::string url) {
             in_reader_ = false;
             return wants_more;
         };
-        answer.head = send_reusing_connection(request, sink);
+        answer.head = file_.send ? file_.send(headers, sink) : send_reusing_connection(request, sink);
     }
     return answer;
 }
