@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/net/url.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 #include "sources/remote_request.hpp"
@@ -106,6 +107,17 @@ class RangeReader final : public RemoteRequest::Reader {
 };
 
 }  // namespace
+
+std::string redirect_target(const fetch::HttpHead& head) {
+    const std::string location = head.field("location");
+    if (head.status / 100 != 3 || location.empty()) return {};
+    const UrlText from = split_url(head.url).value_or(UrlText{});
+    if (location.starts_with("//")) return fmt::format("{}:{}", from.scheme, location);
+    if (location.starts_with('/')) return fmt::format("{}{}", from.server, location);
+    if (location.find(':') < location.find_first_of("/?")) return fetch::is_http(location) ? location : "";
+    const std::string base = without_query(head.url);
+    return (location.starts_with('?') ? base : base.substr(0, base.rfind('/') + 1)) + location;
+}
 
 bool is_partial(const fetch::HttpHead& head) {
     constexpr long kPartialContent = 206;

@@ -82,6 +82,9 @@ struct Version {
 /// shorter. Throws Refused, and Error: kNoPeer if the server is unreachable, kFailed if the file is empty.
 fetch::HttpAnswer read_beginning(const RemoteFile& file, const Stopped& stopped, std::size_t bytes = 1);
 
+/// Returns an empty string if the response is no redirect to an HTTP URL.
+std::string redirect_target(const fetch::HttpHead& head);
+
 /// Whether a response with content is a part of the file. Some servers send one with status 200.
 bool is_partial(const fetch::HttpHead& head);
 

@@ -9,18 +9,6 @@
 namespace shoal::sources {
 namespace {
 
-/// Returns an empty string if the response is no redirect to an HTTP URL.
-std::string redirect_target(const fetch::HttpHead& head) {
-    const std::string location = head.field("location");
-    if (head.status / 100 != 3 || location.empty()) return {};
-    const UrlText from = split_url(head.url).value_or(UrlText{});
-    if (location.starts_with("//")) return fmt::format("{}:{}", from.scheme, location);
-    if (location.starts_with('/')) return fmt::format("{}{}", from.server, location);
-    if (location.find(':') < location.find_first_of("/?")) return fetch::is_http(location) ? location : "";
-    const std::string base = without_query(head.url);
-    return (location.starts_with('?') ? base : base.substr(0, base.rfind('/') + 1)) + location;
-}
-
 /// Google's and Cloudflare's stores decompress an object that has Content-Encoding, and ignore its ranges.
 bool seems_decompressed(const fetch::HttpHead& head) {
     return head.status == 200 && head.content_encoding.empty() && !is_partial(head) &&

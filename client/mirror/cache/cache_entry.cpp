@@ -105,8 +105,8 @@ BlobFile::State CacheEntry::work(TimePoint now) {
     verified_at_ = now;
     file_.reset();
     supply_.reset();
-    context_.leases.forget(
-        lease_);  // it expires by itself, which gives the other hosts time to find this one
+    // The lease expires by itself, which gives the other hosts time to find this one.
+    context_.leases.forget(lease_);
     if (!shared_) transfer_.leave();
     return state;
 }

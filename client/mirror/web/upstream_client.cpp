@@ -4,6 +4,7 @@
 
 #include "client/mirror/web/failure.hpp"
 #include "common/net/url.hpp"
+#include "sources/remote_file.hpp"
 
 namespace shoal::mirror {
 namespace {
@@ -13,18 +14,6 @@ std::string normalized_server(std::string_view url) {
     const Url parsed = parse_url(url).value_or(Url());
     return fmt::format("{}://{}:{}", parsed.scheme, parsed.host,
                        parsed.port.value_or(parsed.scheme == "https" ? 443 : 80));
-}
-
-/// Returns an empty string if the answer is no redirect.
-std::string next_location(const fetch::HttpHead& head) {
-    std::string location = head.field("location");
-    if (head.status / 100 != 3 || location.empty()) return {};
-    if (fetch::is_http(location)) return location;
-    const UrlText from = split_url(head.url).value_or(UrlText());
-    if (location.starts_with("//")) return fmt::format("{}:{}", from.scheme, location);
-    if (location.starts_with('/')) return fmt::format("{}{}", from.server, location);
-    const std::string base = sources::without_query(head.url);
-    return base.substr(0, base.rfind('/') + 1) + location;
 }
 
 /// Returns a sink that hides the answers for which `skip` is true. It reads their short bodies, which keeps
@@ -134,7 +123,7 @@ std::optional<fetch::HttpHead> UpstreamClient::authenticate(const Access& access
     for (long redirects = 0; redirects <= fetch::kMaxRedirects; ++redirects) {
         answer.body.clear();
         answer.head = transfer(access.upstream, *request, collecting(answer.body, stopped));
-        const std::string next = next_location(answer.head);
+        const std::string next = sources::redirect_target(answer.head);
         if (next.empty()) break;
         if (normalized_server(next) != normalized_server(request->url)) request.emplace();
         request->url = next;
@@ -191,14 +180,14 @@ fetch::HttpHead UpstreamClient::send(const Access& access, UpstreamRequest reque
                                      const fetch::HttpSink& sink) {
     const Access anonymous{access.upstream, access.repository, {Credentials::Kind::kAnonymous}};
     const auto is_followed = [&](const fetch::HttpHead& head) {
-        return request.redirects && !next_location(head).empty();
+        return request.redirects && !sources::redirect_target(head).empty();
     };
     for (long redirects = 0; redirects <= fetch::kMaxRedirects; ++redirects) {
         const bool is_upstream = normalized_server(request.url) == normalized_server(access.upstream.url);
         fetch::HttpHead head =
             send_authenticated(is_upstream ? access : anonymous, request, skipping(sink, is_followed));
         if (!is_followed(head)) return head;
-        request.url = next_location(head);
+        request.url = sources::redirect_target(head);
     }
     throw HttpError(502, access.upstream.name + " redirects too often");
 }
