@@ -2,7 +2,7 @@
 """Times `shoal push` of an hf:// or s3:// URL to hosts with a real sshd, beside one download of the same files with curl. Needs root.
 
 The hub and the object store are local mocks on a further host, and every link has the same rate. Each push starts with empty caches, and every
-copy is compared with the original. "ratio" is the time of the push divided by that of the download; the goal is 1.25. If "busy" exceeds 70 %,
+copy is compared with the original. "ratio" is the time of the push divided by that of the download; the goal is 1.15. If "busy" exceeds 70 %,
 the machine may have limited the result.
 
 examples:
