@@ -9,7 +9,7 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 [ $# -gt 0 ] || { sed -n '2,7s/^# //p' "$0" >&2; exit 2; }
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$root/build/release/bin}")
-export SHOAL_BIN PYTHONPATH=$root/tests/support:$root/tests/e2e/mirror:$root/tests/huggingface PYTHONDONTWRITEBYTECODE=1
+export SHOAL_BIN PYTHONPATH=$root/tests/support:$root/tests/huggingface PYTHONDONTWRITEBYTECODE=1
 
 status=0
 for environment in "$@"; do
