@@ -90,7 +90,7 @@ fetch::HttpAnswer RemoteRequest::send(std::string url) {
     const std::vector<std::string> headers = reader_.headers();
     has_content_ = false;
     fetch::HttpAnswer answer;
-    for (long redirects = 0; !url.empty(); ++redirects) {
+    for (long redirects = 0; redirects == 0 || !url.empty(); ++redirects) {
         fetch::HttpRequest request;
         request.url = std::exchange(url, {});
         request.headers = headers;
