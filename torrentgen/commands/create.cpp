@@ -253,7 +253,7 @@ void setup_create(CLI::App& app) {
     command->add_flag("--dry-run", options->dry_run, "List the selected files without hashing or writing");
     command->add_flag("--json", options->json, "Print the result as JSON");
     show_in_help(*command, {"--each", "--output", "--announce", "--web-seed", "--piece-size", "--format",
-                            "--private", "--include", "--exclude", "--force", "--dry-run", "--json"});
+                            "--include", "--exclude", "--force", "--dry-run", "--json"});
     command->callback([options] { run_create(*options); });
 }
 
