@@ -6,9 +6,9 @@
 
 namespace shoal::policy {
 
-Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options)
+Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, const RationOptions& options)
     : Ration(layout, self, seed, options, std::make_shared<LinkWindow>(), nullptr) {}
-Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, const RationOptions& options,
                std::shared_ptr<LinkWindow> link, std::function<void()> on_turn)
     : state_(std::make_unique<State>(layout, self, seed, options, std::move(link), std::move(on_turn))) {}
 Ration::~Ration() = default;

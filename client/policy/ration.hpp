@@ -84,10 +84,10 @@ class Ration {
     };
 
     /// @param seed  orders the pieces; different at each origin
-    Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options = {});
+    Ration(Layout layout, OriginId self, std::uint64_t seed, const RationOptions& options = {});
     /// One of several on a link.
     /// @param on_turn  from LinkWindow::tell, where there may be actions that no event of this one caused
-    Ration(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+    Ration(Layout layout, OriginId self, std::uint64_t seed, const RationOptions& options,
            std::shared_ptr<LinkWindow> link, std::function<void()> on_turn);
     Ration(const Ration&) = delete;
     Ration& operator=(const Ration&) = delete;

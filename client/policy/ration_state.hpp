@@ -22,7 +22,7 @@ class Ration::State final : private LinkWindow::Torrent {
   public:
     using Peer = Roster::Peer;
 
-    State(Layout layout, OriginId self, std::uint64_t seed, RationOptions options,
+    State(Layout layout, OriginId self, std::uint64_t seed, const RationOptions& options,
           std::shared_ptr<LinkWindow> link, std::function<void()> on_turn)
         : layout_(layout),
           options_(options),
