@@ -432,7 +432,10 @@ class ManyTorrents(DaemonTest):
         self.addCleanup(get.stop)
         get.wait_for(r"(?s)(verified.*){5}")
         get.stop(signal.SIGKILL)
-        here = [path for path in disk.iterdir() if not path.name.startswith(".")]
+        # The kill may come between the renaming of a further file and the note that it is verified.
+        reported = "".join(line for line in get.output().splitlines() if "verified" in line)
+        here = [path for path in disk.iterdir() if path.name in reported]
+        self.assertGreaterEqual(len(here), 5)
         touched = here.pop()
         touched.write_bytes(touched.read_bytes())
         os.utime(touched, ns=(1, 1))
