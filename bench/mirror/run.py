@@ -93,26 +93,25 @@ def cold(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
                 "upstream copies": copies, "processors busy": busy}
 
 
-def outage(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
+def second_host(asked: argparse.Namespace, folder: pathlib.Path, failure: Callable[[Site, Registry], object]) -> tuple[float, float]:
+    """The seconds of a direct pull before the failure, and of a pull through the mirror after it. Another host has the image."""
     with new_site(folder, 2) as site:
         site.keep_files_in_memory()
         registry, _ = serve_image(site, asked)
         pull(site, registry, site.hosts[:1])
         direct = pull(site, registry, site.hosts[1:], "")
-        registry.server.stop()
-        mirrored = pull(site, registry, site.hosts[1:])
-        return {"directly, s": direct, "during the outage, s": mirrored, "outage / directly": mirrored / direct}
+        failure(site, registry)
+        return direct, pull(site, registry, site.hosts[1:])
+
+
+def outage(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
+    direct, mirrored = second_host(asked, folder, lambda _, registry: registry.server.stop())
+    return {"directly, s": direct, "during the outage, s": mirrored, "outage / directly": mirrored / direct}
 
 
 def vanished(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
-    with new_site(folder, 2) as site:
-        site.keep_files_in_memory()
-        registry, _ = serve_image(site, asked)
-        pull(site, registry, site.hosts[:1])
-        direct = pull(site, registry, site.hosts[1:], "")
-        run([tool("ip"), "link", "set", "eth0", "down"], site.hosts[0], check=True)
-        mirrored = pull(site, registry, site.hosts[1:])
-        return {"directly, s": direct, "through the mirror, s": mirrored, "difference, s": mirrored - direct}
+    direct, mirrored = second_host(asked, folder, lambda site, _: run([tool("ip"), "link", "set", "eth0", "down"], site.hosts[0], check=True))
+    return {"directly, s": direct, "through the mirror, s": mirrored, "difference, s": mirrored - direct}
 
 
 def burst(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
