@@ -141,7 +141,8 @@ FanOut::~FanOut() = default;
 void FanOut::attach(lt::session& session) {
     // First, so that the other plugins do not count the requests that it rejects.
     session.add_extension(
-        [](const lt::torrent_handle& torrent, lt::client_data_t) { return streamed_origin(torrent); });
+        [link = std::make_shared<policy::FirstCopies::Link>()](
+            const lt::torrent_handle& torrent, lt::client_data_t) { return streamed_origin(torrent, link); });
     session.add_extension(session_);
 }
 

@@ -7,7 +7,6 @@
 #include <set>
 #include <vector>
 
-#include "client/policy/first_copies.hpp"
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
@@ -19,13 +18,16 @@ namespace lt = libtorrent;
 namespace {
 
 struct StreamedPieces {
+    StreamedPieces(std::shared_ptr<policy::FirstCopies::Link> link, int pieces)
+        : copies(std::move(link)), in_swarm(static_cast<std::size_t>(pieces)) {}
+
     policy::FirstCopies copies;
     std::vector<bool> in_swarm;
 
     void seen(lt::piece_index_t index) {
         const policy::PieceIndex piece = from_libtorrent(index);
         if (piece < in_swarm.size()) in_swarm[piece] = true;
-        copies.seen(piece);
+        copies.seen(piece, policy::TimePoint::clock::now());
     }
 };
 
@@ -62,6 +64,10 @@ class StreamedPeer final : public lt::peer_plugin {
         return true;
     }
 
+    void sent_piece(const lt::peer_request& block) override {
+        pieces_->copies.sent(id_, from_libtorrent(block.piece), policy::TimePoint::clock::now());
+    }
+
     void tick() override { offer_again(); }
 
   private:
@@ -82,7 +88,7 @@ class StreamedPeer final : public lt::peer_plugin {
 
 class StreamedOrigin final : public lt::torrent_plugin {
   public:
-    explicit StreamedOrigin(int pieces) { pieces_->in_swarm.resize(static_cast<std::size_t>(pieces)); }
+    explicit StreamedOrigin(std::shared_ptr<StreamedPieces> pieces) : pieces_(std::move(pieces)) {}
 
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
         return std::make_shared<StreamedPeer>(connection, next_peer_++, pieces_);
@@ -99,17 +105,19 @@ class StreamedOrigin final : public lt::torrent_plugin {
     }
 
   private:
-    std::shared_ptr<StreamedPieces> pieces_ = std::make_shared<StreamedPieces>();
+    std::shared_ptr<StreamedPieces> pieces_;
     policy::PeerId next_peer_ = 0;
     bool downloads_ = false;
 };
 
 }  // namespace
 
-std::shared_ptr<lt::torrent_plugin> streamed_origin(const lt::torrent_handle& torrent) {
+std::shared_ptr<lt::torrent_plugin> streamed_origin(const lt::torrent_handle& torrent,
+                                                    std::shared_ptr<policy::FirstCopies::Link> link) {
     const auto info = torrent.torrent_file();
     if (!info || !is_streamed(*info)) return nullptr;
-    return std::make_shared<StreamedOrigin>(info->num_pieces());
+    return std::make_shared<StreamedOrigin>(
+        std::make_shared<StreamedPieces>(std::move(link), info->num_pieces()));
 }
 
 }  // namespace shoal::client

@@ -2,11 +2,15 @@
 
 #include <gtest/gtest.h>
 
+#include <optional>
+
 namespace shoal::policy {
 namespace {
 
+using namespace std::chrono_literals;
+
 TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
-    FirstCopies copies;
+    FirstCopies copies(std::make_shared<FirstCopies::Link>());
     const TimePoint now;
     for (const PieceIndex piece : {0U, 1U, 2U}) copies.added(piece);
     EXPECT_TRUE(copies.request(7, 0, now));
@@ -15,8 +19,40 @@ TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
     EXPECT_TRUE(copies.request(8, 0, now + FirstCopies::kHeadStart));
     EXPECT_TRUE(copies.request(8, 1, now));
     EXPECT_FALSE(copies.request(7, 1, now));
-    copies.seen(2);
+    copies.seen(2, now);
     EXPECT_TRUE(copies.request(7, 1, now));
+}
+
+TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
+    FirstCopies copies(std::make_shared<FirstCopies::Link>());
+    const TimePoint start;
+    for (const PieceIndex piece : {0U, 1U}) copies.added(piece);
+    EXPECT_TRUE(copies.request(7, 0, start));
+    copies.sent(7, 0, start + 3s);
+    EXPECT_FALSE(copies.request(8, 0, start + 4s));
+    copies.seen(0, start + 4s);
+    EXPECT_FALSE(copies.request(8, 0, start + 5s));
+    EXPECT_TRUE(copies.request(8, 0, start + 6s));
+    copies.sent(8, 0, start + 6s);
+    EXPECT_TRUE(copies.request(9, 0, start + 6s));
+}
+
+TEST(FirstCopies, ASecondCopyWaitsForTheFirstCopiesOfOtherTorrents) {
+    const auto link = std::make_shared<FirstCopies::Link>();
+    FirstCopies layer(link);
+    std::optional<FirstCopies> other(link);
+    const TimePoint now;
+    layer.added(0);
+    other->added(0);
+    EXPECT_TRUE(layer.request(7, 0, now));
+    layer.sent(7, 0, now);
+    // No peer has asked for the other torrent, so the link is free.
+    EXPECT_TRUE(layer.request(8, 0, now));
+    EXPECT_TRUE(other->request(7, 0, now));
+    other->sent(7, 0, now);
+    EXPECT_FALSE(layer.request(8, 0, now));
+    other.reset();
+    EXPECT_TRUE(layer.request(8, 0, now));
 }
 
 }  // namespace
