@@ -27,6 +27,7 @@ struct RationOptions {
     Duration longest_hold = std::chrono::seconds(10);
     std::uint32_t window = 0;       ///< pieces handed out and not yet sent whole; 0 adapts (see Window)
     std::uint32_t open_window = 0;  ///< where it adapts: see Window::Options
+    std::uint32_t open_bytes = 0;   ///< raises open_window to at least this much data
     /// Returns whether this origin is still reading blocks that the peer has requested. Such a delay is no
     /// stall of the peer. Null: it never is.
     std::function<bool(PeerId)> reads_for{};

@@ -34,8 +34,9 @@ void smooth(double& average, double sample) {
 
 }  // namespace
 
-Window::Options Ration::State::window_options(const RationOptions& options) {
-    if (options.window == 0) return {.open = options.open_window};
+Window::Options Ration::State::window_options(const RationOptions& options, const Layout& layout) {
+    if (options.window == 0)
+        return {.open = std::max(options.open_window, options.open_bytes / layout.piece_size)};
     return {.first = options.window, .open = options.window, .maximum = options.window};
 }
 

@@ -28,7 +28,7 @@ class Ration::State final : private LinkWindow::Torrent {
           options_(options),
           book_(layout.pieces, seed),
           link_(std::move(link)),
-          id_(link_->join(*this, Window(layout.pieces, window_options(options)))),
+          id_(link_->join(*this, Window(layout.pieces, window_options(options, layout)))),
           on_turn_(std::move(on_turn)),
           origins_(self),
           share_(layout.piece_size) {}
@@ -51,7 +51,7 @@ class Ration::State final : private LinkWindow::Torrent {
     bool released = false;
 
   private:
-    [[nodiscard]] static Window::Options window_options(const RationOptions& options);
+    [[nodiscard]] static Window::Options window_options(const RationOptions& options, const Layout& layout);
     void heard_have(Peer& peer, TimePoint now);
     void heard(Peer& peer, TimePoint now);
     void end_silence(Peer& peer);

@@ -24,6 +24,9 @@ FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfil
     options.ration = network.ration;
     options.short_trips = network.short_trips;
     if (network.short_trips) options.rationing.open_window = policy::kOpenWindow;
+    // A download fills the queue in front of the origin. What the origin offers at a time must last for that
+    // longer round trip.
+    if (network.short_trips && profile.shares_link_with_source) options.rationing.open_bytes = 4 << 20;
     options.slots = {network.fewest_slots, network.most_slots, network.short_trips};
     options.rack = profile.rack;
     options.neighbours.connections = static_cast<std::uint32_t>(network.connections);

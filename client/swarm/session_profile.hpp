@@ -55,6 +55,8 @@ struct SessionProfile {
     /// bytes.
     std::string rack;
     bool origin = false;  ///< starts with all the content and dials those that need it
+    /// The content arrives through this host's link while it is sent, which delays the requests of peers.
+    bool shares_link_with_source = false;
     /// Complete torrents with which nobody was connected for so long become dormant: they cost a fraction of
     /// the memory, are announced as before, and are back when a peer dials or somebody changes them. Zero:
     /// never. Never either where a stranger's manifest may name URLs of this network: libtorrent knows which

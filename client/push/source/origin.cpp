@@ -31,6 +31,7 @@ SessionProfile origin_profile(const PushOptions& options, const std::string& key
         return push_membership(settings, key);
     };
     profile.origin = true;
+    profile.shares_link_with_source = options.copy != nullptr;
     if (exempt) profile.peers_from.clear();  // the hosts' addresses in other networks are unknown
     // This machine may be one of the hosts, which needs the port of --port.
     for (Endpoint& endpoint : profile.listen) endpoint.port = 0;

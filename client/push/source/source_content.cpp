@@ -22,13 +22,6 @@ std::uint64_t piece_size_for(std::size_t hosts, std::uint64_t bytes) {
                                      hosts < kManyHosts ? 128u << 10 : 64u << 10, 5u << 20);
 }
 
-/// A download fills the queue in front of the origin and so delays the hosts' requests. The few pieces that
-/// the origin offers at a time must last for that longer round trip.
-std::uint64_t piece_size_for_download(std::size_t hosts, std::uint64_t bytes) {
-    constexpr std::uint64_t kEnough = 1U << 20;
-    return std::max(piece_size_for(hosts, bytes), std::min(piece_size_for(hosts, 8 * bytes), kEnough));
-}
-
 }  // namespace
 
 SourceContent::SourceContent(const PushOptions& options, ContentFacts& facts, const WakeEvent& wake)
@@ -58,8 +51,7 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
         return !cancelled_;
     };
     if (!options_.create.piece_size)
-        prepare.piece_size =
-            std::bind_front(options_.copy ? piece_size_for_download : piece_size_for, options_.hosts.size());
+        prepare.piece_size = std::bind_front(piece_size_for, options_.hosts.size());
     if (!with_index && !options_.dry_run)
         prepare.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
             drafted_ = true;

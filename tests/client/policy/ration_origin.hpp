@@ -18,6 +18,8 @@ class Origin {
   public:
     explicit Origin(std::uint32_t pieces, std::uint32_t window = 4, OriginId self = 1)
         : layout{pieces, kPieceSize, 0}, ration(layout, self, self, options(window)) {}
+    Origin(std::uint32_t pieces, const RationOptions& chosen)
+        : layout{pieces, kPieceSize, 0}, ration(layout, 1, 1, chosen) {}
     /// One of several torrents on a link. A peer's number is that of its host too.
     Origin(std::uint32_t pieces, const std::shared_ptr<LinkWindow>& link)
         : layout{pieces, kPieceSize, 0}, ration(layout, 1, 1, options(4), link, [this] { settle(); }) {}

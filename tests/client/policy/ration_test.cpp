@@ -253,6 +253,15 @@ TEST(Ration, CountsOnWhoLeftWithAllOfIt) {
     EXPECT_TRUE(origin.ration.released());
 }
 
+TEST(Ration, OpensItsWindowToTheGivenBytes) {
+    for (const auto& [bytes, pieces] : {std::pair(10 * kPieceSize, 10U), std::pair(kPieceSize, 4U)}) {
+        Origin origin(64, {.open_window = 4, .open_bytes = bytes});
+        origin.join(1);
+        for (int piece = 0; piece < 20; ++piece) origin.finish_one(1);
+        EXPECT_EQ(origin.shown[1].size(), pieces);
+    }
+}
+
 TEST(Ration, CountsALastPieceOfItsOwnSize) {
     RationOptions options;
     options.window = 4;
