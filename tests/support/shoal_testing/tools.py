@@ -12,6 +12,7 @@ _DEBIAN_PACKAGES = {
     "curl": "curl",
     "docker": "docker.io",
     "dockerd": "docker.io",
+    "gnuplot": "gnuplot-nox",
     "groff": "groff-base",
     "ip": "iproute2",
     "mkfs.btrfs": "btrfs-progs",
