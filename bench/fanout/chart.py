@@ -44,7 +44,8 @@ def measured_points(record: dict[str, Any]) -> dict[str, Points]:
 
 
 def script(measured: dict[str, Points], simulated: Points) -> str:
-    lines, plots = [SETTINGS], []
+    lines = [SETTINGS]
+    plots: list[str] = []
 
     def plot(points: Points, style: str) -> None:
         name = f"$points{len(plots)}"
