@@ -53,6 +53,7 @@ _VARIES = [
     (re.compile(rf"\b{_NUMBER} [kMG]?B/s"), "RATE"),
     (re.compile(rf"\bin {_NUMBER} ?(ms|s)\b"), "in DURATION"),
     (re.compile(rf"\b{_NUMBER} [KMG]iB (sent|free|transferred)"), r"SIZE \1"),
+    (re.compile(rf"sent {_NUMBER} copies \({_NUMBER} [KMG]iB\)"), "sent N copies"),
     (re.compile(r'responded: "(\w+)"'), r"responded: \1"),  # Transmission 4 prints no quotes.
     (re.compile(r"\b\d+ allowed"), "N allowed"),
     (re.compile(r',"(eta|slow|slow_why|stalled)":("[^"]*"|[\d.]+)'), ""),
