@@ -1,6 +1,7 @@
 #include "client/content/file_selection.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

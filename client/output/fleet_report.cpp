@@ -1,6 +1,7 @@
 #include "client/output/fleet_report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

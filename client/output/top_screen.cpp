@@ -1,6 +1,7 @@
 #include "client/output/top_screen.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <termios.h>

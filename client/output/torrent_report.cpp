@@ -1,6 +1,7 @@
 #include "client/output/torrent_report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <chrono>
 

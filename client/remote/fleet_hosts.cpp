@@ -1,6 +1,7 @@
 #include "client/remote/fleet_hosts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

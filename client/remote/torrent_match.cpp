@@ -1,6 +1,7 @@
 #include "client/remote/torrent_match.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>

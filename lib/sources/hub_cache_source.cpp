@@ -1,6 +1,7 @@
 #include "sources/hub_cache_source.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

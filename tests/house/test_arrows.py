@@ -90,6 +90,13 @@ class Arrows(unittest.TestCase):
         users = {directory_of(path) for path in self.sources for _, name, _ in included(path) if internal.fullmatch(name)}
         self.assertEqual(users, {"client/session/internals"})
 
+    def test_a_file_that_calls_fmt_join_includes_its_header(self):
+        """fmt 11 declares it only in <fmt/ranges.h>, whereas older versions also compile without that header."""
+        callers = [path for path in house.sources() if "fmt::join" in (house.ROOT / path).read_text()]
+        self.assertGreater(len(callers), 10)
+        missing = [str(path) for path in callers if "fmt/ranges.h" not in (name for _, name, _ in included(path))]
+        self.assertEqual(missing, [], "include <fmt/ranges.h>")
+
     def test_each_class_is_defined_in_one_source(self):
         files = collections.defaultdict(set)
         for path in self.sources:

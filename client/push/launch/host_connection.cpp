@@ -1,6 +1,7 @@
 #include "client/push/launch/host_connection.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>

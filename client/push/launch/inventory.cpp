@@ -1,6 +1,7 @@
 #include "client/push/launch/inventory.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <cstdint>
 #include <set>

@@ -1,6 +1,7 @@
 #include "client/push/relay/installer.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/utsname.h>
 
 #include <utility>

@@ -1,6 +1,7 @@
 #include "common/cli/command_doc.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "common/net/authorities.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/x509.h>
 
 #include <cstdlib>

@@ -1,6 +1,7 @@
 #include "common/net/host_list.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdint>

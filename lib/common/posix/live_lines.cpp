@@ -1,6 +1,7 @@
 #include "common/posix/live_lines.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
