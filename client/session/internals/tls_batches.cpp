@@ -4,19 +4,50 @@
 #include <openssl/ssl.h>
 
 #include <algorithm>
+#include <boost/asio/buffers_iterator.hpp>
 #include <boost/variant/get.hpp>
+#include <boost/version.hpp>
 #include <libtorrent/aux_/socket_type.hpp>
 #include <libtorrent/peer_connection.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
+#include <memory>
+#include <string>
 #include <utility>
-#include <vector>
 
 namespace shoal::client::internals {
 namespace {
 
-using TlsCore = boost::asio::ssl::detail::stream_core;
+using TlsStream = boost::asio::ssl::stream<lt::tcp::socket>;
 
-constexpr int kMaxRecord = TlsCore::max_tls_record_size;
+/// Up to Boost 1.91, each of Asio's two buffers is a vector with a view of it.
+template <typename Stream>
+concept HasBufferVectors = requires(Stream& stream) {
+    stream.core_.input_buffer_ = boost::asio::buffer(stream.core_.input_buffer_space_);
+    stream.core_.output_buffer_ = boost::asio::buffer(stream.core_.output_buffer_space_);
+    stream.core_.input_buffer_space_.resize(0);
+};
+
+/// In Boost 1.92, each is an array with its size.
+template <typename Stream>
+concept HasBufferArrays = requires(Stream& stream) {
+    stream.core_.input_buffer_size_ = stream.core_.output_buffer_size_;
+    stream.core_.input_buffer_space_ = std::make_unique<unsigned char[]>(0);
+    stream.core_.output_buffer_space_ = std::make_unique<unsigned char[]>(0);
+};
+
+/// With any other private members, the buffers keep their size, and only the messages are joined.
+template <typename Stream>
+concept HasKnownBuffers = requires(Stream& stream, BIO* bio) {
+    requires HasBufferVectors<Stream> || HasBufferArrays<Stream>;
+    stream.core_.input_ = boost::asio::const_buffer();
+    stream.core_.engine_.ext_bio_ = bio;
+    stream.core_.expiry(stream.core_.pending_read_) == stream.core_.neg_infin();
+    stream.core_.expiry(stream.core_.pending_write_) == stream.core_.neg_infin();
+};
+static_assert(HasKnownBuffers<TlsStream> || BOOST_VERSION >= 109300);
+
+/// The size of Asio's own buffers.
+constexpr int kMaxRecord = 17 * 1024;
 /// Four full records.
 constexpr int kTlsBuffer = 4 * (SSL3_RT_MAX_PLAIN_LENGTH + 32);
 /// The joined messages should still be in the processor's cache when they are encrypted.
@@ -55,42 +86,63 @@ void join_front(lt::aux::chained_buffer& queue) {
 }
 
 /// The connection owns this plugin and the stream.
+template <typename Stream>
 class BatchedPeer : public lt::peer_plugin {
   public:
-    BatchedPeer(lt::peer_connection& peer, TlsCore& core) : peer_(peer), core_(core) {}
+    BatchedPeer(lt::peer_connection& peer, Stream& stream) : peer_(peer), stream_(stream) {}
 
     bool on_piece(const lt::peer_request&, lt::span<const char>) override {
-        if (core_.input_buffer_.size() < kTlsBuffer && is_idle(core_.pending_read_)) enlarge_input();
+        if constexpr (HasKnownBuffers<Stream>) {
+            if (!has_large_input_ && is_idle(stream_.core_.pending_read_)) enlarge_input();
+        }
         return false;
     }
 
     /// A write has just ended, and the next one follows this call.
     void sent_payload(int) override {
         join_front(peer_.m_send_buffer);
-        if (core_.output_buffer_.size() < kTlsBuffer && is_idle(core_.pending_write_)) enlarge_output();
+        if constexpr (HasKnownBuffers<Stream>) {
+            if (!has_large_output_ && is_idle(stream_.core_.pending_write_)) enlarge_output();
+        }
     }
 
   private:
-    static bool is_idle(const decltype(TlsCore::pending_read_)& operation) {
-        return TlsCore::expiry(operation) == TlsCore::neg_infin();
+    [[nodiscard]] bool is_idle(const auto& operation) const {
+        return stream_.core_.expiry(operation) == stream_.core_.neg_infin();
     }
 
     void enlarge_input() {
-        std::vector<unsigned char> space(kTlsBuffer);
-        const std::size_t unread = boost::asio::buffer_copy(boost::asio::buffer(space), core_.input_);
-        core_.input_buffer_space_.swap(space);
-        core_.input_buffer_ = boost::asio::buffer(core_.input_buffer_space_);
-        core_.input_ = boost::asio::buffer(core_.input_buffer_, unread);
-        SSL_clear_mode(core_.engine_.native_handle(), SSL_MODE_RELEASE_BUFFERS);
+        auto& core = stream_.core_;
+        const std::string unread(boost::asio::buffers_begin(core.input_),
+                                 boost::asio::buffers_end(core.input_));
+        if constexpr (HasBufferVectors<Stream>) {
+            core.input_buffer_space_.resize(kTlsBuffer);
+            core.input_buffer_ = boost::asio::buffer(core.input_buffer_space_);
+        } else {
+            core.input_buffer_space_ = std::make_unique<unsigned char[]>(kTlsBuffer);
+            core.input_buffer_size_ = kTlsBuffer;
+        }
+        unsigned char* const space = &core.input_buffer_space_[0];
+        std::copy(unread.begin(), unread.end(), space);
+        core.input_ = boost::asio::const_buffer(space, unread.size());
+        has_large_input_ = true;
+        SSL_clear_mode(stream_.native_handle(), SSL_MODE_RELEASE_BUFFERS);
     }
 
     /// Replaces the pair of buffers between OpenSSL and Asio, if both are empty.
     void enlarge_output() {
-        SSL* const ssl = core_.engine_.native_handle();
-        BIO*& outer = core_.engine_.ext_bio_;
+        auto& core = stream_.core_;
+        SSL* const ssl = stream_.native_handle();
+        BIO*& outer = core.engine_.ext_bio_;
         if (BIO_ctrl_pending(outer) != 0 || BIO_ctrl_wpending(outer) != 0) return;
-        core_.output_buffer_space_.resize(kTlsBuffer);
-        core_.output_buffer_ = boost::asio::buffer(core_.output_buffer_space_);
+        if constexpr (HasBufferVectors<Stream>) {
+            core.output_buffer_space_.resize(kTlsBuffer);
+            core.output_buffer_ = boost::asio::buffer(core.output_buffer_space_);
+        } else {
+            core.output_buffer_space_ = std::make_unique<unsigned char[]>(kTlsBuffer);
+            core.output_buffer_size_ = kTlsBuffer;
+        }
+        has_large_output_ = true;
         BIO* new_inner = nullptr;
         BIO* new_outer = nullptr;
         if (BIO_new_bio_pair(&new_inner, kTlsBuffer, &new_outer, kMaxRecord) != 1) return;
@@ -100,7 +152,9 @@ class BatchedPeer : public lt::peer_plugin {
     }
 
     lt::peer_connection& peer_;
-    TlsCore& core_;
+    Stream& stream_;
+    bool has_large_input_ = false;
+    bool has_large_output_ = false;
 };
 
 }  // namespace
@@ -109,7 +163,7 @@ std::shared_ptr<lt::peer_plugin> TlsBatches::new_connection(const lt::peer_conne
     const auto native = connection.native_handle();
     auto* const stream = boost::get<lt::ssl_stream<lt::tcp::socket>>(&native->get_socket());
     if (stream == nullptr || connection.type() != lt::connection_type::bittorrent) return nullptr;
-    return std::make_shared<BatchedPeer>(*native, stream->m_sock->core_);
+    return std::make_shared<BatchedPeer<TlsStream>>(*native, *stream->m_sock);
 }
 
 }  // namespace shoal::client::internals

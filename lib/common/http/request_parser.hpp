@@ -2,6 +2,7 @@
 
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/system/error_code.hpp>
+#include <boost/version.hpp>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -47,6 +48,10 @@ class RequestParser final : public beast::http::basic_parser<true> {
     void on_response_impl(int, string_view, int, error_code&) override {}
     void on_field_impl(beast::http::field name, string_view name_text, string_view value,
                        error_code& ec) override;
+#if BOOST_VERSION >= 109000
+    /// No route uses trailers, and RFC 9110, 6.5.1 lets a recipient discard them.
+    void on_trailer_field_impl(beast::http::field, string_view, string_view, error_code&) override {}
+#endif
     void on_header_impl(error_code& ec) override;
     void on_body_init_impl(const boost::optional<std::uint64_t>&, error_code&) override {}
     std::size_t on_body_impl(string_view body, error_code&) override;
