@@ -7,7 +7,7 @@
 #include <system_error>
 
 #include "common/base/error.hpp"
-#include "common/posix/child_process.hpp"
+#include "common/posix/run_program.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client {
@@ -17,23 +17,14 @@ ToolResult run_system_tool(std::vector<std::string> arguments) try {
     for (const char* name : {"PATH", "LD_LIBRARY_PATH"})
         if (const char* value = std::getenv(name)) environment.push_back(fmt::format("{}={}", name, value));
 
-    ChildProcess tool(std::move(arguments), ChildProcess::Streams::kPipes, ChildProcess::Isolation::kNone,
-                      environment);
-    tool.input().close();
-    Poller poller;
-    tool.add_to(poller);
-    std::string output;
-    std::string errors;
-    for (bool exited = false; !exited;) {
-        poller.ready(std::chrono::milliseconds(100));
-        exited = tool.has_exited();
-        output += tool.read_output();
-        errors += tool.read_errors();
-    }
-    if (tool.wait() == 0) return {std::move(output), {}};
-    std::string failure(trimmed(errors));
+    constexpr std::size_t kMaxBytes = std::size_t{64} << 20;
+    ProgramResult result = run_program(
+        std::move(arguments), kMaxBytes, [] { return false; }, environment);
+    if (result.output.size() + result.errors.size() > kMaxBytes) return {{}, "its output is too large"};
+    if (result.exit_code == 0) return {std::move(result.output), {}};
+    std::string failure(trimmed(result.errors));
     std::replace(failure.begin(), failure.end(), '\n', ' ');
-    return {std::move(output), failure.empty() ? "it failed without a message" : failure};
+    return {std::move(result.output), failure.empty() ? "it failed without a message" : failure};
 } catch (const std::system_error& error) {
     return {{}, error.code().message()};
 }
@@ -42,7 +33,7 @@ std::string system_tool_output(const std::vector<std::string>& arguments) {
     ToolResult result = run_system_tool(arguments);
     if (!result.failure.empty())
         throw Error(ExitCode::kFailed, arguments.front(), result.failure,
-                    "creating a portable archive needs GNU tar and the programs' libraries");
+                    "creating a portable archive needs the programs' libraries");
     return std::move(result.output);
 }
 

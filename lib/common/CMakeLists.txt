@@ -27,6 +27,7 @@ add_library(shoal_common STATIC
   posix/portable_runtime.cpp
   posix/reload_signal.cpp
   posix/rename.cpp
+  posix/run_program.cpp
   posix/secret_file.cpp
   posix/service_notifier.cpp
   posix/standard_error.cpp
@@ -48,6 +49,8 @@ add_library(shoal_common STATIC
   text/units.cpp
   text/url_secrets.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/version.cpp")
+# A new version then compiles nothing else.
+set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/version.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
   PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)

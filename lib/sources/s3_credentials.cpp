@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <csignal>
 #include <ctime>
 #include <nlohmann/json.hpp>
 #include <system_error>
 
 #include "common/base/time_of_day.hpp"
-#include "common/posix/child_process.hpp"
+#include "common/posix/run_program.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
 
@@ -36,23 +35,7 @@ std::optional<std::chrono::system_clock::time_point> parse_expiry(const std::str
 /// The output is never shown, because it may hold a secret.
 ProcessKey run_key_program(const KeyProgram& program, const Stopped& stopped) try {
     constexpr std::size_t kMaxBytes = 1U << 20;
-    ChildProcess child(program.command, ChildProcess::Streams::kPipes, ChildProcess::Isolation::kNone);
-    child.input().close();
-    Poller poller;
-    child.add_to(poller);
-    std::string output;
-    std::string errors;
-    for (bool exited = false; !exited;) {
-        poller.ready(std::chrono::milliseconds(100));
-        exited = child.has_exited();
-        output += child.read_output();
-        errors += child.read_errors();
-        if (stopped() || output.size() + errors.size() > kMaxBytes) {
-            child.signal(SIGKILL);
-            break;
-        }
-    }
-    const int code = child.wait();
+    const auto [code, output, errors] = run_program(program.command, kMaxBytes, stopped);
     if (stopped()) throw Error(ExitCode::kInterrupted, program.origin, "interrupted");
     const bool is_old_cli = program.command.front() == "aws" && errors.find("usage: ") != std::string::npos;
     if (code != 0)
