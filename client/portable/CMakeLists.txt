@@ -12,5 +12,5 @@ add_custom_command(OUTPUT embedded.o
   VERBATIM)
 
 add_library(shoal_portable STATIC archive_file.cpp frames.cpp gzip.cpp libraries.cpp portable_archive.cpp relay.cpp system_tool.cpp
-  tcp_sockets.cpp "${CMAKE_CURRENT_BINARY_DIR}/embedded.o")
+  tar.cpp tcp_sockets.cpp "${CMAKE_CURRENT_BINARY_DIR}/embedded.o")
 target_link_libraries(shoal_portable PUBLIC shoal_common PRIVATE shoal_hashing shoal_url ZLIB::ZLIB shoal_warnings)

@@ -1,17 +1,16 @@
 #include "client/portable/portable_archive.hpp"
 
-#include <cerrno>
 #include <cstdint>
-#include <cstdlib>
 #include <filesystem>
+#include <map>
+#include <set>
 #include <string_view>
-#include <system_error>
+#include <utility>
 #include <vector>
 
 #include "client/portable/gzip.hpp"
 #include "client/portable/libraries.hpp"
-#include "client/portable/system_tool.hpp"
-#include "common/base/error.hpp"
+#include "client/portable/tar.hpp"
 #include "common/net/libcurl.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/portable_root.hpp"
@@ -29,43 +28,56 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kIdDigits = 16;
+constexpr std::size_t kMaxMemberBytes = std::size_t{2} << 30;
 constexpr std::string_view kSourcesIntroduction =
     "The libraries in this archive are unmodified. Each line below names a package of the system that\n"
     "created the archive, and the source package from which it was built. Debian keeps the source code\n"
     "of all versions at https://snapshot.debian.org.\n\n";
 
-/// A temporary directory with the archive's layout. Existing files are symbolic links, which tar follows.
-class ArchiveLayout {
+/// The files of an archive, by name.
+class ArchiveMembers {
   public:
-    ArchiveLayout() {
-        const char* const variable = std::getenv("TMPDIR");
-        const fs::path parent = variable == nullptr || *variable == '\0' ? "/tmp" : variable;
-        std::string path = (parent / "shoal-portable-XXXXXX").string();
-        if (::mkdtemp(path.data()) == nullptr) throw file_error(parent.string(), errno);
-        root_ = path;
-    }
-    ArchiveLayout(const ArchiveLayout&) = delete;
-    ArchiveLayout& operator=(const ArchiveLayout&) = delete;
-    ~ArchiveLayout() {
-        std::error_code ignored;
-        fs::remove_all(root_, ignored);
+    void add(const fs::path& name, std::string content, bool executable = false) {
+        members_.insert({name, {std::move(content), executable}});
     }
 
-    [[nodiscard]] const fs::path& root() const { return root_; }
-
-    void link(const fs::path& directory, const NamedFiles& files) const {
-        make_directories(root_ / directory);
-        for (const auto& [name, path] : files)
-            fs::create_symlink(fs::absolute(path), root_ / directory / name);
+    /// Adds a file, or all files below a directory. It follows symbolic links.
+    void copy(const fs::path& name, const fs::path& source) {
+        const fs::file_status status = fs::status(source);
+        if (fs::is_directory(status)) {
+            for (const auto& entry : fs::directory_iterator(source))
+                copy(name / entry.path().filename(), entry.path());
+        } else {
+            add(name, read_file(source, kMaxMemberBytes),
+                (status.permissions() & fs::perms::owner_exec) != fs::perms::none);
+        }
     }
 
-    void write(const fs::path& name, std::string_view content, unsigned mode = 0644) const {
-        make_directories((root_ / name).parent_path());
-        write_file_atomically(root_ / name, content, Overwrite::kNo, mode);
+    void copy(const fs::path& directory, const NamedFiles& files) {
+        for (const auto& [name, path] : files) copy(directory / name, path);
+    }
+
+    [[nodiscard]] bool contains(const fs::path& name) const { return members_.contains(name); }
+
+    /// bin and lib get no entry, so that unpacking in a directory such as /usr/local keeps their modes.
+    [[nodiscard]] std::string to_tar() const {
+        TarWriter tar;
+        std::set<fs::path> directories{"bin", "lib"};
+        for (const auto& [name, member] : members_) {
+            fs::path directory;
+            for (const fs::path& part : name.parent_path())
+                if (directories.insert(directory /= part).second) tar.add_directory(directory.native());
+            tar.add_file(name.native(), member.content, member.executable);
+        }
+        return std::move(tar).finish();
     }
 
   private:
-    fs::path root_;
+    struct Member {
+        std::string content;
+        bool executable;
+    };
+    std::map<fs::path, Member> members_;
 };
 
 std::vector<std::string> programs_in(ArchiveContent content) {
@@ -73,62 +85,51 @@ std::vector<std::string> programs_in(ArchiveContent content) {
     return {"shoal", "shoal-tracker", "torrentgen"};
 }
 
-void add_running_programs(const ArchiveLayout& layout, ArchiveContent content) {
+ArchiveMembers members_of_installation(ArchiveContent content) {
     const fs::path self = fs::read_symlink("/proc/self/exe");
+    ArchiveMembers members;
     NamedFiles libraries;
     for (const std::string& name : programs_in(content)) {
         const fs::path program = name == "shoal" ? self : self.parent_path() / name;
         if (name != "shoal" && !fs::exists(program)) continue;
         libraries.merge(shared_libraries(program));
-        layout.write("bin/" + name, {kLauncher, kLauncherSize}, 0755);
-        layout.link("lib/shoal/programs", {{name, program}});
-        layout.link("lib/shoal/loader", {{name, dynamic_loader()}});
+        members.add("bin/" + name, {kLauncher, kLauncherSize}, true);
+        members.copy("lib/shoal/programs/" + name, program);
+        members.copy("lib/shoal/loader/" + name, dynamic_loader());
     }
-    layout.link("lib/shoal", libraries);
-    if (content == ArchiveContent::kAll) {
-        NamedFiles for_curl = shared_libraries(libcurl().path());
-        for_curl.emplace(libcurl().path().filename(), libcurl().path());
-        std::erase_if(for_curl, [&](const auto& library) { return libraries.contains(library.first); });
-        layout.link("lib/shoal/curl", for_curl);
-        libraries.merge(for_curl);
-    }
+    members.copy("lib/shoal", libraries);
+    members.add("lib/shoal/licenses/shoal.copyright", {kLicense, kLicenseSize});
+    if (content == ArchiveContent::kShoalOnly) return members;
 
-    const LibraryLicenses licenses =
-        content == ArchiveContent::kAll ? library_licenses(libraries) : LibraryLicenses();
-    layout.link("lib/shoal/licenses", licenses.files);
-    layout.write("lib/shoal/licenses/shoal.copyright", {kLicense, kLicenseSize});
+    NamedFiles for_curl = shared_libraries(libcurl().path());
+    for_curl.emplace(libcurl().path().filename(), libcurl().path());
+    std::erase_if(for_curl, [&](const auto& library) { return libraries.contains(library.first); });
+    members.copy("lib/shoal/curl", for_curl);
+    libraries.merge(for_curl);
+
+    const LibraryLicenses licenses = library_licenses(libraries);
+    members.copy("lib/shoal/licenses", licenses.files);
     if (!licenses.sources.empty())
-        layout.write("lib/shoal/licenses/SOURCES", std::string(kSourcesIntroduction) + licenses.sources);
+        members.add("lib/shoal/licenses/SOURCES", std::string(kSourcesIntroduction) + licenses.sources);
+    return members;
 }
 
-/// Names the members, because `root` may be a directory such as /usr/local.
-PortableArchive pack(const fs::path& root, ArchiveContent content) {
-    // The time is 2000-01-01, since tar warns about 1970 when it unpacks.
-    std::vector<std::string> tar{"tar",
-                                 "--create",
-                                 "--file=-",
-                                 "--directory=" + root.string(),
-                                 "--format=ustar",
-                                 "--dereference",
-                                 "--hard-dereference",
-                                 "--sort=name",
-                                 "--mtime=@946684800",
-                                 "--owner=0",
-                                 "--group=0",
-                                 "--numeric-owner",
-                                 "--mode=a-s,u=rwX,go=rX"};
-    if (content == ArchiveContent::kShoalOnly)
-        tar.insert(tar.end(),
-                   {"--exclude=shoal-tracker", "--exclude=torrentgen", "--exclude=lib/shoal/curl"});
-    for (const std::string& name : programs_in(content))
-        if (fs::exists(root / "lib/shoal/programs" / name)) tar.push_back("bin/" + name);
-    tar.emplace_back("lib/shoal");
-    PortableArchive archive{gzip_bytes(system_tool_output(tar)),
-                            {},
-                            {kLauncher, kLauncherSize},
-                            fs::exists(root / "lib/shoal/licenses/SOURCES")};
-    archive.id = short_digest(archive.bytes);
-    return archive;
+/// `root` may be a directory such as /usr/local, which also holds other software.
+ArchiveMembers members_of_unpacked_archive(const fs::path& root, ArchiveContent content) {
+    ArchiveMembers members;
+    const auto copy = [&](const fs::path& name) { members.copy(name, root / name); };
+    for (const std::string& name : programs_in(content)) {
+        if (!fs::exists(root / "lib/shoal/programs" / name)) continue;
+        for (const char* directory : {"bin/", "lib/shoal/programs/", "lib/shoal/loader/"})
+            copy(directory + name);
+    }
+    for (const auto& entry : fs::directory_iterator(root / "lib/shoal")) {
+        const fs::path name = entry.path().filename();
+        if (!entry.is_directory() || name == "licenses" ||
+            (name == "curl" && content == ArchiveContent::kAll))
+            copy("lib/shoal" / name);
+    }
+    return members;
 }
 
 }  // namespace
@@ -138,7 +139,6 @@ std::string short_digest(std::string_view bytes) {
 }
 
 std::string running_program_id() {
-    constexpr std::size_t kMaxBytes = std::size_t{2} << 30;
     NamedFiles files;
     if (const auto root = portable_root()) {
         for (const auto& entry : fs::directory_iterator(*root / "lib/shoal"))
@@ -151,15 +151,20 @@ std::string running_program_id() {
     }
     std::string digests;
     for (const auto& [name, path] : files)
-        digests += hashing::hex_digest(hashing::Algorithm::kSha256, read_file(path, kMaxBytes));
+        digests += hashing::hex_digest(hashing::Algorithm::kSha256, read_file(path, kMaxMemberBytes));
     return short_digest(digests);
 }
 
 PortableArchive portable_archive(ArchiveContent content) {
-    if (const auto root = portable_root()) return pack(*root, content);
-    const ArchiveLayout layout;
-    add_running_programs(layout, content);
-    return pack(layout.root(), content);
+    const auto root = portable_root();
+    const ArchiveMembers members =
+        root ? members_of_unpacked_archive(*root, content) : members_of_installation(content);
+    PortableArchive archive{gzip_bytes(members.to_tar()),
+                            {},
+                            {kLauncher, kLauncherSize},
+                            members.contains("lib/shoal/licenses/SOURCES")};
+    archive.id = short_digest(archive.bytes);
+    return archive;
 }
 
 }  // namespace shoal::client

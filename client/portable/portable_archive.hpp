@@ -20,7 +20,7 @@ std::string short_digest(std::string_view bytes);
 
 /// Packs the running shoal, and shoal-tracker and torrentgen if they are in its directory, for any Linux with
 /// the same processor architecture. The same programs and libraries give the same bytes, also when shoal runs
-/// from such an archive. It needs GNU tar. Throws Error.
+/// from such an archive. Throws Error.
 ///
 ///     bin/NAME                  the launcher (launcher.cpp), which may be called through a symbolic link
 ///     lib/shoal/programs/NAME   the program

@@ -38,7 +38,6 @@ class Portable(unittest.TestCase):
         return data
 
     def test_warns_about_licenses_without_dpkg(self):
-        (self.folder / "tar").symlink_to(tool("tar"))
         done = self.succeed([program("shoal"), "portable", "-o", self.folder / "shoal.tar.gz"], env={"PATH": str(self.folder)})
         self.assertIn("lacks the licenses", done.stderr)
 
@@ -115,7 +114,7 @@ class Portable(unittest.TestCase):
         existing = self.folder / "old"
         existing.write_text("kept")
         for output, variables, code, message in [(existing, {}, 5, "--force"), (self.folder, {}, 2, "must name a file"),
-                                                 (self.folder / "new", {"PATH": str(self.folder)}, 1, "needs GNU tar")]:
+                                                 (self.folder / "missing" / "new", {}, 5, "o such file or directory")]:
             with self.subTest(message):
                 done = run([program("shoal"), "portable", "-o", output], env={"TMPDIR": str(self.folder), **variables})
                 self.assertEqual(done.returncode, code, done.stderr)
