@@ -22,6 +22,7 @@
 #include "common/cli/config_file.hpp"
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
+#include "common/cli/source_commit.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/posix/standard_error.hpp"
 #include "common/text/url_secrets.hpp"
@@ -112,7 +113,9 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
                                          const std::function<void(CLI::App&)>& setup,
                                          ConfigFile::Tables tables) {
     use_help_pages(app);
-    app.set_version_flag("-V,--version", version_text(program, loaded_libtorrent_version()),
+    app.set_version_flag("-V,--version",
+                         fmt::format("{}\ncommit {}, {}", version_text(program, loaded_libtorrent_version()),
+                                     source_commit(), SHOAL_ARCHITECTURE),
                          "Print the versions of the program and its libraries");
     app.set_config("--config", "", "Read options from this TOML file")
         ->check(CLI::ExistingFile.description(""))  // its own would make the type read ":FILE"

@@ -426,7 +426,7 @@ class Help(TorrentgenCase):
         self.assertIn("create", self.out("--help"))
 
     def test_version_names_the_libraries(self):
-        self.assertRegex(self.out("--version"), r"^torrentgen \d+\.\d+\.\d+ \(libtorrent 2.*\)\n$")
+        self.assertRegex(self.out("--version"), r"^torrentgen \d+\.\d+\.\d+ \(libtorrent 2.*\)\ncommit ([0-9a-f]{12}(-dirty)?|unknown), \w+\n$")
 
 
 if __name__ == "__main__":
