@@ -94,6 +94,7 @@ std::vector<Check> examine(const DoctorOptions& options) {
     checks.push_back(check_space(options.target, subject.bytes));
     checks.push_back(check_disk_speed(options.target));
     checks.push_back(check_file_limit());
+    checks.push_back(check_libtorrent());
     const auto fleet = options.fleet.current();
     if (fleet)
         checks.push_back({"fleet file", Check::State::kOk, options.fleet.path().string() + " is valid", ""});

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <libtorrent/version.hpp>
 #include <system_error>
 #include <vector>
 
@@ -166,6 +167,16 @@ Check check_file_limit() {
                                    kComfortable * 4);
     }
     return check;
+}
+
+Check check_libtorrent() {
+    // A program runs only with the release that it was compiled with.
+    const std::string version =
+        fmt::format("{}.{}.{}", lt::version_major, lt::version_minor, lt::version_tiny);
+    constexpr int kFixedRelease = 20014;
+    if (LIBTORRENT_VERSION_NUM >= kFixedRelease) return {"libtorrent", State::kOk, version, ""};
+    return {"libtorrent", State::kWarn, version + " lacks the security fixes of 2.0.14",
+            "if untrusted peers can reach this host, use shoal's release archive or image"};
 }
 
 }  // namespace shoal::doctor

@@ -25,4 +25,7 @@ Check check_disk_speed(const std::filesystem::path& folder);
 
 Check check_file_limit();
 
+/// Warns about a release that lacks known security fixes.
+Check check_libtorrent();
+
 }  // namespace shoal::doctor

@@ -1,6 +1,7 @@
 """shoal doctor: what it finds on this machine and at the tracker, in words and in JSON."""
 
 import json
+import re
 import socket
 import unittest
 
@@ -33,6 +34,13 @@ class Doctor(ClientTest):
         self.assertIn("within", checks["clock"]["found"])
         self.assertEqual(tracker.events(), ["stopped"])
         self.assertEqual(tracker.swarm, {})
+
+    def test_an_old_libtorrent_gets_a_warning(self):
+        version = re.search(r"libtorrent ([\d.]+),", run([program("shoal"), "--version"]).stdout)[1]
+        fixed = [int(part) for part in version.split(".")] >= [2, 0, 14]
+        check = self.doctor()["libtorrent"]
+        self.assertEqual((check["state"], check["found"]),
+                         ("ok", version) if fixed else ("warn", f"{version} lacks the security fixes of 2.0.14"))
 
     def test_the_clock_against_our_own_tracker(self):
         tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:"],
