@@ -1,6 +1,6 @@
 # Every dependency, each with the Debian package that brings it. One message names all that are missing or unsuitable.
 set(SHOAL_MISSING_PACKAGES "")
-set(SHOAL_WRONG_VERSIONS "")
+set(SHOAL_UNSUITABLE "")
 
 # CMake 3.30 and later use Boost's own package files. The variable covers libtorrent's search for Boost.
 if(POLICY CMP0167)
@@ -16,16 +16,32 @@ macro(shoal_require name debian_packages)
     set(need_VERSION ${name}_VERSION)
   endif()
   find_package(${name} QUIET)
+  set(needs "")
+  if(need_MIN)
+    set(needs ", needs ${need_MIN} or later")
+  endif()
+  if(need_BELOW)
+    string(APPEND needs ", but earlier than ${need_BELOW}")
+  endif()
   if(NOT ${name}_FOUND)
     list(APPEND SHOAL_MISSING_PACKAGES "${debian_packages}")
+    string(APPEND SHOAL_UNSUITABLE "    ${name}: not found${needs}\n")
   elseif((need_MIN AND ${need_VERSION} VERSION_LESS need_MIN) OR (need_BELOW AND ${need_VERSION} VERSION_GREATER_EQUAL need_BELOW))
-    string(APPEND SHOAL_WRONG_VERSIONS "    ${name}: found ${${need_VERSION}}, needs ${need_MIN} or later")
-    if(need_BELOW)
-      string(APPEND SHOAL_WRONG_VERSIONS ", but earlier than ${need_BELOW}")
-    endif()
-    string(APPEND SHOAL_WRONG_VERSIONS "\n")
+    string(APPEND SHOAL_UNSUITABLE "    ${name}: found ${${need_VERSION}}${needs}\n")
   endif()
 endmacro()
+
+# ChildProcess needs posix_spawn_file_actions_addclosefrom_np.
+find_file(SHOAL_LIBC_FEATURES features.h PATHS ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES} NO_DEFAULT_PATH)
+set(glibc "")
+if(SHOAL_LIBC_FEATURES)
+  file(STRINGS "${SHOAL_LIBC_FEATURES}" glibc REGEX "^#define[ \t]+__GLIBC_MINOR__")
+endif()
+if(NOT glibc MATCHES "[0-9]+")
+  string(APPEND SHOAL_UNSUITABLE "    glibc: not found, needs 2.34 or later\n")
+elseif(CMAKE_MATCH_0 LESS 34)
+  string(APPEND SHOAL_UNSUITABLE "    glibc: found 2.${CMAKE_MATCH_0}, needs 2.34 or later\n")
+endif()
 
 find_package(Threads REQUIRED)
 
@@ -59,6 +75,7 @@ if(SHOAL_HIREDIS_INCLUDE AND SHOAL_HIREDIS_LIBRARY)
   target_link_libraries(shoal_hiredis INTERFACE "${SHOAL_HIREDIS_LIBRARY}")
 else()
   list(APPEND SHOAL_MISSING_PACKAGES libhiredis-dev)
+  string(APPEND SHOAL_UNSUITABLE "    hiredis: not found\n")
 endif()
 
 shoal_require(nlohmann_json nlohmann-json3-dev MIN 3.9)
@@ -79,23 +96,16 @@ if(SHOAL_BUILD_TESTS)
   shoal_require(GTest "libgtest-dev libgmock-dev" MIN 1.11)
 endif()
 
-set(problems "")
-if(SHOAL_WRONG_VERSIONS)
-  string(APPEND problems
-    "shoal does not support the installed version of these libraries:\n"
-    "${SHOAL_WRONG_VERSIONS}"
-    "Debian 12 and 13 have suitable versions. To use a library in another directory, set CMAKE_PREFIX_PATH.\n")
-endif()
-if(SHOAL_MISSING_PACKAGES)
-  string(JOIN " " packages ${SHOAL_MISSING_PACKAGES})
-  string(APPEND problems
-    "shoal needs packages that are not installed. On Debian 12 or 13:\n"
-    "    apt-get install ${packages}\n"
-    "or run packaging/install-deps.sh --tests, which installs everything. "
-    "The tests alone need libgtest-dev and libgmock-dev: -DSHOAL_BUILD_TESTS=OFF builds without them.")
-endif()
-if(problems)
-  message(FATAL_ERROR "${problems}")
+if(SHOAL_UNSUITABLE)
+  set(advice "Debian 12 and 13 have suitable versions. ")
+  if(SHOAL_MISSING_PACKAGES)
+    string(JOIN " " packages ${SHOAL_MISSING_PACKAGES})
+    string(CONCAT advice "On Debian 12 or 13, run packaging/install-deps.sh --tests, or:\n    apt-get install ${packages}\n"
+      "Only the tests need GTest, and -DSHOAL_BUILD_TESTS=OFF builds without them. ")
+  endif()
+  message(FATAL_ERROR "These libraries are missing or have an unsupported version:\n${SHOAL_UNSUITABLE}${advice}"
+    "To use a library in another directory, set CMAKE_PREFIX_PATH. "
+    "The release archive needs no build and runs on any Linux: see docs/install.md.")
 endif()
 
 # Debian's library is built without assertions, but its target turns them on in Debug builds of others, and

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what shoal needs on Debian 12 or 13, and only what is missing.
+# Installs what shoal needs on Debian 12 or later, and only what is missing.
 #   packaging/install-deps.sh           what the build needs
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
@@ -7,7 +7,7 @@
 #   packaging/install-deps.sh --packages also what packaging/build-debs.sh needs, and test-debs.sh
 #   packaging/install-deps.sh --images  also what packaging/image/ needs
 #   packaging/install-deps.sh --roles   also what packaging/ansible/test.sh needs
-#   packaging/install-deps.sh --arm64   also what packaging/cross-arm64.sh needs
+#   packaging/install-deps.sh --release also what packaging/release.sh, cross-arm64.sh and tests/archive/run.sh need, except helm
 #   packaging/install-deps.sh --ci      also the second compiler and the linters for C++ (Debian 12 only)
 set -euo pipefail
 
@@ -27,7 +27,7 @@ bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(buildah umoci runc)
 roles=(ansible yamllint)
-arm64=(g++-aarch64-linux-gnu qemu-user)
+release=(git minisign nginx-light openssl)
 ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
@@ -39,10 +39,18 @@ case "${1:-}" in
     --packages) wanted+=("${packages[@]}") ;;
     --images) wanted+=("${packages[@]}" "${images[@]}") ;;
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
-    --arm64) wanted+=("${tests[@]}" "${arm64[@]}") ;;
+    --release | --arm64) wanted+=("${packages[@]}" "${images[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--arm64|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac
+
+give_up() {
+    echo "$0: $1" >&2
+    echo "The release archive runs on any Linux without root or a compiler: see docs/install.md." >&2
+    echo "If you install the libraries in another way, 'cmake --preset release -DSHOAL_BUILD_TESTS=OFF' names those that are missing." >&2
+    exit 1
+}
+command -v apt-get >/dev/null || give_up "this system has no apt-get, which installs the dependencies"
 
 missing=()
 for package in "${wanted[@]}"; do
@@ -53,10 +61,7 @@ done
 
 as_root=()
 if [ "$(id -u)" -ne 0 ]; then
-    command -v sudo >/dev/null || {
-        echo "$0: run as root: apt-get install ${missing[*]}" >&2
-        exit 1
-    }
+    { command -v sudo >/dev/null && sudo true; } || give_up "run as root: apt-get install ${missing[*]}"
     as_root=(sudo)
 fi
 
@@ -78,8 +83,7 @@ run_apt() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300 "$@" >"$log" 2>&1 || {
         cat "$log" >&2
         rm -f "$log"
-        echo "$0: apt-get $1 failed: see above" >&2
-        exit 1
+        give_up "apt-get $1 failed: see above"
     }
 }
 run_apt update

@@ -1,8 +1,10 @@
 """Users compile the units that are tested, CI runs the README's commands, and configuring explains an unsuitable library."""
 
 import json
+import os
 import pathlib
 import re
+import shutil
 import tempfile
 import unittest
 
@@ -75,3 +77,55 @@ class Build(unittest.TestCase):
         _, done = self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")
         self.assertEqual(done.returncode, 1)
         self.assertIn("apt-get install libcli11-dev libcurl4-openssl-dev\n", done.stderr)
+        self.assertIn("CURL: not found, needs 7.87 or later\n", done.stderr)
+
+    def test_an_unsuitable_c_library_is_named(self):
+        header = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "features.h"
+        for text, found in (("#define\t__GLIBC_MINOR__\t28\n", "found 2.28"), ("#define _FEATURES_H\n", "not found")):
+            with self.subTest(found):
+                header.write_text(text)
+                _, done = self.configure(f"-DSHOAL_LIBC_FEATURES={header}")
+                self.assertEqual(done.returncode, 1)
+                self.assertIn(f"glibc: {found}, needs 2.34 or later\n", done.stderr)
+
+    def test_a_user_without_apt_or_root_is_pointed_to_the_archive(self):
+        path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        path.chmod(0o755)
+        script = shutil.copy(house.ROOT / "packaging/install-deps.sh", path)
+        # Each step adds a program. Without dpkg-query all packages count as missing, and this sudo refuses the user.
+        for name, target, reason in (("id", "id", "has no apt-get"), ("apt-get", "false", "run as root: apt-get install g++ "),
+                                     ("sudo", "false", "run as root: apt-get install g++ ")):
+            with self.subTest(name):
+                (path / name).symlink_to(tool(target))
+                done = run([tool("bash"), script], env={"PATH": str(path)}, user="nobody" if os.getuid() == 0 else None)
+                self.assertEqual(done.returncode, 1)
+                self.assertIn(reason, done.stderr)
+                self.assertIn("The release archive runs on any Linux without root", done.stderr)
+
+    def test_the_commit_comes_from_git_or_from_an_export(self):
+        tree = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(house.ROOT / "cmake", tree / "cmake")
+        shutil.copy(house.ROOT / ".gitattributes", tree)
+        (tree / "cmake/commit.txt").write_text("$Format:%H$\n")
+
+        def git(*arguments):
+            return run([tool("git"), "-c", "user.name=test", "-c", "user.email=test@example.org", *arguments], cwd=tree, check=True).stdout
+
+        def commit(directory):
+            run([tool("cmake"), f"-DOUTPUT={tree}/commit.cpp", "-P", directory / "cmake/Commit.cmake"], check=True)
+            return re.search(r'return "(.*)"', (tree / "commit.cpp").read_text())[1]
+
+        self.assertEqual(commit(tree), "unknown")
+        git("init")
+        git("add", "cmake", ".gitattributes")
+        git("commit", "-m", "Begin")
+        git("tag", "-a", "-m", "A tag must not replace the commit", "v1")
+        expected = git("rev-parse", "HEAD")[:12]
+        self.assertEqual(commit(tree), expected)
+        written = (tree / "commit.cpp").stat().st_mtime_ns
+        self.assertEqual((commit(tree), (tree / "commit.cpp").stat().st_mtime_ns), (expected, written), "every build would link again")
+        git("archive", "-o", "export.tar", "HEAD")
+        shutil.unpack_archive(tree / "export.tar", tree / "export")
+        self.assertEqual(commit(tree / "export"), expected)
+        (tree / ".gitattributes").write_text("")
+        self.assertEqual(commit(tree), f"{expected}-dirty")
