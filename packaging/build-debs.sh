@@ -5,13 +5,13 @@
 # KEY signs the repository: a key of your gpg, by its id or address. Without it, one is made in DIR/keys, without a pass
 # phrase, and used again: good for a try, and as safe as that folder.
 set -euo pipefail
+# shellcheck source=packaging/debian-root.sh
+. "$(dirname "${BASH_SOURCE[0]}")/debian-root.sh"
 
-repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 out=$repo/build/debs
 key=
 
-die() { echo "build-debs: $*" >&2; exit "${status:-1}"; }
 usage() { status=2 die "$1: usage: $0 [--out DIR] [--key KEY]"; }
 while [ $# -gt 0 ]; do
     case "$1" in
@@ -29,8 +29,7 @@ out=$(realpath "$out")
 # The tree as it stands, changes that are not committed included. The folder keeps its name, which ccache needs.
 source=$out/source
 rm -rf "$source"
-mkdir "$source"
-tar -C "$repo" --exclude=./build --exclude='./build-*' --exclude=./.git --exclude=__pycache__ -c . | tar -C "$source" -x
+copy_tree "$source"
 cp -r "$source/packaging/debian" "$source/debian"
 sed -i "1s/) [a-z]*;/) $suite;/" "$source/debian/changelog"
 
