@@ -17,9 +17,16 @@ std::string upper(std::string_view text) {
     return name;
 }
 
+/// Kubernetes gives each container NAME_PORT=tcp://ADDRESS:PORT for each Service, such as one named shoal.
+bool is_service_link(const std::string& name) {
+    const char* const text = name.ends_with("_PORT") ? std::getenv(name.c_str()) : nullptr;
+    const std::string_view value = text == nullptr ? "" : text;
+    return value.starts_with("tcp://") || value.starts_with("udp://") || value.starts_with("sctp://");
+}
+
 bool is_set(const std::string& name) {
     const char* value = std::getenv(name.c_str());
-    return value != nullptr && *value != '\0';
+    return value != nullptr && *value != '\0' && !is_service_link(name);
 }
 
 bool in_a_hook() {
@@ -100,7 +107,7 @@ void bind_options(CLI::App& app, std::string_view program, std::string_view comm
                                       kOldHookVariables.end();
         const bool use_old =
             is_set(old) && !is_set(now) && !fact && !belongs_to_other_commands(program, command, name);
-        option->envname(use_old ? old : now);
+        option->envname(use_old ? old : is_service_link(now) ? "" : now);
     }
     for (CLI::App* one : app.get_subcommands([](CLI::App*) { return true; }))
         bind_options(*one, program, one->get_name());
