@@ -108,6 +108,8 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     set(CURLOPT_LOW_SPEED_LIMIT, request_.may_be_silent ? 0L : 1L);
     set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(request_.idle_timeout.count()));
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request_.connect_timeout.count()));
+    // A tracker's name may get a new address, and libcurl would keep the old one for a minute.
+    if (request_.route != Route::kFile) set(CURLOPT_DNS_CACHE_TIMEOUT, 5L);
     set(CURLOPT_MAXREDIRS, kMaxRedirects);
     set(CURLOPT_FOLLOWLOCATION, request_.redirects ? 1L : 0L);
     if (request_.timeout.count() > 0) set(CURLOPT_TIMEOUT_MS, static_cast<long>(request_.timeout.count()));
