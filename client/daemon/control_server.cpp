@@ -88,7 +88,7 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
         pages.listen = options.metrics;
         servers_.push_back(std::make_unique<http::Server>(
             pages, [this, may_read = options.may_read_metrics](const http::Request& q, http::Response& a) {
-                if (q.path == "/healthz") return answer_health(a);
+                if (answer_probe(q, a)) return;
                 if (!may_read(q.header("Authorization"))) {
                     a.status = 401;
                     a.headers.emplace_back("WWW-Authenticate", "Bearer");
@@ -154,7 +154,7 @@ std::size_t ControlServer::body_limit(const http::Request& request) {
 }
 
 void ControlServer::answer(const http::Request& request, http::Response& response, bool local_socket) {
-    if (request.path == "/healthz") return answer_health(response);
+    if (answer_probe(request, response)) return;
     GateRules rules = this->rules();
     rules.local_socket = local_socket;
     // Who may open the socket is decided by its file's permissions.
@@ -197,15 +197,19 @@ void ControlServer::answer_metrics(const http::Request& request, http::Response&
     }
 }
 
-void ControlServer::answer_health(http::Response& response) {
+bool ControlServer::answer_probe(const http::Request& request, http::Response& response) {
+    // A restart would lose the state that cannot be saved, so that does not fail /livez.
+    const bool liveness = request.path == "/livez";
+    if (!liveness && request.path != "/healthz") return false;
     const std::chrono::steady_clock::time_point beat{std::chrono::steady_clock::duration(beat_.load())};
     std::string trouble = "the daemon is not responding";
     if (std::chrono::steady_clock::now() - beat <= kSilence) {
         const Lock lock(mutex_);
-        trouble = trouble_;
+        trouble = liveness ? "" : trouble_;
     }
     response.status = trouble.empty() ? 200 : 503;
     response.body = (trouble.empty() ? "ok" : trouble) + "\n";
+    return true;
 }
 
 }  // namespace shoal::daemon

@@ -63,7 +63,8 @@ class ControlServer {
     void answer(const http::Request& request, http::Response& response, bool local_socket);
     void answer_rpc(const http::Request& request, http::Response& response);
     void answer_metrics(const http::Request& request, http::Response& response);
-    void answer_health(http::Response& response);
+    /// Returns whether the request is for /healthz or /livez.
+    bool answer_probe(const http::Request& request, http::Response& response);
 
     LoopQueue& loop_;
     Engine& engine_;

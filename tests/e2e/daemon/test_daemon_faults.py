@@ -165,6 +165,7 @@ class FullDisks(DaemonTest):
         before = self.saved(1)
         self.assertEqual(status, 503)
         self.assertIn("No space left on device", text)
+        self.assertEqual(self.page(daemon, "/livez"), (200, "ok\n"), "a restart would lose the state")
         self.assertRegex(self.page(daemon, "/metrics")[1], "shoal_state_save_failures_total [1-9]")
         self.assertIn("No space left on device", self.shoal(daemon, "add", other, expect=1))
         self.assertEqual([row["id"] for row in self.rows(daemon)], [1])
