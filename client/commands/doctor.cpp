@@ -52,7 +52,8 @@ void setup_doctor(CLI::App& app) {
               "Also check this DHT node; repeatable");
     add_endpoints(command, "--listen", options.listen,
                   "Peer address and port to check; repeatable; default: all addresses, port 6881");
-    add_value(command, "--to", options.target, "DIR", "Download directory to check")
+    add_value(command, "--to", options.target, "DIR",
+              "Download directory to check; the local daemon's if the default is mounted read-only")
         ->check(not_empty())
         ->default_str(".");
     command

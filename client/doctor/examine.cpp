@@ -1,6 +1,7 @@
 #include "client/doctor/examine.hpp"
 
 #include <fmt/format.h>
+#include <sys/statvfs.h>
 
 #include <ctime>
 #include <nlohmann/json.hpp>
@@ -52,23 +53,31 @@ Subject subject_of(const DoctorOptions& options) {
     return subject;
 }
 
-/// Where the daemon of this machine accepts peers; nothing where none answers.
-std::optional<std::uint16_t> daemons_port(const remote::RpcTargets& options) {
+/// A session field of this machine's daemon; nothing where none answers.
+template <typename Value>
+std::optional<Value> daemons_setting(const remote::RpcTargets& options, const char* field) {
     try {
         const remote::RpcAddress daemon = daemons_of(options).front();
         if (!is_on_this_host(daemon)) return std::nullopt;
         remote::RpcClient client(daemon);
-        return client.call("session-get", {{"fields", {"peer-port"}}}).at("peer-port").get<std::uint16_t>();
+        return client.call("session-get", {{"fields", {field}}}).at(field).get<Value>();
     } catch (const Error&) {
-        return std::nullopt;  // no daemon, or one that does not talk to us: the port itself is looked at
+        return std::nullopt;  // no daemon, or one that does not talk to us
     } catch (const nlohmann::json::exception&) {
         return std::nullopt;
     }
 }
 
+/// In a container the current directory is usually read-only, and only the daemon downloads.
+std::filesystem::path directory_to_check(const DoctorOptions& options) {
+    if (!options.target.empty()) return options.target;
+    if (struct statvfs mount{}; ::statvfs(".", &mount) != 0 || (mount.f_flag & ST_RDONLY) == 0) return ".";
+    return daemons_setting<std::string>(options.rpc, "download-dir").value_or(".");
+}
+
 std::vector<Check> check_ports(const DoctorOptions& options) {
     std::vector<Check> checks;
-    const auto own = daemons_port(options.rpc);
+    const auto own = daemons_setting<std::uint16_t>(options.rpc, "peer-port");
     for (const Endpoint& endpoint : options.listen)
         checks.push_back(own == endpoint.port && endpoint.port != 0 ? check_daemons_port(*own)
                                                                     : check_port(endpoint, true));
@@ -91,8 +100,9 @@ std::vector<Check> examine(const DoctorOptions& options) {
     const Subject subject = subject_of(options);
     const bool strangers = !network_profile(options.network).trusts_manifests;
     std::vector<Check> checks = check_ports(options);
-    checks.push_back(check_space(options.target, subject.bytes));
-    checks.push_back(check_disk_speed(options.target));
+    const std::filesystem::path directory = directory_to_check(options);
+    checks.push_back(check_space(directory, subject.bytes));
+    checks.push_back(check_disk_speed(directory));
     checks.push_back(check_file_limit());
     const auto fleet = options.fleet.current();
     if (fleet)

@@ -17,7 +17,7 @@ struct DoctorOptions {
     std::vector<std::string> trackers;
     std::vector<std::string> dht_nodes;
     std::vector<Endpoint> listen;
-    std::filesystem::path target = ".";
+    std::filesystem::path target;  ///< empty: the user has named no directory
     client::Network network = client::Network::kFleet;
     remote::RpcTargets rpc;
     client::FleetAccess fleet;
