@@ -116,6 +116,9 @@ void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
               "host's, and '*' stands for any registry that a local client names");
     add_endpoints(command, "--mirror-listen", options.mirror_listen,
                   "Address and port of the mirror; default: 127.0.0.1:9180");
+    add_value(command, "--mirror-clients", options.mirror_clients, "FROM",
+              "Serve only loopback and the clients in this network, or behind this interface, as in "
+              "10.244.0.0/16 or 'cali*'; repeatable; default: all that reach --mirror-listen");
     add_value(command, "--mirror-dir", options.mirror_dir, "DIR",
               "Directory for the mirror's cache; default: mirror/ in the state directory")
         ->check(not_empty());

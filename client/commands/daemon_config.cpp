@@ -16,6 +16,7 @@
 #include "channel/ed25519.hpp"
 #include "client/content/verified_note.hpp"
 #include "client/hooks/hook_runner.hpp"
+#include "client/mirror/allowed_clients.hpp"
 #include "client/remote/daemons.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -176,6 +177,8 @@ mirror::MirrorOptions mirror_options(const DaemonCommandOptions& options, const 
     if (mirror.upstreams.empty()) return mirror;
     check_once("--mirror-listen", options.mirror_listen);
     if (!options.mirror_listen.empty()) mirror.listen = options.mirror_listen;
+    mirror.clients = options.mirror_clients;
+    mirror::AllowedClients::validate(mirror.clients);
     mirror.directory = options.mirror_dir.empty() ? state_dir / "mirror" : fs::absolute(options.mirror_dir);
     mirror.prefix_directory = state_dir / "mirror-prefixes";
     mirror.limit = options.mirror_cache_size;

@@ -40,6 +40,7 @@ struct DaemonCommandOptions {
     std::size_t metrics_torrents = 25;
     std::vector<std::string> mirror_upstreams;
     std::vector<Endpoint> mirror_listen;
+    std::vector<std::string> mirror_clients;
     std::filesystem::path mirror_dir;
     std::uint64_t mirror_cache_size = std::uint64_t{50} << 30;
     std::vector<std::string> mirror_trackers;

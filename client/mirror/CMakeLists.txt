@@ -1,4 +1,5 @@
 add_library(shoal_mirror STATIC
+  allowed_clients.cpp
   answers/answer_sharing.cpp
   answers/answer_store.cpp
   answers/public_answers.cpp

@@ -1,7 +1,10 @@
 #include "client/mirror/mirror.hpp"
 
+#include <fmt/format.h>
+
 #include "client/mirror/web/routes.hpp"
 #include "common/base/log.hpp"
+#include "common/base/time_of_day.hpp"
 #include "common/metrics/page.hpp"
 #include "common/text/url_secrets.hpp"
 
@@ -13,6 +16,12 @@ http::ServerOptions server_options(const MirrorOptions& options) {
     server.listen = options.listen;
     server.max_connections = 1024;
     return server;
+}
+
+/// Of all clients, only containerd names the registry in the parameter `ns`.
+bool is_containerd_pull(const Exchange& client) {
+    return client.status() == 200 && client.path.find("/manifests/") != std::string::npos &&
+           !client.parameter("ns").empty();
 }
 
 }  // namespace
@@ -55,7 +64,12 @@ void Mirror::stop() {
 
 void Mirror::accept(const http::Request& request, http::Response& response) {
     constexpr std::size_t kMaxRequests = 512;
-    if (!admits_(request)) {
+    if (const IpAddress& sender = request.remote.address; !clients_.allows(sender, interface_towards)) {
+        response.status = 403;
+        response.body = fmt::format(
+            "403: the mirror does not serve {}; add its network, or the interface {}, to --mirror-clients\n",
+            sender.to_string(), interface_towards(sender));
+    } else if (!admits_(request)) {
         response.status = 403;
         response.body =
             "403: the mirror refuses web pages and unknown host names; use its IP address, or allow the name "
@@ -86,6 +100,8 @@ void Mirror::serve(Exchange& client) {
     try {
         if (refusing_pulls_ && client.is_ping()) return client.refuse(503, "the daemon is stopping");
         answer(client);
+        if (is_containerd_pull(client))
+            last_containerd_pull_ = time_of_day().time_since_epoch() / std::chrono::milliseconds(1);
         // Without credentials, 401 is only the challenge.
         if (client.status() == 401 && client.header("authorization").empty()) return;
         if (const auto cause = cause_of(client.status()))
@@ -154,8 +170,12 @@ daemon::PreheatProgress Mirror::preheat(const std::string& id, const daemon::Pre
 daemon::MirrorView Mirror::view() {
     cache_.work(
         std::chrono::steady_clock::now());  // a blob that a client has just received counts as complete
-    return {server_.addresses().front().to_string(), context_.options.upstreams, context_.options.limit,
-            cache_.size(), cache_.views()};
+    return {server_.addresses().front().to_string(),
+            context_.options.upstreams,
+            context_.options.limit,
+            cache_.size(),
+            cache_.views(),
+            last_containerd_pull_};
 }
 
 }  // namespace shoal::mirror

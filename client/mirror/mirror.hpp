@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "client/mirror/allowed_clients.hpp"
 #include "client/mirror/cache/blob_cache.hpp"
 #include "client/mirror/preheat_jobs.hpp"
 #include "client/mirror/web/exchange.hpp"
@@ -50,10 +51,12 @@ class Mirror final : public daemon::MirrorControl {
     BlobCache cache_{context_};
     const OnMainThread on_main_thread_;
     const Admits admits_;
+    const AllowedClients clients_{context_.options.clients};
     PublicAnswers answers_{context_.options, context_.trackers};
     RouteContext routes_{context_.options, answers_};
     PreheatJobs preheats_;
     std::atomic<TimePoint> last_response_{};
+    std::atomic<std::int64_t> last_containerd_pull_ = 0;  ///< see MirrorView
     std::atomic<bool> refusing_pulls_ = false;
     std::atomic<bool> stopping_ = false;
     ThreadPool requests_{ThreadPool::kUnlimited};

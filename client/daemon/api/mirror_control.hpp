@@ -27,6 +27,8 @@ struct MirrorView {
     std::uint64_t limit = 0;
     std::uint64_t size = 0;
     std::vector<BlobView> blobs;
+    /// When containerd last received a manifest, in milliseconds since 1970; 0: not since the start.
+    std::int64_t last_containerd_pull = 0;
 };
 
 enum class BlobRemoval { kRemoved, kBusy, kUnknown };

@@ -11,11 +11,9 @@ using nlohmann::json;
 
 json mirror_get(MirrorControl& mirror, const json&) {
     const MirrorView view = mirror.view();
-    json result{{"address", view.address},
-                {"limit", view.limit},
-                {"size", view.size},
-                {"upstreams", json::array()},
-                {"blobs", json::array()}};
+    json result{{"address", view.address},    {"limit", view.limit},
+                {"size", view.size},          {"last_containerd_pull", view.last_containerd_pull},
+                {"upstreams", json::array()}, {"blobs", json::array()}};
     for (const MirrorUpstream& upstream : view.upstreams)
         result["upstreams"].push_back({{"name", upstream.name}, {"url", upstream.url}});
     for (const BlobView& blob : view.blobs)

@@ -18,6 +18,7 @@ inline constexpr std::string_view kAnyUpstream = "*";
 struct MirrorOptions {
     std::vector<Upstream> upstreams;  ///< empty: the daemon has no mirror
     std::vector<Endpoint> listen{*Endpoint::parse("127.0.0.1:9180")};
+    std::vector<std::string> clients;  ///< see AllowedClients
     std::filesystem::path directory;
     std::filesystem::path prefix_directory;  ///< of SentPrefixes, which must outlive a deleted cache
     std::uint64_t limit = 0;                 ///< bytes
