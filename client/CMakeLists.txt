@@ -18,6 +18,7 @@ add_subdirectory(output)
 add_subdirectory(send)
 add_subdirectory(channels/publish)
 add_subdirectory(channels/init)
+add_subdirectory(node)
 add_subdirectory(portable)
 add_subdirectory(push)
 
@@ -38,6 +39,7 @@ add_executable(shoal
   commands/inspect.cpp
   commands/key.cpp
   commands/mirror.cpp
+  commands/node.cpp
   commands/options.cpp
   commands/portable.cpp
   commands/publish.cpp
@@ -50,7 +52,7 @@ add_executable(shoal
   main.cpp
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal
-  PRIVATE shoal_doctor shoal_each shoal_init shoal_portable shoal_preheat shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
+  PRIVATE shoal_doctor shoal_each shoal_init shoal_node shoal_portable shoal_preheat shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 shoal_manual(shoal)

@@ -53,6 +53,8 @@ int run_app(int argc, char** argv) {
     // Only `push` runs this command, so it stays out of the help, the manual and the completions.
     if (argc > 1 && std::string_view(argv[1]) == "push-agent")
         return run_cli(argc, argv, "shoal", "", setup_push_agent);
+    // The same applies to this one, which only the pods of the Helm chart run.
+    if (argc > 1 && std::string_view(argv[1]) == "node") return run_cli(argc, argv, "shoal", "", setup_node);
     return run_cli(argc, argv, "shoal",
                    "Put a large file on a thousand machines in about the time of one copy", setup_program);
 }

@@ -20,6 +20,7 @@ void setup_key(CLI::App& app);
 void setup_limit(CLI::App& app);
 void setup_list(CLI::App& app);
 void setup_mirror(CLI::App& app);
+void setup_node(CLI::App& app);
 void setup_pause(CLI::App& app);
 void setup_portable(CLI::App& app);
 void setup_publish(CLI::App& app);

@@ -6,6 +6,7 @@
 
 #include "client/metainfo/torrent_list.hpp"
 #include "common/cli/command_doc.hpp"
+#include "common/posix/secret_file.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/units.hpp"
 
@@ -59,6 +60,13 @@ void add_rpc_options(CLI::App& command, remote::RpcTargets& rpc, bool& as_json) 
               "applies to all commands");
     add_value(command, "--rpc-auth-file", rpc.auth_file, "FILE", "Read USER:PASSWORD from this file");
     add_value(command, "--rpc-token-file", rpc.token_file, "FILE", "Read a bearer token from this file");
+}
+
+remote::RpcTargets with_service_credentials(remote::RpcTargets rpc) {
+    if (!rpc.auth.empty() || !rpc.auth_file.empty() || !rpc.token_file.empty()) return rpc;
+    rpc.token_file = credential_file("shoal.rpc-token");
+    if (rpc.token_file.empty()) rpc.auth_file = credential_file("shoal.rpc-auth");
+    return rpc;
 }
 
 void add_torrent_arguments(CLI::App& command, std::vector<std::string>& torrents, bool required) {

@@ -64,6 +64,8 @@ struct TorrentOptions {
 
 /// --rpc, its credentials and --json.
 void add_rpc_options(CLI::App& command, remote::RpcTargets& rpc, bool& as_json);
+/// Adds the daemon's credentials from the service manager, unless an option names some.
+remote::RpcTargets with_service_credentials(remote::RpcTargets rpc);
 /// TORRENT...: numbers of `shoal list`, info-hashes, names, labels, or "all".
 void add_torrent_arguments(CLI::App& command, std::vector<std::string>& torrents, bool required);
 

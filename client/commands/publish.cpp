@@ -30,10 +30,7 @@ struct PublishCommand : PublishOptions {
 /// Uses the optional credentials of shoal-watch@.service where no option replaces them.
 void add_service_credentials(PublisherOptions& options) {
     if (options.token.empty()) options.token = credential_file("shoal-watch.token");
-    remote::RpcTargets& rpc = options.rpc;
-    if (!rpc.auth.empty() || !rpc.auth_file.empty() || !rpc.token_file.empty()) return;
-    rpc.token_file = credential_file("shoal.rpc-token");
-    if (rpc.token_file.empty()) rpc.auth_file = credential_file("shoal.rpc-auth");
+    options.rpc = with_service_credentials(options.rpc);
 }
 
 void run_publish(const PublishCommand& options) {

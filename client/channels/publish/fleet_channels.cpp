@@ -108,8 +108,9 @@ std::optional<ChannelFile> find_fleet_channel(const std::string& name, const Fle
     }
     auto root = root_from_fleet_trackers(name, fleet);
     if (!root)
-        throw Error(ExitCode::kFailed, name, "the fleet has no channel of this name",
-                    "check the name; 'shoal publish' creates a channel if it has the operator's keys");
+        throw UnknownChannel(
+            ExitCode::kFailed, name, "the fleet has no channel of this name",
+            "check the name; 'shoal publish' creates a channel if it has the operator's keys");
     return ChannelFile{channel::channel_file_name(name), std::move(*root)};
 }
 

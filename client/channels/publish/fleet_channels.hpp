@@ -14,6 +14,11 @@
 /// what they are given. All of them throw Error.
 namespace shoal::client {
 
+/// A tracker of the fleet has answered, and none has the channel (kFailed).
+struct UnknownChannel : Error {
+    using Error::Error;
+};
+
 /// Finds a channel that has no file in the current directory: among the operator's files, or at the fleet's
 /// trackers. A root from a tracker must be signed by a root key in the fleet file, or descend from such a
 /// root. Returns nothing without a fleet, and if the argument names a file.

@@ -1,0 +1,104 @@
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+
+#include "channel/channel_name.hpp"
+#include "client/commands/commands.hpp"
+#include "client/commands/options.hpp"
+#include "client/node/node_agent.hpp"
+#include "client/node/node_status.hpp"
+#include "common/posix/file_io.hpp"
+
+namespace shoal::client {
+namespace {
+
+struct NodeCommand : node::AgentOptions {
+    std::string action;
+    std::vector<std::filesystem::path> paths;
+    unsigned owner = 65532;
+};
+
+void run_node_agent(const NodeCommand& options) {
+    for (const std::string& name : options.channels)
+        if (const std::string problem = channel::name_problem(name); !problem.empty())
+            throw Error(ExitCode::kUsage, "--follow " + name, "the name " + problem);
+    if (options.node.empty() && (options.labels || !options.taint.empty()))
+        throw Error(ExitCode::kUsage, "--labels and --taint", "need the node's name", "add --node-name");
+    node::AgentOptions agent = options;
+    agent.rpc = with_service_credentials(agent.rpc);
+    const StopSignal stop;
+    node::run_agent(agent, stop);
+}
+
+/// The kubelet creates a missing hostPath as root, for the daemon and for any workload that comes first.
+void prepare_node_directories(const NodeCommand& options) {
+    for (const std::filesystem::path& path : options.paths) {
+        if (!make_real_directory(path)) throw file_error(path.string(), ENOTDIR);
+        if (::lchown(path.c_str(), options.owner, options.owner) != 0) throw file_error(path.string(), errno);
+        // This removes only an empty directory, which would keep a follower from creating its link.
+        ::rmdir((path / "current").c_str());
+    }
+}
+
+void print_node_status(const NodeCommand& options) {
+    constexpr std::size_t kMaxBytes = 1 << 20;
+    const std::string text = read_file(options.status_file, kMaxBytes);
+    fmt::print("{}", text);
+    if (!node::is_ready_text(text)) throw Error(ExitCode::kFailed, "the node", "is not ready");
+}
+
+/// The kubelet creates a pod's volumes before it pulls the pod's images, so their time marks the start.
+void test_node_pull(const NodeCommand& options) {
+    if (options.paths.size() != 1) throw Error(ExitCode::kUsage, "node test", "needs one path");
+    struct stat start {};
+    if (::stat(options.paths[0].c_str(), &start) != 0) throw file_error(options.paths[0].string(), errno);
+    remote::RpcClient daemon(daemons_of(with_service_credentials(options.rpc)).front());
+    const std::chrono::milliseconds pulled{
+        daemon.call("mirror-get", nlohmann::json::object()).value("last_containerd_pull", std::int64_t{0})};
+    if (pulled < std::chrono::nanoseconds(nanoseconds_of(start.st_mtim)))
+        throw Error(ExitCode::kFailed, "this pod's image", "containerd did not pull it through the mirror",
+                    "run 'shoal node status' in this node's agent, and read its daemon's log. If both are in "
+                    "order, make the hosts directory the only one in containerd's config_path, and restart "
+                    "containerd");
+    fmt::print("containerd pulled through this node's mirror\n");
+}
+
+void run_node(const NodeCommand& options) {
+    if (options.action == "run") return run_node_agent(options);
+    if (options.action == "prepare") return prepare_node_directories(options);
+    options.action == "status" ? print_node_status(options) : test_node_pull(options);
+}
+
+}  // namespace
+
+void setup_node(CLI::App& app) {
+    auto [command, options] =
+        add_command(app, "node", "The part of shoal that runs in Kubernetes pods", run_node);
+    command
+        .add_option("ACTION", options.action,
+                    "run (the agent), status, prepare (the directories PATH), or test (that containerd "
+                    "has used the mirror since PATH was modified)")
+        ->check(known_word("action", {"run", "status", "prepare", "test"}))
+        ->required();
+    command.add_option("PATH", options.paths, "For prepare and test");
+    add_value(command, "--status-file", options.status_file, "FILE", "Where the agent keeps its status")
+        ->capture_default_str();
+    add_value(command, "--hosts-dir", options.hosts_directory, "DIR",
+              "Add the mirror to containerd's hosts.toml files in this directory");
+    add_value(command, "--containerd-config", options.containerd_config, "FILE",
+              "Check that this configuration names that directory");
+    add_value(command, "--follow", options.channels, "CHANNEL", "Follow this channel; repeatable");
+    add_value(command, "--preheat", options.preheat, "REF", "Preheat this image or model; repeatable");
+    add_value(command, "--node-name", options.node, "NAME", "Name of this node in Kubernetes");
+    command.add_flag("--labels", options.labels, "Label the node with its release of each channel");
+    add_value(command, "--taint", options.taint, "KEY", "Remove this taint once everything is ready");
+    add_value(command, "--service-account", options.service_account, "DIR",
+              "Directory with the token and ca.crt for the Kubernetes API");
+    add_value(command, "--owner", options.owner, "ID", "User and group of prepared directories")
+        ->capture_default_str();
+    add_value(command, "--rpc", options.rpc.addresses, "HOST", "Address of this node's daemon");
+    show_in_help(command, {"--status-file", "--hosts-dir", "--follow", "--preheat", "--taint"});
+}
+
+}  // namespace shoal::client

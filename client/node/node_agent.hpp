@@ -1,0 +1,33 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "client/fleet/fleet_access.hpp"
+#include "client/remote/daemons.hpp"
+#include "common/posix/stop_signal.hpp"
+
+/// The agent that runs beside the daemon on each Kubernetes node (docs/kubernetes.md).
+namespace shoal::node {
+
+struct AgentOptions {
+    remote::RpcTargets rpc;
+    client::FleetAccess fleet;
+    std::filesystem::path status_file = "/run/shoal/status";  ///< receives status_text()
+    std::filesystem::path hosts_directory;                    ///< containerd's; empty: it is not configured
+    std::filesystem::path containerd_config;                  ///< empty: it is not checked
+    std::vector<std::string> channels;
+    std::vector<std::string> preheat;  ///< images and hf:// URLs
+    std::string node;                  ///< the name of the Node object
+    bool labels = false;
+    std::string taint;  ///< is removed once everything is ready; empty: none
+    std::filesystem::path service_account = "/var/run/secrets/kubernetes.io/serviceaccount";
+};
+
+/// Runs until the signal, and retries whatever fails. containerd's files name the mirror only while that
+/// answers and this function runs. An uninstall therefore restores them without a hook, and the images of
+/// the next shoal pod never depend on the mirror. Throws Error if it cannot restore them.
+void run_agent(const AgentOptions& options, const StopSignal& stop);
+
+}  // namespace shoal::node

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+namespace shoal::node {
+
+/// The state of one thing that a node needs, such as the mirror, an image or a channel.
+struct ItemStatus {
+    enum class State {
+        kReady,
+        kWaiting,
+        /// A channel that nobody has published. The pod is ready without it, because the installation must
+        /// finish before anybody can publish, but the start-up taint stays.
+        kAbsent
+    };
+    State state = State::kWaiting;
+    std::string text = "not checked yet";
+
+    bool operator==(const ItemStatus&) const = default;
+};
+
+/// By the item's name.
+using NodeStatus = std::map<std::string, ItemStatus>;
+
+/// Whether all items are ready.
+bool is_complete(const NodeStatus& status);
+
+/// One line for each item. It passes the status from the agent to the pod's readiness probe.
+std::string status_text(const NodeStatus& status);
+/// Whether status_text() has items, and none of them is waiting.
+bool is_ready_text(const std::string& text);
+
+}  // namespace shoal::node
