@@ -1,28 +1,42 @@
 #!/usr/bin/env bash
-# Checks the files of this folder: each document against the schema of its kind in Kubernetes' API (npm's kubernetes-models), the
-# configurations in them by the programs themselves.
-#   packaging/kubernetes/check.sh [BIN]      BIN: folder with the programs (build/release/bin)
-# Needs node and npm, which fetches the schemas into build/kubernetes.
+# Checks the Helm chart, that the manifests in this directory are generated from it, and that the programs accept their configurations.
+#   packaging/kubernetes/check.sh [BIN]      BIN: the directory with the programs (build/release/bin)
+#   packaging/kubernetes/check.sh --update   generates the manifests again
+# It needs helm. tests/kubernetes/run.sh also applies the manifests to a cluster.
 set -euo pipefail
 
-repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-bin=${1:-$repo/build/release/bin}
-work=$repo/build/kubernetes
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+chart=$here/../helm/shoal
 die() { echo "check: $*" >&2; exit 1; }
-command -v npm >/dev/null || die "npm is not installed: apt-get install npm"
-[ -x "$bin/shoal" ] || die "$bin/shoal: not found: build it first, or name the folder with the programs"
+command -v helm >/dev/null || die "helm is not on PATH"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+quiet_helm() { helm "$@" 2>"$work/errors" || { cat "$work/errors" >&2; return 1; }; } # It logs each symbolic link of the chart.
 
-mkdir -p "$work"
-[ -d "$work/node_modules/kubernetes-models" ] ||
-    npm install --silent --no-audit --no-fund --prefix "$work" kubernetes-models yaml
-cp "$repo/packaging/kubernetes/check.mjs" "$work/check.mjs"
-node "$work/check.mjs" "$work" "$repo"/packaging/kubernetes/*.yaml
+for pair in shoal=daemon shoal-tracker=tracker; do
+    {
+        echo "# Generated from packaging/helm/shoal with values.yaml, which explains how to apply this file. Do not edit it in the repository."
+        quiet_helm template shoal "$chart" --values "$here/values.yaml" --show-only "templates/${pair#*=}.yaml" |
+            sed '/^# Source: /d; /^$/d; s|image: registry.example/|image: |' | sed '1{/^---$/d}'
+    } >"$work/${pair%=*}.yaml"
+done
+if [ "${1:-}" = --update ]; then
+    cp "$work"/*.yaml "$here/"
+    exit
+fi
+for name in shoal shoal-tracker; do
+    diff -u {"$here","$work"}/$name.yaml || die "$name.yaml is out of date: run $0 --update"
+done
+quiet_helm lint --quiet --strict "$chart" --values "$here/values.yaml"
+for wrong in image.registry= imgae.tag=1 mirror.cacheSize=large 'channels[0].name=No Name' 'preheat.models={org/model}' \
+    'channels[0].name=a/b,channels[1].name=a-b'; do
+    if helm template shoal "$chart" --values "$here/values.yaml" --set "$wrong" >/dev/null 2>&1; then die "the chart accepts $wrong"; fi
+done
 
-rm -rf "$work/fleet"
+bin=${1:-$here/../../build/release/bin}
+[ -x "$bin/shoal" ] || die "$bin/shoal: not found: build it first, or name the directory with the programs"
+configuration() { sed -n '/\.toml: |$/,/^---/s/^    //p' "$here/$1.yaml" >"$work/$1.toml" && echo "$work/$1.toml"; }
 "$bin/shoal" init --tracker http://shoal-tracker:6969/announce -o "$work/fleet" >/dev/null
 export SHOAL_FLEET=$work/fleet/fleet.toml
-"$bin/shoal-tracker" --config "$work/shoal-tracker.toml" --check-config
-"$bin/shoal" daemon --config "$work/daemon.toml" --check-config
-sed 's/^# mirror-/mirror-/' "$work/daemon.toml" >"$work/mirror.toml"
-grep -q '^mirror-upstream' "$work/mirror.toml" || die "shoal.yaml has no settings for the mirror"
-"$bin/shoal" daemon --config "$work/mirror.toml" --check-config
+"$bin/shoal-tracker" --config "$(configuration shoal-tracker)" --check-config
+"$bin/shoal" daemon --config "$(configuration shoal)" --check-config

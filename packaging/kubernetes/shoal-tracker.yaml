@@ -1,31 +1,27 @@
-# The tracker: one pod, whose swarms outlive it, at port 6969 of the node that has this label: kubectl label node NODE shoal-tracker=true
-# Its URL is http://NODE:6969/announce, and inside the cluster also http://shoal-tracker:6969/announce.
-# It needs the fleet file (docs/fleet.md), and notices when the secret is replaced:
-#   shoal init --tracker http://NODE:6969/announce -o fleet && kubectl create secret generic shoal-fleet --from-file=fleet/fleet.toml
-# Prometheus must send fleet/operator/read.token as its bearer token.
-# Other secrets, all of them optional: kubectl create secret generic shoal-tracker --from-literal=shoal-tracker.admin-token=TOKEN
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: shoal-tracker
-  labels: {app.kubernetes.io/name: shoal-tracker}
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests:
-      storage: 1Gi
----
+# Generated from packaging/helm/shoal with values.yaml, which explains how to apply this file. Do not edit it in the repository.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: shoal-tracker
   labels: {app.kubernetes.io/name: shoal-tracker}
 data:
-  # Every option: examples/shoal-tracker.toml
   shoal-tracker.toml: |
     interval = "30s"
 ---
-# Only for torrents and channels that name port 30969 of the tracker's node. New ones should name port 6969.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: shoal-tracker
+  labels: {app.kubernetes.io/name: shoal-tracker}
+  # Followers refuse a channel whose history starts again.
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 1Gi
+---
+# Only for torrents and channels that name this port of the tracker's node. New ones should name port 6969.
 apiVersion: v1
 kind: Service
 metadata:
@@ -43,10 +39,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: shoal-tracker
-  labels: {app.kubernetes.io/name: shoal-tracker}
+  labels: {app.kubernetes.io/name: shoal-tracker, app.kubernetes.io/component: metrics}
 spec:
   # The tracker hands out the address that it sees. Headless, because kube-proxy may replace that by one of the overlay network.
   clusterIP: None
+  # Resolvers would cache the absence of the name while the tracker starts.
+  publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: shoal-tracker}
   ports:
     - {name: http, port: 6969, targetPort: http, protocol: TCP}
@@ -67,24 +65,27 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: shoal-tracker}
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "6969"
+        checksum/configuration: 732c138f4f405a1442ed5bd2d7bd38431052804266ada2315a7ff2da2d945e6b
         prometheus.io/path: /metrics
+        prometheus.io/port: "6969"
+        prometheus.io/scrape: "true"
     spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      # Manifests name the tracker's address, so it must stay on its node.
-      nodeSelector: {shoal-tracker: "true"}
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      nodeSelector: {"shoal-tracker":"true"}
       containers:
         - name: tracker
           image: shoal-tracker:0.3.0
+          imagePullPolicy: IfNotPresent
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
           ports:
@@ -98,15 +99,16 @@ spec:
             httpGet: {path: /healthz, port: http}
             failureThreshold: 60
             periodSeconds: 1
+          # Without a token, a fleet's tracker reports only that it answers, so a failing disk causes no restart.
           livenessProbe:
-            tcpSocket: {port: http}
+            httpGet: {path: /healthz, port: http}
             periodSeconds: 10
+            timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 5
-          resources:
-            requests: {cpu: 100m, memory: 64Mi}
-            limits: {memory: 1Gi}
+            timeoutSeconds: 5
+          resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"100m","memory":"64Mi"}}
           volumeMounts:
             - {name: state, mountPath: /var/lib/shoal-tracker}
             - {name: configuration, mountPath: /etc/shoal-tracker, readOnly: true}
@@ -118,6 +120,9 @@ spec:
         - name: configuration
           configMap: {name: shoal-tracker}
         - name: fleet
-          secret: {secretName: shoal-fleet, defaultMode: 0440}
+          secret:
+            secretName: shoal-fleet
+            defaultMode: 0440
+            items: [{key: fleet.toml, path: fleet.toml}]
         - name: secrets
           secret: {secretName: shoal-tracker, optional: true, defaultMode: 0440}

@@ -1,25 +1,31 @@
-# The daemon on every node: content is in the node's /var/lib/shoal/downloads, where pods mount it with a hostPath of their own.
-# It needs the fleet file (docs/fleet.md), and notices when the secret is replaced:
-#   shoal init --tracker http://NODE:6969/announce -o fleet && kubectl create secret generic shoal-fleet --from-file=fleet/fleet.toml
-# Prometheus must send fleet/operator/read.token as its bearer token.
-# Other secrets, all of them optional: kubectl create secret generic shoal --from-literal=shoal.rpc-auth=USER:PASSWORD
+# Generated from packaging/helm/shoal with values.yaml, which explains how to apply this file. Do not edit it in the repository.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: shoal
   labels: {app.kubernetes.io/name: shoal}
 data:
-  # Every option: examples/shoal-daemon.toml
   daemon.toml: |
     [daemon]
-    # Torrents and magnet links that are put here are added on this node.
-    watch-dir = "/var/lib/shoal/watch"
-    # For probes and Prometheus. The control port stays on the node's loopback.
     metrics-listen = ["0.0.0.0:9190"]
-    # To mirror registries and model hubs (docs/mirror.md), remove the next two comment signs and restart the pods. The mirror listens on the
-    # node's 127.0.0.1:9180, which only the container runtime and pods with hostNetwork reach. Its cache is below the node's /var/lib/shoal.
-    # mirror-upstream = ["https://registry.example"]
-    # mirror-cache-size = "50GiB"
+    mirror-cache-size = "50GiB"
+    mirror-clients = ["lo","cni0","cbr0","kube-bridge","veth*","cali*","cilium_host","lxc*","eni*","gke*","azv*","antrea-gw0","ovn-k8s-mp0"]
+    mirror-listen = ["0.0.0.0:9180"]
+    mirror-upstream = ["*","https://huggingface.co"]
+    watch-dir = "/var/lib/shoal/watch"
+---
+# Each pod reaches the mirror of its own node, also while that node is still preheating.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shoal-mirror
+  labels: {app.kubernetes.io/name: shoal}
+spec:
+  internalTrafficPolicy: Local
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: shoal}
+  ports:
+    - {name: mirror, port: 80, targetPort: mirror, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -36,75 +42,130 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: shoal}
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "9190"
+        kubectl.kubernetes.io/default-container: daemon
+        checksum/configuration: 682ffdbee9206725644928b06e7240ababb70afcf3b896edff84d0d87597b0c4
         prometheus.io/path: /metrics
+        prometheus.io/port: "9190"
+        prometheus.io/scrape: "true"
     spec:
-      # Nodes serve each other over their own links, at their own addresses.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 90
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      priorityClassName: system-node-critical
+      nodeSelector: {"kubernetes.io/os":"linux"}
+      tolerations: [{"operator":"Exists"}]
+      # The daemon finishes running pulls for 60 s, and then saves its state.
+      terminationGracePeriodSeconds: 90
       initContainers:
-        # A hostPath belongs to root where kubelet makes it.
+        # The kubelet creates a hostPath as root.
         - name: state-folder
-          image: busybox:1.36
-          command: [sh, -c, "mkdir -p /state/watch && chown 65532:65532 /state /state/watch"]
+          image: shoal:0.3.0
+          imagePullPolicy: IfNotPresent
+          command:
+            - /usr/bin/shoal
+            - node
+            - prepare
+            - /var/lib/shoal
+            - /var/lib/shoal/watch
+            - /var/lib/shoal/downloads
           securityContext:
             runAsNonRoot: false
             runAsUser: 0
+            runAsGroup: 0
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE]}
           volumeMounts:
-            - {name: state, mountPath: /state}
+            - {name: state, mountPath: /var/lib/shoal}
       containers:
         - name: daemon
           image: shoal:0.3.0
+          imagePullPolicy: IfNotPresent
+          args:
+            - --rpc-host-name=shoal-mirror
+            - --rpc-host-name=shoal-mirror.$(NAMESPACE)
+            - --rpc-host-name=shoal-mirror.$(NAMESPACE).svc
+            - --rpc-host-name=shoal-mirror.$(NAMESPACE).svc.cluster.local
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
           ports:
             - {name: peers, containerPort: 6881, hostPort: 6881, protocol: TCP}
+            - {name: mirror, containerPort: 9180, hostPort: 9180, protocol: TCP}
             - {name: metrics, containerPort: 9190, hostPort: 9190, protocol: TCP}
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-          # Name your channel here. The kubelet repeats the command until the daemon follows it, so the pod is not ready before the
-          # channel exists. Its current release is then in the node's /var/lib/shoal/downloads/app-stable/current.
-          # Without a channel, use httpGet: {path: /healthz, port: metrics}
           startupProbe:
-            exec:
-              command: [/usr/bin/shoal, follow, app/stable]
-            failureThreshold: 17280
-            periodSeconds: 5
-            timeoutSeconds: 30
+            httpGet: {path: /livez, port: metrics}
+            failureThreshold: 300
+            periodSeconds: 2
+          # Pulls that wait for a frozen daemon go to their registry once it is killed.
           livenessProbe:
-            tcpSocket: {port: metrics}
-            periodSeconds: 30
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+            terminationGracePeriodSeconds: 5
           readinessProbe:
             httpGet: {path: /healthz, port: metrics}
-            periodSeconds: 10
-          resources:
-            requests: {cpu: 100m, memory: 128Mi}
-            limits: {memory: 2Gi}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"100m","memory":"128Mi"}}
           volumeMounts:
             - {name: state, mountPath: /var/lib/shoal}
             - {name: configuration, mountPath: /etc/shoal, readOnly: true}
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
+        - name: agent
+          image: shoal:0.3.0
+          imagePullPolicy: IfNotPresent
+          command:
+            - /usr/bin/shoal
+            - node
+            - run
+            - --node-name=$(NODE_NAME)
+          env:
+            - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: HF_ENDPOINT, value: "https://huggingface.co"}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          # The pod's events show this command's output, which says what the node waits for.
+          readinessProbe:
+            exec:
+              command: [/usr/bin/shoal, node, status]
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+            limits: {memory: 256Mi}
+          volumeMounts:
+            - {name: status, mountPath: /run/shoal}
+            - {name: fleet, mountPath: /run/fleet, readOnly: true}
+            - {name: secrets, mountPath: /run/credentials, readOnly: true}
       volumes:
         - name: state
           hostPath: {path: /var/lib/shoal, type: DirectoryOrCreate}
+        - name: status
+          emptyDir: {medium: Memory}
         - name: configuration
           configMap: {name: shoal}
         - name: fleet
-          secret: {secretName: shoal-fleet, defaultMode: 0440}
+          secret:
+            secretName: shoal-fleet
+            defaultMode: 0440
+            items: [{key: fleet.toml, path: fleet.toml}]
         - name: secrets
           secret: {secretName: shoal, optional: true, defaultMode: 0440}

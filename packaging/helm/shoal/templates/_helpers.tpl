@@ -1,0 +1,120 @@
+{{/* The argument is (list $ NAME). */}}
+{{- define "shoal.image" -}}
+{{- $root := first . -}}
+{{- $registry := required "set image.registry to the location of the images shoal and shoal-tracker" $root.Values.image.registry -}}
+{{ $registry }}/{{ last . }}:{{ $root.Values.image.tag | default $root.Chart.Version }}
+{{- end }}
+
+{{/* Settings of every pod. */}}
+{{- define "shoal.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{/* The tracker hands out the address that it sees, so all peers use their node's network. */}}
+{{- define "shoal.hostPod" -}}
+hostNetwork: true
+dnsPolicy: ClusterFirstWithHostNet
+{{ include "shoal.pod" . }}
+{{- end }}
+
+{{/* Where the tracker or the publisher runs. The argument is (list $ ITS-VALUES). */}}
+{{- define "shoal.placement" -}}
+nodeSelector: {{ (last .).nodeSelector | default (dict "kubernetes.io/os" "linux") | toJson }}
+{{- $tolerations := (last .).tolerations }}
+{{- /* Nodes cannot lose their start-up taint without these pods. */}}
+{{- with (first .).Values.node.startupTaint }}
+{{- $tolerations = append $tolerations (dict "key" . "operator" "Exists") }}
+{{- end }}
+{{- with $tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "shoal.unprivileged" -}}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* For the containers that change files which root owns. */}}
+{{- define "shoal.root" -}}
+securityContext:
+  runAsNonRoot: false
+  runAsUser: 0
+  runAsGroup: 0
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE]}
+{{- end }}
+
+{{/* A map of options as TOML. Helm's toToml would write 5 as 5.0. */}}
+{{- define "shoal.toml" -}}
+{{- range $key, $value := . }}
+{{ $key }} = {{ toRawJson $value }}
+{{- end }}
+{{- end }}
+
+{{- define "shoal.fleetSecret" -}}
+{{ .Values.fleet.existingSecret | default "shoal-fleet" }}
+{{- end }}
+
+{{- define "shoal.fleetVolume" -}}
+- name: fleet
+  secret:
+    secretName: {{ include "shoal.fleetSecret" . }}
+    defaultMode: 0440
+    items: [{key: fleet.toml, path: fleet.toml}]
+{{- end }}
+
+{{/* Is empty if there is no publisher. */}}
+{{- define "shoal.operatorSecret" -}}
+{{- if and .Values.channels .Values.publisher.enabled -}}
+{{ ternary .Values.fleet.operatorSecret "shoal-operator" (ne .Values.fleet.existingSecret "") }}
+{{- end -}}
+{{- end }}
+
+{{- define "shoal.daemonConfig" -}}
+{{- $config := dict
+  "watch-dir" "/var/lib/shoal/watch"
+  "metrics-listen" (list "0.0.0.0:9190")
+  "mirror-upstream" (concat (list "*" .Values.mirror.hub) .Values.mirror.upstreams)
+  "mirror-listen" (list "0.0.0.0:9180")
+  "mirror-clients" .Values.mirror.clients
+  "mirror-cache-size" .Values.mirror.cacheSize -}}
+[daemon]
+{{- include "shoal.toml" (mergeOverwrite $config .Values.daemon.config) }}
+{{- end }}
+
+{{/*
+A new key pair in minisign's format, as JSON with `secret` and `public`. Helm can compute a public key only for a certificate.
+In DER, the seed follows 16 bytes of PKCS #8, and the public key follows the header of an Ed25519 SubjectPublicKeyInfo (RFC 8410).
+*/}}
+{{- define "shoal.newKey" -}}
+{{- $key := genPrivateKey "ed25519" }}
+{{- $certificate := (genSelfSignedCertWithKey "shoal" nil nil 1 $key).Cert }}
+{{- $armor := "-----[A-Z ]+-----|\\s" }}
+{{- $seed := regexReplaceAll $armor $key "" | b64dec | substr 16 48 }}
+{{- $public := regexReplaceAll $armor $certificate "" | b64dec | splitList (b64dec "MCowBQYDK2VwAyEA") | last | substr 0 32 }}
+{{- $id := randBytes 8 | b64dec }}
+{{- $secret := print "Ed\x00\x00B2" (repeat 48 "\x00") $id $seed $public (repeat 32 "\x00") }}
+{{- dict "secret" (b64enc $secret) "public" (print "Ed" $id $public | b64enc) | toJson }}
+{{- end }}
+
+{{- define "shoal.newSecret" -}}
+shoal-secret-{{ randBytes 32 | sha256sum }}
+{{- end }}
