@@ -1,0 +1,240 @@
+"""`shoal node` and what else the daemon does for Kubernetes, without a cluster. tests/kubernetes has the tests that need one."""
+
+import http.server
+import json
+import os
+import pathlib
+import signal
+import ssl
+import subprocess
+import threading
+from typing import Any
+
+from mirror_fleet import MirrorFleet
+from shoal_testing import namespaces
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.registry import Image
+from shoal_testing.tools import program, tool
+
+FIXTURE = pathlib.Path(__file__).parents[1] / "released/containerd-hosts-1.json"
+ENTRY = '[host."http://127.0.0.1:9180"]'
+
+
+def write_tree(root: pathlib.Path, tree: dict[str, str]) -> None:
+    for name, text in tree.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+
+
+def read_tree(root: pathlib.Path) -> dict[str, tuple[int, int, str]]:
+    return {str(path.relative_to(root)): (path.lstat().st_mode, path.lstat().st_uid, path.read_text() if path.is_file() else "") for path in root.rglob("*")}
+
+
+class AgentCase(MirrorFleet):
+    def setUp(self) -> None:
+        super().setUp()
+        self.certs = self.folder / "certs.d"
+        self.certs.mkdir()
+
+    def start_agent(self, *options: object) -> Background:
+        (self.folder / "status").unlink(missing_ok=True)
+        return self.start(self.member, "node", "run", "--status-file=status", *options, fleet=self.fleet)
+
+    def wait_for_status(self, *parts: str, ready: bool) -> None:
+        def matches() -> bool:
+            done = run([program("shoal"), "node", "status", "--status-file", self.folder / "status"])
+            return (done.returncode == 0) == ready and all(part in done.stdout for part in parts)
+        try:
+            wait_until(matches, f"the status has {parts}")
+        except AssertionError as failure:
+            raise AssertionError(f"{failure}\n{self.logs()}") from None
+
+
+class Containerd(AgentCase):
+    def test_the_files_name_the_mirror_only_while_it_answers_and_the_agent_runs(self) -> None:
+        write_tree(self.certs, {"a.example/hosts.toml": "server = 'https://a.example'", "b.example_5000_/ca.crt": "certificate", "README": "text",
+                                "alias.example/hosts.toml": "server = 'https://c.example'\n", "known.example/hosts.toml": "server = 'https://c.example'\n",
+                                "broken.example/hosts.toml": "secret words\n"})
+        (self.certs / "link.example").symlink_to("a.example")
+        (self.certs / "a.example/hosts.toml").chmod(0o640)
+        os.chown(self.certs / "a.example/hosts.toml", 1, 1)
+        before = read_tree(self.certs)
+        agent = self.start_agent("--hosts-dir", self.certs)
+        self.wait_for_status("containerd: bypasses the mirror", ready=False)
+        self.assertEqual(read_tree(self.certs), before)
+
+        daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example")
+        self.wait_for_status("add the upstream alias.example=https://c.example", "broken.example is not mirrored: hosts.toml: line 1", "link.example is not", ready=True)
+        merged = read_tree(self.certs)
+        self.assertEqual({name.partition("/")[0] for name, (_, _, text) in merged.items() if ENTRY in text},
+                         {"_default", "a.example", "b.example_5000_", "known.example"})
+        self.assertEqual(merged["a.example/hosts.toml"][:2], before["a.example/hosts.toml"][:2])
+
+        daemon.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(daemon.process.send_signal, signal.SIGCONT)
+        self.wait_for_status("containerd: bypasses the mirror", ready=False)
+        self.assertEqual(read_tree(self.certs), before)
+        daemon.process.send_signal(signal.SIGCONT)
+        self.wait_for_status(ready=True)
+
+        agent.stop(signal.SIGKILL)
+        agent = self.start_agent("--hosts-dir", self.certs)
+        self.wait_for_status(ready=True)
+        self.assertEqual(read_tree(self.certs), merged)
+        self.assertEqual(agent.stop(), 0)
+        self.assertEqual(read_tree(self.certs), before)
+
+    def test_the_entries_of_the_first_format_are_removed(self) -> None:
+        fixture = json.loads(FIXTURE.read_text())
+        write_tree(self.certs, fixture["with the mirror"])
+        write_tree(self.folder / "original", fixture["original"])
+        self.start_agent("--hosts-dir", self.certs)
+        self.wait_for_status("containerd: bypasses the mirror", ready=False)
+        self.assertEqual(read_tree(self.certs), read_tree(self.folder / "original"))
+
+    def test_the_status_says_what_to_set_in_containerds_configuration(self) -> None:
+        self.start_mirror(self.member, "--mirror-upstream=*")
+        self.start_agent("--hosts-dir", self.certs, "--containerd-config", self.folder / "config.toml")
+        table = '[plugins."io.containerd.grpc.v1.cri".registry]'
+        self.wait_for_status(f'create this file with version = 2, set config_path = "{self.certs}" in the table {table}', ready=False)
+        write_tree(self.folder, {"conf.d/a.toml": f"imports = ['../config.toml']\n{table}\nconfig_path = '/other:{self.certs}/'\n"})
+        for text, advice in ((f"version = 3\n{table}\nconfig_path = '{self.certs}'", 'table [plugins."io.containerd.cri.v1.images".registry]'),
+                             (f"version = 2\n{table}\nconfig_path = '/other'", "containerd.hostsDir to /other"),
+                             (f"version = 2\n{table}\nmirrors.'docker.io'.endpoint = []", "move that table's mirrors"),
+                             ("version = 2\nimports = ['conf.d/*.toml']", "")):
+            (self.folder / "config.toml").write_text(text)
+            self.wait_for_status(advice, ready=not advice)
+
+    def test_only_a_later_pull_of_containerd_passes_the_test(self) -> None:
+        registry = self.start_registry()
+        registry.push("app:v1", Image("app"))
+        self.start_mirrors(1, images=registry.url)
+        start = self.folder / "start"
+        start.touch()
+        self.clients(0, registry).skopeo("app:v1")
+        self.assertIn("did not pull it through the mirror", self.shoal(self.member, "node", "test", start, code=1))
+        self.clients(0, registry).containerd("app:v1")
+        self.shoal(self.member, "node", "test", start)
+        start.touch()
+        self.shoal(self.member, "node", "test", start, code=1)
+
+
+class NewNode(AgentCase):
+    def start_api(self) -> list[Any]:
+        """Returns the list to which it adds each patch that it accepts. It refuses the first one."""
+        patches: list[Any] = []
+        conflicts = [409]
+        node = {"metadata": {"resourceVersion": "7"}, "spec": {"taints": [{"key": "wait"}]}}
+
+        class Api(http.server.BaseHTTPRequestHandler):
+            def do_GET(self, status: int = 200) -> None:
+                self.send_response_only(status if (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc") else 403)
+                self.end_headers()
+                self.wfile.write(json.dumps(node).encode())
+
+            def do_PATCH(self) -> None:
+                patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                if not conflicts:
+                    patches.append(patch)
+                self.do_GET(conflicts.pop() if conflicts else 200)
+
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "api.key", "-out", "ca.crt", "-subj", "/CN=api",
+                        "-addext", "subjectAltName=IP:127.0.0.1"], cwd=self.folder, check=True, capture_output=True)
+        (self.folder / "token").write_text("abc\n")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(self.folder / "ca.crt", self.folder / "api.key")
+        with namespaces.inside(self.member.namespace):
+            server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 6443), Api))
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "6443"}
+        return patches
+
+    def test_the_taint_goes_once_the_image_and_the_release_are_there(self) -> None:
+        registry, patches = self.start_registry(), self.start_api()
+        self.start_mirrors(1, images=registry.url)
+        self.start_daemon(self.origin, self.fleet)
+        member_file = self.distribute("member")
+        agent = self.start(self.member, "node", "run", "--status-file=status", "--follow=llm/prod", "--preheat=images/app:v1", "--node-name=gpu1", "--labels",
+                           "--taint=wait", "--service-account", self.folder, fleet=member_file)
+        self.wait_for_status("waiting  images/app:v1", "404", "absent   llm/prod", ready=False)
+        image = Image("app")
+        registry.push("app:v1", image)
+        self.wait_for_status("images/app:v1: 3 blobs", "absent   llm/prod", ready=True)
+        self.assertEqual((set(self.cached(self.member)), patches), (set(image.blobs), []))
+
+        write_tree(self.folder, {"model/weights": "first"})
+        self.shoal(self.origin, "publish", "llm/prod", "model", fleet=self.fleet)
+        wait_until(lambda: any("spec" in patch for patch in patches), "the taint is removed")
+        self.assertEqual(patches[-1], {"metadata": {"labels": {"channel.shoal/llm-prod": "1"}, "resourceVersion": "7"}, "spec": {"taints": []}})
+        release = self.folder / f"state{self.member.number}/downloads/llm-prod/current/weights"
+        self.assertEqual(release.read_text(), "first")
+
+        self.shoal(self.origin, "publish", "by/hand", "model", fleet=self.fleet)
+        self.shoal(self.member, "follow", "by/hand", fleet=member_file)
+        agent.stop()
+        self.start_agent()
+        wait_until(lambda: [view["name"] for view in json.loads(self.shoal(self.member, "follow", "--json"))] == ["by/hand"], "the unlisted channel is left")
+        self.assertEqual(release.read_text(), "first")
+
+    def test_directories_that_a_workload_created_are_repaired_without_losing_a_file(self) -> None:
+        (self.folder / "a/current").mkdir(parents=True)
+        write_tree(self.folder, {"b/current/file": "kept"})
+        (self.folder / "link").symlink_to("certs.d")
+        for _ in range(2):
+            self.shoal(self.member, "node", "prepare", "a", "b", "c", "--owner=7")
+        self.assertEqual([(self.folder / name).stat().st_uid for name in "abc"], [7] * 3)
+        self.assertEqual((list((self.folder / "a").iterdir()), (self.folder / "b/current/file").read_text()), ([], "kept"))
+        self.shoal(self.member, "node", "prepare", "link", code=5)
+        self.assertEqual(self.certs.stat().st_uid, 0)
+
+    def test_wrong_options_are_refused(self) -> None:
+        for words, message in ((("run", "--follow=a//b"), "has a component that is empty"), (("run", "--taint=wait"), "add --node-name"), (("stats",), "'status'")):
+            self.assertIn(message, self.shoal(self.member, "node", *words, code=2))
+
+
+class Platform(MirrorFleet):
+    def with_mount(self, mount: str, *words: object) -> list[object]:
+        return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh", program("shoal"), *words]
+
+    def test_the_mirror_serves_only_the_listed_networks_and_interfaces(self) -> None:
+        def statuses() -> list[int]:
+            return [self.request(host, "/v2/", server=(self.member.address, 9180))[0] for host in (self.member, self.origin, self.outsider)]
+        interface = json.loads(run([tool("ip"), "-json", "route", "get", self.origin.address], self.member).stdout)[0]["dev"]
+        for rules, expected in (([], [401, 401, 401]), (["lo"], [401, 403, 403]), (["cni0", f"{self.origin.address}/32"], [403, 401, 403]),
+                                ([interface[:2] + "*"], [403, 401, 401])):
+            with self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-listen=0.0.0.0:9180", *(f"--mirror-clients={rule}" for rule in rules)):
+                self.assertEqual(statuses(), expected, rules)
+                self.assertEqual(self.ask_mirror(self.member, "/v2/")[0], 401)
+        for wrong in ("10.0.0.0/33", "10.0.0", "10.0.*", ""):
+            self.assertIn("--mirror-clients", self.shoal(self.member, "daemon", "--check-config", "--mirror-upstream=*", "--mirror-clients", wrong, code=2))
+
+    def test_the_variables_of_services_are_no_options(self) -> None:
+        self.environment = {name: "tcp://10.96.0.5:80" for name in ("SHOAL_PORT", "SHOAL_PUSH_PORT", "SHOAL_RPC_PORT", "SHOAL_DAEMON_NO_RPC_PORT")}
+        self.shoal(self.member, "daemon", "--check-config")
+        self.environment["SHOAL_PORT"] = "70000"
+        self.assertIn("70000", self.shoal(self.member, "push", "fleet", "--to", "/tmp", "--hosts", "a", code=2))
+
+    def test_doctor_checks_the_daemons_directory_instead_of_a_read_only_one(self) -> None:
+        self.start_daemon(self.member, "none")
+        (self.folder / "root").mkdir()
+        for options, code, directory in (((), 0, f"state{self.member.number}/downloads"), (("--to", "."), 1, "root")):
+            (self.folder / directory).mkdir(exist_ok=True)
+            done = run(self.with_mount("-t tmpfs -o ro none root && cd root", "doctor", *options), self.member, **self.options("none"))
+            self.assertEqual(done.returncode, code, done.stdout)
+            self.assertIn(f"free in {self.folder / directory}", done.stdout)
+
+    def test_announces_follow_a_tracker_whose_name_gets_a_new_address(self) -> None:
+        hosts = self.folder / "hosts"
+        (self.folder / "content").write_text("content")
+        run([program("torrentgen"), "create", "content", "-a", "http://tracker.example:6969/announce", "-o", "a.torrent"], cwd=self.folder, check=True)
+        hosts.write_text(f"{self.origin.address} tracker.example\n")
+        daemon = self.with_mount(f"--bind {hosts} /etc/hosts", "daemon", "--state-dir=state", "--download-dir=.")
+        self.enterContext(Background(daemon, self.folder / "daemon.log", self.member, **self.options("none"))).wait_for("listening for peers")
+        self.shoal(self.member, "add", "a.torrent")
+        for host in (self.origin, self.outsider):
+            hosts.write_text(f"{host.address} tracker.example\n")
+            with self.start(host, "--db", ":memory:", "--interval", "1s", "--max-interval", "1s", name="shoal-tracker") as tracker:
+                tracker.wait_for("listening")
+                wait_until(lambda: json.loads(self.request(host, "/api/v1/torrents", server=(host.address, 6969))[1])["torrents"], "the daemon announces")
