@@ -17,6 +17,7 @@
 #include "client/remote/preheat/preheater.hpp"
 #include "common/base/log.hpp"
 #include "common/base/mutex.hpp"
+#include "common/fleet/fleet_file.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/units.hpp"
 
@@ -27,19 +28,38 @@ using namespace std::chrono_literals;
 using State = ItemStatus::State;
 
 constexpr std::chrono::seconds kCheckInterval = 2s;
-constexpr std::chrono::seconds kDaemonTimeout = 5s;
+constexpr std::chrono::seconds kAnswerTimeout = 5s;
 constexpr std::chrono::seconds kMaxRetryInterval = 60s;
+constexpr std::chrono::minutes kTrackerTimeout = 3min;
 /// Others may add the taint again or remove a label, and the agent does not watch its Node.
 constexpr std::chrono::minutes kNodeInterval = 5min;
 
 constexpr const char* kMirrorItem = "mirror";
 constexpr const char* kContainerdItem = "containerd";
 
+bool is_tracker_up(const std::string& announce_url) {
+    fetch::HttpRequest request;
+    request.url = fleet::url_origin(announce_url) + "/healthz";
+    request.route = fetch::Route::kTrackerApi;
+    request.timeout = kAnswerTimeout;
+    try {
+        return fetch::send(request, {}).status == 200;
+    } catch (const fetch::TransferError&) {
+        return false;
+    }
+}
+
+remote::RpcAddress daemon_of_pod(const remote::RpcTargets& rpc) {
+    remote::RpcAddress daemon = daemons_of(rpc).front();
+    daemon.advice = "see the daemon's log";
+    return daemon;
+}
+
 /// Has a thread for each job that can block: the mirror's check, the channels, preheating, and the Node.
 class NodeAgent {
   public:
     NodeAgent(const AgentOptions& options, const StopSignal& stop)
-        : options_(options), stop_(stop), daemon_(daemons_of(options.rpc).front()) {
+        : options_(options), stop_(stop), daemon_(daemon_of_pod(options.rpc)) {
         const Lock lock(mutex_);
         status_[kMirrorItem];
         if (!options.hosts_directory.empty()) status_[kContainerdItem];
@@ -91,7 +111,7 @@ class NodeAgent {
     /// @param known  is fetched if it is empty; the answer lists every blob, which is too much for each check
     ItemStatus check_mirror(std::optional<remote::MirrorState>& known) const {
         remote::RpcAddress address = daemon_;
-        address.patience = kDaemonTimeout;
+        address.patience = kAnswerTimeout;
         remote::RpcClient daemon(address);
         // Every blob passes through the daemon's main thread, which also answers the RPC.
         daemon.call("session-get", {{"fields", {"version"}}});
@@ -129,6 +149,7 @@ class NodeAgent {
     }
 
     ItemStatus preheat(const std::string& reference) {
+        report(reference, {State::kWaiting, "being preheated"});
         remote::RpcClient daemon(daemon_);
         remote::PreheatOptions options;
         options.send_credentials = is_on_this_host(daemon_);
@@ -138,9 +159,22 @@ class NodeAgent {
         return {State::kReady, fmt::format("{}, {}", count_of(done.blobs, "blob"), format_size(done.size))};
     }
 
+    /// An installation starts the tracker and all nodes together, and without the tracker each node would
+    /// download everything from the upstream. A tracker that stays down must not keep a new node idle.
+    void await_tracker() {
+        const auto deadline = std::chrono::steady_clock::now() + kTrackerTimeout;
+        while (!trackers_.empty() && std::ranges::none_of(trackers_, is_tracker_up)) {
+            for (const std::string& reference : options_.preheat)
+                report(reference, {State::kWaiting, "no tracker answers yet"});
+            if (stop_.wait_for(kCheckInterval) || std::chrono::steady_clock::now() > deadline) return;
+        }
+    }
+
     void preheat_all() {
         std::vector<std::string> missing = options_.preheat;
-        for (auto pause = 1s; !missing.empty(); pause = std::min(2 * pause, kMaxRetryInterval)) {
+        if (!missing.empty()) await_tracker();
+        // The first pause lets the daemon notice the tracker too.
+        for (auto pause = 2s; !missing.empty(); pause = std::min(2 * pause, kMaxRetryInterval)) {
             if (stop_.wait_for(pause)) return;
             std::erase_if(missing, [this](const std::string& reference) {
                 return attempt(reference, [&] { return preheat(reference); });
@@ -175,6 +209,7 @@ class NodeAgent {
     const AgentOptions& options_;
     const StopSignal& stop_;
     const remote::RpcAddress daemon_;
+    const std::vector<std::string> trackers_ = options_.fleet.trackers({});
     const std::string job_ = fmt::format("node-{:08x}", std::random_device()());
     Mutex mutex_;  ///< is held while the status file is written, so that the newest status is written last
     NodeStatus status_ SHOAL_GUARDED_BY(mutex_);

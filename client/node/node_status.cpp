@@ -16,18 +16,20 @@ bool is_complete(const NodeStatus& status) {
 std::string status_text(const NodeStatus& status) {
     using State = ItemStatus::State;
     constexpr std::size_t kMaxLine = 1000;
-    std::string text;
+    std::string waiting;
+    std::string others;
     for (const auto& [name, item] : status) {
         const char* const word = item.state == State::kReady    ? "ready"
                                  : item.state == State::kAbsent ? "absent"
                                                                 : "waiting";
-        text += fmt::format("{:<7}  {}\n", word, printable(name + ": " + item.text, kMaxLine));
+        (item.state == State::kWaiting ? waiting : others) +=
+            fmt::format("{:<7}  {}\n", word, printable(name + ": " + item.text, kMaxLine));
     }
-    return text;
+    return waiting + others;
 }
 
 bool is_ready_text(const std::string& text) {
-    return !text.empty() && ("\n" + text).find("\nwaiting") == std::string::npos;
+    return !text.empty() && !text.starts_with("waiting");
 }
 
 }  // namespace shoal::node

@@ -26,7 +26,8 @@ using NodeStatus = std::map<std::string, ItemStatus>;
 /// Whether all items are ready.
 bool is_complete(const NodeStatus& status);
 
-/// One line for each item. It passes the status from the agent to the pod's readiness probe.
+/// One line for each item, beginning with those that are waiting. It passes the status from the agent to the
+/// pod's readiness probe.
 std::string status_text(const NodeStatus& status);
 /// Whether status_text() has items, and none of them is waiting.
 bool is_ready_text(const std::string& text);

@@ -153,11 +153,13 @@ class NewNode(AgentCase):
 
     def test_the_taint_goes_once_the_image_and_the_release_are_there(self) -> None:
         registry, patches = self.start_registry(), self.start_api()
-        self.start_mirrors(1, images=registry.url)
+        self.start_mirror(self.member, images=registry.url)
         self.start_daemon(self.origin, self.fleet)
         member_file = self.distribute("member")
         agent = self.start(self.member, "node", "run", "--status-file=status", "--follow=llm/prod", "--preheat=images/app:v1", "--node-name=gpu1", "--labels",
                            "--taint=wait", "--service-account", self.folder, fleet=member_file)
+        self.wait_for_status("images/app:v1: no tracker answers yet", "waiting  llm/prod", ready=False)
+        self.start_tracker(self.fleet)
         self.wait_for_status("waiting  images/app:v1", "404", "absent   llm/prod", ready=False)
         image = Image("app")
         registry.push("app:v1", image)
