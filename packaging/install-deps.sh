@@ -25,9 +25,9 @@ command -v dockerd >/dev/null || tests+=(docker.io)
 browser=(chromium)
 bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
-images=(buildah umoci runc)
+images=(ca-certificates tzdata umoci runc)
 roles=(ansible yamllint)
-release=(git minisign nginx-light openssl)
+release=(git minisign ca-certificates tzdata nginx-light openssl)
 ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt-14-dev xz-utils)
 
 wanted=("${build[@]}")
@@ -39,7 +39,7 @@ case "${1:-}" in
     --packages) wanted+=("${packages[@]}") ;;
     --images) wanted+=("${packages[@]}" "${images[@]}") ;;
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
-    --release | --arm64) wanted+=("${packages[@]}" "${images[@]}" "${release[@]}") ;;
+    --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
     *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac

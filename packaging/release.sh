@@ -52,19 +52,18 @@ build_packages() {
     cp "$repo/build/debs"/{shoal,shoal-tracker,torrentgen}_"$version"_*.deb "$files"
 }
 
-# build_images ARCHITECTURE
 build_images() {
-    "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-$1.tar.gz" --out "$work/$1"
+    "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-x86_64.tar.gz" --out "$work"
     for name in shoal shoal-tracker; do
-        gzip --no-name <"$work/$1/$name.tar" >"$files/$name-$version-image-$1.tar.gz"
+        gzip --no-name <"$work/images/$name.tar" >"$files/$name-$version-image-x86_64.tar.gz"
     done
 }
 
-step "chart" helm package "$repo/packaging/helm/shoal" --version "$version" --app-version "$version" --destination "$files"
+step "chart" helm package "$repo/packaging/helm/shoal" --version "$version" --destination "$files"
 for architecture in x86_64 aarch64; do
     step "archive for $architecture" "$repo/packaging/build-archive.sh" "$architecture" "$files/shoal-$version-linux-$architecture.tar.gz"
-    step "images for $architecture" build_images "$architecture"
 done
+step "images" build_images
 step "Debian packages" build_packages
 
 (cd "$files" && sha256sum -- *) >"$work/SHA256SUMS"
