@@ -47,15 +47,16 @@ step() {
     echo "== release: $1: $((SECONDS - start)) s"
 }
 
+# The packages and images also stay in build/debs, where test-debs.sh and test-images.sh find them.
 build_packages() {
     "$repo/packaging/build-debs.sh" --out "$repo/build/debs"
     cp "$repo/build/debs"/{shoal,shoal-tracker,torrentgen}_"$version"_*.deb "$files"
 }
 
 build_images() {
-    "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-x86_64.tar.gz" --out "$work"
+    "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-x86_64.tar.gz" --out "$repo/build/debs"
     for name in shoal shoal-tracker; do
-        gzip --no-name <"$work/images/$name.tar" >"$files/$name-$version-image-x86_64.tar.gz"
+        gzip --no-name <"$repo/build/debs/images/$name.tar" >"$files/$name-$version-image-x86_64.tar.gz"
     done
 }
 
