@@ -112,6 +112,10 @@ void report_config_warnings(const CLI::App& app, std::string_view program, const
 std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program,
                                          const std::function<void(CLI::App&)>& setup,
                                          ConfigFile::Tables tables) {
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
+    // As in earlier versions, options are read before a missing command is reported. --generate needs that.
+    app.option_defaults()->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
+#endif
     use_help_pages(app);
     app.set_version_flag("-V,--version",
                          fmt::format("{}\ncommit {}, {}", version_text(program, loaded_libtorrent_version()),
