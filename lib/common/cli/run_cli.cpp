@@ -22,6 +22,7 @@
 #include "common/cli/config_file.hpp"
 #include "common/cli/environment.hpp"
 #include "common/cli/help.hpp"
+#include "common/cli/source_commit.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/posix/standard_error.hpp"
 #include "common/text/url_secrets.hpp"
@@ -111,8 +112,14 @@ void report_config_warnings(const CLI::App& app, std::string_view program, const
 std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program,
                                          const std::function<void(CLI::App&)>& setup,
                                          ConfigFile::Tables tables) {
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
+    // As in earlier versions, options are read before a missing command is reported. --generate needs that.
+    app.option_defaults()->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
+#endif
     use_help_pages(app);
-    app.set_version_flag("-V,--version", version_text(program, loaded_libtorrent_version()),
+    app.set_version_flag("-V,--version",
+                         fmt::format("{}\ncommit {}, {}", version_text(program, loaded_libtorrent_version()),
+                                     source_commit(), SHOAL_ARCHITECTURE),
                          "Print the versions of the program and its libraries");
     app.set_config("--config", "", "Read options from this TOML file")
         ->check(CLI::ExistingFile.description(""))  // its own would make the type read ":FILE"
