@@ -15,7 +15,9 @@ struct DoctorCommand : doctor::DoctorOptions {
 };
 
 void run_doctor(const DoctorCommand& options) {
-    const std::vector<Check> checks = examine(options);
+    doctor::DoctorOptions complete = options;
+    complete.rpc = with_service_credentials(options.rpc);
+    const std::vector<Check> checks = examine(complete);
     Table table({{""}, {"CHECK"}, {"FOUND"}});
     nlohmann::ordered_json list = nlohmann::ordered_json::array();
     std::size_t failed = 0;

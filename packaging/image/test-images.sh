@@ -2,7 +2,7 @@
 # Runs the images of build-images.sh with runc as a cluster would: an account without rights, a root that cannot be written to, no
 # capabilities; a tracker, an origin and a follower that move a file.
 #   packaging/image/test-images.sh [--out DIR]
-# DIR (build/debs) is that of build-debs.sh. Needs root.
+# DIR (build/debs) is that of build-images.sh. Needs root, umoci and runc.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)

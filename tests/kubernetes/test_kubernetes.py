@@ -136,6 +136,9 @@ class Installation(unittest.TestCase):
         self.assertIn("containerd did not pull it through the mirror", helm_test(fails=True))
         address = get("pod", "shoal-test-pull")["status"]["hostIP"]
         self.assertRegex(with_read_token(f"http://{address}:9190/metrics"), r'shoal_mirror_failed_requests_total\{upstream="\*",cause="tls"\} [1-9]')
+        for node in NODES[:2]:  # containerd falls back to the registry, with the certificate that the node's directory had before.
+            command("on", node, "env", "SSL_CERT_FILE=/dev/null", "SSL_CERT_DIR=/none", "ctr", "images", "pull", "--hosts-dir=/etc/containerd/certs.d",
+                    "other.example/busybox:1")
         command(*helm_install(extraCaCerts=(KUBE / "ca.crt").read_text(), mirror={"hub": "http://hub.example:8000"}))
         self.assertEqual(secrets(), self.first_secrets)
         passed = helm_test()

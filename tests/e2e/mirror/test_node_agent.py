@@ -219,6 +219,9 @@ class Platform(MirrorFleet):
         self.assertIn("70000", self.shoal(self.member, "push", "fleet", "--to", "/tmp", "--hosts", "a", code=2))
 
     def test_doctor_checks_the_daemons_directory_instead_of_a_read_only_one(self) -> None:
+        write_tree(self.folder, {"credentials/shoal.rpc-token": "the-token-of-the-pod"})
+        (self.folder / "credentials/shoal.rpc-token").chmod(0o600)
+        self.environment = {"CREDENTIALS_DIRECTORY": self.folder / "credentials"}
         self.start_daemon(self.member, "none")
         (self.folder / "root").mkdir()
         for options, code, directory in (((), 0, f"state{self.member.number}/downloads"), (("--to", "."), 1, "root")):
