@@ -8,8 +8,8 @@ set(data_path portable_launcher shoal_chunks shoal_common shoal_disk shoal_hashi
 set(announce_path shoal_tracker_access shoal_tracker_desk shoal_tracker_protocol shoal_tracker_swarm shoal_tracker_udp)
 # These parse options, print results, or run once for each command or release.
 set(commands shoal shoal-tracker torrentgen shoal_cli shoal_client_channels shoal_client_fleet shoal_doctor shoal_each shoal_fleet
-  shoal_follow shoal_hooks shoal_init shoal_output shoal_portable shoal_preheat shoal_publish shoal_remote shoal_tree_options
-  shoal_webseed)
+  shoal_follow shoal_hooks shoal_init shoal_node shoal_output shoal_portable shoal_preheat shoal_publish shoal_remote
+  shoal_tree_options shoal_webseed)
 
 shoal_targets_below("${PROJECT_SOURCE_DIR}" targets)
 list(REMOVE_ITEM targets ${data_path})

@@ -4,7 +4,7 @@
 # NAME is trixie (Debian 13, the default), bookworm (Debian 12) or forky (Debian testing). The system is kept in build/debian-NAME.
 # On forky, whose compiler has new warnings, only the unit tests follow the quickstart, and the flags are those of a release archive.
 # --reuse keeps the system and the build of the previous run. COMMAND runs in the copy of this tree instead of the two commands.
-# --install runs the commands of the README's section "Install" instead, in a clone of HEAD.
+# --install runs the commands of the README's section "Install" and of "Building from source" in docs/install.md instead, in a clone of HEAD.
 set -euo pipefail
 # shellcheck source=packaging/debian-root.sh
 . "$(dirname "${BASH_SOURCE[0]}")/debian-root.sh"
@@ -42,7 +42,7 @@ make_root "$root" "$release" --variant=apt --include=mount
 if [ -n "$install" ]; then
     rm -rf "$root/root/shoal"
     git clone --quiet "file://$repo" "$root/root/shoal"
-    sed -n '/^## Install$/,/^## /s/^    //p' "$root/root/shoal/README.md" >"$root/root/install.sh"
+    sed -sn '/^## \(Install\|Building from source\)$/,/^## /s/^    //p' "$root/root/shoal"/{README.md,docs/install.md} >"$root/root/install.sh"
     [ -s "$root/root/install.sh" ] || die 'README.md has no commands under "Install"'
     timed bash -ex /root/install.sh
     for program in {/usr,/usr/local}/bin/{shoal,shoal-tracker,torrentgen}; do inside "$program" --version; done
