@@ -11,7 +11,7 @@ import unittest
 
 from shoal_testing import content
 from shoal_testing.nginx import Nginx
-from shoal_testing.processes import Background, free_port, run, wait_until
+from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
 from shoal_testing.tools import tool
 
 USER = 1000
@@ -87,7 +87,7 @@ class ArchiveTests:
         for name in PROGRAMS:
             for path in (f"man/man1/{name}.1", f"bash-completion/completions/{name}", f"zsh/site-functions/_{name}",
                          f"fish/vendor_completions.d/{name}.fish"):
-                self.assertIn(name, (prefix / "share" / path).read_text())
+                self.assertIn(name, (prefix / "share" / path).read_text().replace("\\-", "-"), path)
         self.assertIn("--install", (prefix / "share/man/man1/shoal-push.1").read_text().replace("\\-", "-"))
         for name in ("shoal", "shoal-tracker", "shoal-watch@"):
             self.assertIn("\nExecStart=/usr/local/bin/shoal", (prefix / f"lib/systemd/system/{name}.service").read_text())
@@ -142,7 +142,7 @@ class ArchiveTests:
                     self.start(f"shoal seed model.torrent model.bin {peer}", "seed.log"),
                     self.start(f"shoal daemon --state-dir state --download-dir downloads --rpc-listen {rpc} {peer}", "daemon.log")]
         wait_until(lambda: run(self.command(f"shoal status --rpc {rpc}")).returncode == 0, "the daemon answers")
-        self.shell(f"shoal add model.torrent --rpc {rpc} && shoal wait all --rpc {rpc}")
+        self.shell(f"shoal add model.torrent --rpc {rpc} && shoal wait model.bin --timeout {PATIENCE}s --rpc {rpc}")
         self.assert_copy("downloads/model.bin")
         self.assertEqual([service.stop() for service in reversed(services)], [0, 0, 0])
 
