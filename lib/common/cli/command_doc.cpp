@@ -51,7 +51,7 @@ OptionDoc describe(const CLI::Option& option, const std::string& program, const 
         doc.choices = choices_of(option.get_type_name());
     }
     doc.help = option.get_description();
-    doc.group = option.get_group() == "Options" ? "" : option.get_group();
+    doc.group = option.get_group() == CLI::OptionDefaults().get_group() ? "" : option.get_group();
     doc.default_value = option.get_default_str();
     // Its own variable: get_envname may be the old one, where that is set.
     if (!option.get_envname().empty())
@@ -70,7 +70,7 @@ CommandDoc describe(const CLI::App& app, const std::string& program) {
     doc.aliases = app.get_aliases();
     doc.description = app.get_description();
     doc.footer = app.get_footer();
-    constexpr const char* kNoGroup = "Subcommands";  // CLI11's
+    static const std::string kNoGroup = CLI::App().get_group();  // its spelling depends on CLI11's version
     if (app.get_group() != kNoGroup) doc.group = app.get_group();
     for (const CLI::Option* option : app.get_options()) {
         if (option->get_group().empty()) continue;  // hidden
