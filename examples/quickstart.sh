@@ -130,7 +130,8 @@ while :; do
         else
             kill -0 "${client_pids[$((n - 1))]}" 2>/dev/null || { cat "$log" >&2; die "client $n failed"; }
         fi
-        line+=$(printf 'client %d: %3.0f %%   ' "$n" "$(last_number "$log" percent)")
+        percent=$(last_number "$log" percent)
+        line+=$(printf 'client %d: %3.0f %%   ' "$n" "${percent:-0}")
     done
     if [ -t 1 ]; then printf '\r%s' "$line"; fi
     [ "$done_count" -lt "$clients" ] || break
