@@ -56,7 +56,7 @@ build_packages() {
 build_images() {
     "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-x86_64.tar.gz" --out "$repo/build/debs"
     for name in shoal shoal-tracker; do
-        gzip --no-name <"$repo/build/debs/images/$name.tar" >"$files/$name-$version-image-x86_64.tar.gz"
+        cp "$repo/build/debs/images/$name.tar" "$files/$name-$version-image-x86_64.tar"
     done
 }
 
