@@ -132,7 +132,7 @@ class Doctor(ClientTest):
         self.assertRegex(shown.stdout, r"ok +port 127\.0\.0\.1:0 +free")
         self.assertRegex(shown.stdout, r"FAIL +tracker udp://127\.0\.0\.1:1 +does not answer")
         self.assertIn("-> check the address", shown.stdout)
-        self.assertIn("1 of 6 checks failed", shown.stderr)
+        self.assertIn("1 of 7 checks failed", shown.stderr)
 
 
 if __name__ == "__main__":
