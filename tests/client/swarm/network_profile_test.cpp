@@ -96,6 +96,7 @@ const std::vector<std::string> kFleetSettings{
     "peer_turnover_interval=2147483647",
     "max_retry_port_bind=20",
     "alert_mask=1113",
+    "resolver_cache_timeout=5",
     "send_not_sent_low_watermark=131072",
     "allow_multiple_connections_per_ip=1",
     "rate_limit_ip_overhead=0",
