@@ -1,3 +1,4 @@
+#!/usr/bin/env -S python3 -B
 """The transcripts in the documents: finds them, runs them with the real programs, compares what is printed.
 
     tests/docs/transcripts.py check  BIN [DOCUMENT]...     exit code 1 where a document says something else
