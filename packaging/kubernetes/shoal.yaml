@@ -67,7 +67,7 @@ spec:
       initContainers:
         # The kubelet creates a hostPath as root.
         - name: state-folder
-          image: shoal:0.3.0
+          image: shoal:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal
@@ -87,7 +87,7 @@ spec:
             - {name: state, mountPath: /var/lib/shoal}
       containers:
         - name: daemon
-          image: shoal:0.3.0
+          image: shoal:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --rpc-host-name=shoal-mirror
@@ -127,7 +127,7 @@ spec:
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
         - name: agent
-          image: shoal:0.3.0
+          image: shoal:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal
