@@ -45,16 +45,6 @@
 namespace shoal::client {
 namespace {
 
-/// Has an error stopped it with a piece whose blocks are all there? Where that piece could not be read back,
-/// libtorrent neither hashes it again nor asks for it.
-bool has_unverified_piece(const lt::torrent_handle& torrent) {
-    if (!torrent.status({}).errc) return false;
-    const std::vector<lt::partial_piece_info> pieces = torrent.get_download_queue();
-    return std::any_of(pieces.begin(), pieces.end(), [](const lt::partial_piece_info& piece) {
-        return piece.finished + piece.writing == piece.blocks_in_piece;
-    });
-}
-
 /// A Swarm on a session of libtorrent.
 class TorrentSession final : public Swarm {
   public:
@@ -111,16 +101,14 @@ class TorrentSession final : public Swarm {
 
     void retry(TorrentId id) override {
         if (torrents_.pause_dormant(id, false)) return;
-        const bool unverified = has_unverified_piece(at(id));
-        // Resuming resets the totals. Periodic reports could miss both their last value and the decrease.
-        const bool paused = static_cast<bool>(at(id).flags() & lt::torrent_flags::paused);
-        if (paused) report_activity(id);
-        at(id).clear_error();
         // A full disk turns it on, and nothing but this turns it off again.
         if (unapproved_.count(id) == 0) at(id).unset_flags(lt::torrent_flags::upload_mode);
-        at(id).resume();
-        if (unverified) at(id).force_recheck();
-        if (paused) report_activity(id);
+        resume(id);
+    }
+
+    void retry_held(TorrentId id) override {
+        hold(id);
+        resume(id);
     }
 
     void remove(TorrentId id, bool delete_content) override {
@@ -362,6 +350,17 @@ class TorrentSession final : public Swarm {
 
     /// Brings it back where it is dormant.
     [[nodiscard]] const lt::torrent_handle& at(TorrentId id) { return torrents_.wake(id); }
+
+    void resume(TorrentId id) {
+        const bool unverified = has_unverified_piece(at(id));
+        // Resuming resets the totals. Periodic reports could miss both their last value and the decrease.
+        const bool paused = static_cast<bool>(at(id).flags() & lt::torrent_flags::paused);
+        if (paused) report_activity(id);
+        at(id).clear_error();
+        at(id).resume();
+        if (unverified) at(id).force_recheck();
+        if (paused) report_activity(id);
+    }
 
     /// As many peers a second as there are torrents, where nobody minds. What a new torrent dials at once
     /// counts too: thousands of small ones would leave nothing for those whose first peer did not answer.

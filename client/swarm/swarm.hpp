@@ -59,6 +59,8 @@ class Swarm {
     virtual void retry(TorrentId torrent) = 0;
     /// Downloads nothing until approved or retried; what is there is checked and uploaded.
     virtual void hold(TorrentId torrent) = 0;
+    /// Combines `retry` and `hold`. Between two separate calls, the torrent could download and write.
+    virtual void retry_held(TorrentId torrent) = 0;
     /// Stores a piece that came from elsewhere than a peer. Call it only after ContentChecked.
     virtual void add_piece(TorrentId torrent, std::uint32_t piece, std::vector<char> bytes) = 0;
     /// Downloads the pieces from `first` up to `end` before others that are about as rare.

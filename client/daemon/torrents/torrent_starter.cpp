@@ -127,12 +127,14 @@ void TorrentStarter::start(Torrent& torrent) {
         space_.promise(number, std::move(*need));
     }
     torrent.activity.paused = false;
-    swarm_.retry(torrent.transfer.id());
+    if (torrent.record.is_unverified())
+        swarm_.retry_held(torrent.transfer.id());
+    else
+        swarm_.retry(torrent.transfer.id());
     // The session reverts a selection for which it could not copy data to or from the parts file.
     if (was_failed && !torrent.record.file_choices.empty())
         swarm_.choose_files(torrent.transfer.id(), torrent.record.file_choices);
     web_seeds_.begin(torrent);
-    if (torrent.record.is_unverified()) swarm_.hold(torrent.transfer.id());
     if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
     saver_.touch_soon(torrent);
 }

@@ -101,6 +101,14 @@ std::vector<std::uint64_t> content_file_progress(const lt::torrent_handle& torre
     return content;
 }
 
+bool has_unverified_piece(const lt::torrent_handle& torrent) {
+    if (!torrent.status({}).errc) return false;
+    const std::vector<lt::partial_piece_info> pieces = torrent.get_download_queue();
+    return std::any_of(pieces.begin(), pieces.end(), [](const lt::partial_piece_info& piece) {
+        return piece.finished + piece.writing == piece.blocks_in_piece;
+    });
+}
+
 void replace_trackers(const lt::torrent_handle& torrent, const std::vector<std::vector<std::string>>& tiers) {
     std::vector<lt::announce_entry> entries;
     std::uint8_t tier = 0;

@@ -66,6 +66,10 @@ class FakeSwarm : public Swarm {
         torrents.at(id).paused = false;
     }
     void hold(TorrentId id) override { called("hold", id); }
+    void retry_held(TorrentId id) override {
+        called("retry held", id);
+        torrents.at(id).paused = false;
+    }
     void put_item(const std::string&) override {}
     void get_item(const std::string&, const std::string&) override {}
     void tell_peers(const std::map<std::string, std::vector<std::string>>&) override {}

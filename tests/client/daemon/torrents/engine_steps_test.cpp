@@ -326,6 +326,17 @@ TEST_F(EngineSteps, VerifyTheDeliveredTreeIfAskedDuringTheDelivery) {
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("b is missing"));
 }
 
+TEST_F(EngineSteps, NeverAllowADownloadWhenATorrentIsResumedDuringItsVerification) {
+    const TorrentNumber number = add();
+    deliver(1);
+    engine_->handle(client::ContentMoved{1, downloads_});
+    engine_->verify(number);
+    engine_->stop(number);
+    swarm_->calls.clear();
+    engine_->start(number);
+    EXPECT_THAT(swarm_->calls, ElementsAre("retry held 1"));
+}
+
 TEST_F(EngineSteps, StopTheTorrentThatLibtorrentThrowsOfAndNoOther) {
     const TorrentNumber one = add("one");
     const TorrentNumber two = add("two");
