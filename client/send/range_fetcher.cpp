@@ -42,7 +42,8 @@ RangeFetcher::RangeFetcher(std::shared_ptr<LocalCopy> copy, SourceCheck check)
       range_size_(range_size_for(copy_->missing_bytes())),
       bytes_done_(copy_->total_bytes() - copy_->missing_bytes()),
       readings_(copy_->files().size()),
-      span_(ranges_for_request(copy_->missing_bytes())) {
+      span_(ranges_for_request(copy_->missing_bytes())),
+      limit_(kParallelRanges, std::chrono::steady_clock::now()) {
     const std::uint64_t shortest =
         range_size_ / static_cast<unsigned>(ranges_for_request(copy_->missing_bytes()));
     std::uint64_t position = 0;
@@ -71,6 +72,7 @@ RangeFetcher::~RangeFetcher() {
 RangeFetcher::Request RangeFetcher::claim_request() {
     Lock lock(mutex_);
     for (; next_range_ < ranges_.size() && !stopping_; changed_.wait_for(lock, kFetchPoll)) {
+        if (claims_ >= limit_.requests()) continue;
         const Range* const next = &ranges_[next_range_];
         const Range* const oldest = under_way_.empty() ? next : *under_way_.begin();
         if (next - oldest >= kMaxRangesAhead &&
@@ -81,6 +83,7 @@ RangeFetcher::Request RangeFetcher::claim_request() {
                ranges_[next_range_].file == next->file;
              ++count)
             under_way_.insert(&ranges_[next_range_++]);
+        ++claims_;
         return {next, count};
     }
     return {};
@@ -97,6 +100,8 @@ void RangeFetcher::fetch_ranges() {
         } catch (...) {
             fail(std::current_exception());
         }
+        const Lock lock(mutex_);
+        --claims_;
     }
     const Lock lock(mutex_);
     --fetching_;
@@ -148,13 +153,17 @@ void RangeFetcher::fetch(Request request) {
     std::optional<sources::RequestSpan::Duration> first_byte;
     const auto take = [&](std::string_view bytes) {
         if (!first_byte) first_byte = std::chrono::steady_clock::now() - start;
+        bytes_received_ += bytes.size();
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
     };
     copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
-    if (first_byte && last.end < file.listed.size) {  // the end of a file may be short
+    if (first_byte) {
         const Lock lock(mutex_);
-        span_.observe(static_cast<int>(request.size()), *first_byte,
-                      std::chrono::steady_clock::now() - start);
+        const auto now = std::chrono::steady_clock::now();
+        limit_.observe(*first_byte, bytes_received_, now);
+        // The end of a file may be short.
+        if (last.end < file.listed.size)
+            span_.observe(static_cast<int>(request.size()), *first_byte, now - start);
     }
     write_buffer();
     // Only a hint, which leaves little for the last flush.

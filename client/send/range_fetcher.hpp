@@ -11,6 +11,7 @@
 #include "client/send/source_check.hpp"
 #include "common/base/mutex.hpp"
 #include "manifest/create.hpp"
+#include "sources/request_limit.hpp"
 #include "sources/request_span.hpp"
 
 namespace shoal::client {
@@ -53,7 +54,8 @@ class RangeFetcher {
         std::uint64_t digested = 0;
     };
 
-    /// Waits while the next range is too far ahead of the oldest one. Is empty at the end.
+    /// Waits while enough requests are running, or the next range is too far ahead of the oldest one. Is
+    /// empty at the end.
     Request claim_request();
     void fetch_ranges();
     /// Returns what to read for a claim: all of a file that is one stream, and nothing if another thread
@@ -75,6 +77,7 @@ class RangeFetcher {
     std::vector<Range> ranges_;
     std::map<std::string_view, std::size_t> by_path_;
     std::atomic<std::uint64_t> bytes_done_;
+    std::atomic<std::uint64_t> bytes_received_ = 0;  ///< in this run, including those not yet written
     std::atomic<bool> stopping_ = false;
     const sources::Stopped stopped_ = [this] { return stopping_.load(); };
 
@@ -85,6 +88,8 @@ class RangeFetcher {
     std::vector<LocalCopy::Progress> progress_ SHOAL_GUARDED_BY(mutex_);
     std::vector<Reading> readings_ SHOAL_GUARDED_BY(mutex_);  ///< by file
     sources::RequestSpan span_ SHOAL_GUARDED_BY(mutex_);
+    sources::RequestLimit limit_ SHOAL_GUARDED_BY(mutex_);
+    std::size_t claims_ SHOAL_GUARDED_BY(mutex_) = 0;  ///< requests that a thread is working on
     std::map<std::size_t, Arriving> arriving_ SHOAL_GUARDED_BY(mutex_);
     std::vector<std::size_t> wrong_files_ SHOAL_GUARDED_BY(mutex_);
     std::size_t fetching_ SHOAL_GUARDED_BY(mutex_) = 0;  ///< threads
