@@ -338,7 +338,9 @@ paths:
       responses:
         "200":
           description: Its body, which is empty if there is none
-          headers: {Shoal-Time: {description: Milliseconds since 1970, schema: {type: string, pattern: "^-?[0-9]+$"}}}
+          headers:
+            Shoal-Time: {description: Milliseconds since 1970, schema: {type: string, pattern: "^-?[0-9]+$"}}
+            Shoal-Instance: {description: Differs between trackers and after each start, schema: {type: string}}
           content: {application/octet-stream: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/Error"}
     put:

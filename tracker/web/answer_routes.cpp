@@ -79,6 +79,7 @@ void AnswerRoutes::get(const AnswerKey& key, http::Response& response) const {
     response.content_type = "application/octet-stream";
     response.headers.emplace_back("X-Content-Type-Options", "nosniff");
     response.headers.emplace_back("Shoal-Time", std::to_string(answer ? answer->time : 0));
+    response.headers.emplace_back("Shoal-Instance", instance_);
     if (answer) response.body = std::move(answer->body);
 }
 

@@ -125,7 +125,10 @@ std::optional<StoredAnswer> AnswerSharing::await(const std::string& key) {
         if (!reply) break;
         if (!reply->body.empty()) return StoredAnswer{key, 0, std::move(reply->body)};
         if (pause.count() == 0) {
-            reply = ask(*tracker, tracker->request("PUT", "leases/" + key + "?holder=" + random_name()),
+            // Trackers that share Redis share leases but not answers, so each needs a holder of its own.
+            const std::string lease = hashing::hex_digest(
+                hashing::Algorithm::kSha1, fmt::format("{} {}", key, reply->head.field("shoal-instance")));
+            reply = ask(*tracker, tracker->request("PUT", "leases/" + lease + "?holder=" + random_name()),
                         connection);
             if (!reply || grants_lease(reply->body).value_or(true)) break;
         }

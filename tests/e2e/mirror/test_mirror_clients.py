@@ -1,9 +1,11 @@
 """The real containerd, podman and skopeo pull from the real docker-registry through the mirrors of a fleet."""
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 from mirror_fleet import MirrorFleet
 from shoal_testing import namespaces
+from shoal_testing.processes import wait_until
 from shoal_testing.redis import Redis
 from shoal_testing.registry import LOGIN, Clients, Image, PullFailed, auth_file
 
@@ -46,16 +48,34 @@ class PublicImages(MirrorFleet):
                 self.assertIn(image.id, pull(self.clients(0, registry, name), "public/app:v1"))
             self.assert_fetched_once(registry, image)
 
-    def test_hosts_use_different_trackers_that_share_redis(self):
-        registry = self.start_registry()
+    def start_mirrors_that_share_redis(self, registry):
         with namespaces.inside(self.origin.namespace):
             redis = self.enterContext(Redis())
         for host, port in zip(self.hosts, (6969, 6970)):
             address = f"{self.origin.address}:{port}"
             self.start_tracker("none", "--shared", redis.url(), "--listen", address)
             self.start_mirror(host, "--no-lsd", "--no-dht", "--mirror-tracker", f"http://{address}/announce", fleet="none", images=registry.url)
+        return redis
+
+    def test_hosts_use_different_trackers_that_share_redis(self):
+        registry = self.start_registry()
+        self.start_mirrors_that_share_redis(registry)
         with ThreadPoolExecutor() as pool:
             self.assert_shared(registry, "app:v1", lambda: pool.map(lambda n: self.clients(n, registry).skopeo("app:v1"), range(2)))
+
+    def test_no_host_waits_for_a_manifest_that_goes_to_another_tracker(self):
+        registry = self.start_registry()
+        registry.push("app:v1", Image("app"))
+        redis = self.start_mirrors_that_share_redis(registry)
+        for host in self.hosts[:2]:
+            self.assertEqual(self.ask_mirror(host, "/v2/images/app/manifests/v1", headers={"Accept": "application/vnd.oci.image.manifest.v1+json"})[0], 200)
+
+        def leases():
+            """Those that are held and those that have expired."""
+            with namespaces.inside(self.origin.namespace):
+                expired = int(re.search(rb"expired_keys:(\d+)", redis.command("INFO", "stats"))[1])
+                return expired + redis.command("KEYS", "shoal:lease:*").count(b"shoal:lease:")
+        wait_until(lambda: leases() >= 2, "each host has had a lease of its own")
 
 
 class PrivateImages(MirrorFleet):
