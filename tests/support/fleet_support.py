@@ -70,7 +70,8 @@ class FleetCase(unittest.TestCase):
         return started
 
     def start_tracker(self, fleet, *options):
-        tracker = self.start(self.origin, "--db", ":memory:", "--interval", "1s", "--threads", "1", *options, fleet=fleet, name="shoal-tracker")
+        # Clients announce at most every 5 s, so a shorter interval would lose them between their announces.
+        tracker = self.start(self.origin, "--db", ":memory:", "--interval", "5s", "--threads", "1", *options, fleet=fleet, name="shoal-tracker")
         tracker.wait_for("listening")
         return tracker
 
