@@ -22,7 +22,7 @@ add_library(shoal_session_plugins STATIC
   fanout/origin_peer.cpp
   fanout/rack_dialling.cpp
   fanout/rack_key.cpp
-  fanout/receive_buffer.cpp
+  fanout/receive_window.cpp
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
   fanout/streamed_origin.cpp
@@ -67,7 +67,7 @@ if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_private PRIVATE -fno-sanitize=vptr)
 endif()
 # It needs the kernel's own TCP header, which clashes with the C library's.
-set_source_files_properties(fanout/receive_buffer.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_library(shoal_session STATIC
   alert_translation.cpp

@@ -25,7 +25,7 @@ shoal_unit_test(policy_tests
 add_executable(policy_plugin_tests
   session/fanout/leecher_peer_test.cpp
   session/fanout/policy_plugin_test.cpp
-  session/fanout/receive_buffer_test.cpp
+  session/fanout/receive_window_test.cpp
   session/fanout/torrent_policy_test.cpp
   session/internals/connection_state_test.cpp
   session/internals/dial_now_test.cpp

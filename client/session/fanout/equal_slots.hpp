@@ -10,6 +10,7 @@
 #include "client/policy/served_peers.hpp"
 #include "client/policy/suppliers.hpp"
 #include "client/session/fanout/have_batches.hpp"
+#include "client/session/fanout/receive_window.hpp"
 
 namespace shoal::client {
 
@@ -76,6 +77,7 @@ class EqualSlots {
         std::uint8_t import_id = 0;  ///< not 0: it is in another rack
         bool rations = false;
         std::optional<policy::PieceIndex> announcing = std::nullopt;  ///< during announced()
+        ReceiveWindow window{};
     };
     [[nodiscard]] bool has(policy::PeerId peer, policy::PieceIndex piece) const;
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
@@ -83,6 +85,7 @@ class EqualSlots {
     [[nodiscard]] bool is_idle(policy::PeerId peer) const;
     /// To the idle neighbours whose turn it is.
     void send_haves();
+    void limit_window(Peer& peer);
     /// Less work than act(), for each block.
     void answer();
     void ask_for_imports();

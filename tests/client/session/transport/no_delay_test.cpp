@@ -8,6 +8,7 @@
 #include <libtorrent/extensions.hpp>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "tests/client/session/loopback_swarm.hpp"
 #include "tests/client/session/wire_peer.hpp"
@@ -38,12 +39,22 @@ int prompt_connections_from(int port) {
 /// A seed with the plugin, and a peer that has dialled it.
 class NoDelaySeed : public testing::Test {
   protected:
+    static constexpr char kUnchoke = 1;
+    static constexpr char kPiece = 7;
+    static constexpr char kReject = 16;
+
     void SetUp() override {
         host_.session.add_extension(
             [](const lt::torrent_handle&, lt::client_data_t) { return std::make_shared<NoDelay>(); });
         host_.add_torrent(content_.info(), content_.folder_for(1, true), true);
         peer_.emplace(host_.endpoint(), content_.info().info_hashes().v1, "-XX1000-");
         peer_->read_handshake();
+    }
+    /// The next message of that kind.
+    std::string next(char kind) {
+        std::string message;
+        while (!message.starts_with(kind)) message = peer_->read_message();
+        return message;
     }
 
     const LoopbackContent content_;
@@ -54,6 +65,15 @@ class NoDelaySeed : public testing::Test {
 TEST_F(NoDelaySeed, HoldsNothingBackFromAPeerThatDialled) {
     peer_->read_message();
     EXPECT_EQ(prompt_connections_from(host_.endpoint().port()), 1);
+}
+
+TEST_F(NoDelaySeed, SendsWhatItGatheredWhetherARequestIsAnsweredOrRefused) {
+    peer_->interested();
+    next(kUnchoke);
+    peer_->request(0);
+    EXPECT_EQ(next(kPiece).size(), 9u + (16 << 10));
+    peer_->request(LoopbackContent::kPieces);
+    EXPECT_EQ(next(kReject).size(), 13u);
 }
 
 }  // namespace
