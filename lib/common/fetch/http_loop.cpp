@@ -46,23 +46,18 @@ class HttpLoop::Worker {
     };
 
     void start(Order order) {
+        if (!thread_.joinable() && !start_thread()) {
+            const Error failure(ExitCode::kFailed, order.request.url, "no file descriptor or memory is free");
+            return tell({order.id, {}, true, {}, failure});
+        }
         {
             const Lock lock(mutex_);
             orders_.push_back(std::move(order));
         }
-        if (thread_.joinable()) {
-            libcurl().multi_wakeup(multi_.get());
-            return;
-        }
-        open_curl("http://localhost");  // libcurl itself must be started first
-        multi_ = {libcurl().multi_init(), libcurl().multi_cleanup};
-        if (!multi_) throw Error(ExitCode::kFailed, "libcurl", "does not start");
-        libcurl().multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);
-        thread_ = std::thread([this] { run(); });
+        libcurl().multi_wakeup(multi_.get());
     }
 
     void cancel(Id id) {
-        if (!thread_.joinable()) return;
         {
             const Lock lock(mutex_);
             cancelled_.insert(id);
@@ -70,7 +65,7 @@ class HttpLoop::Worker {
             if (std::erase_if(orders_, [id](const Order& one) { return one.id == id; }) > 0)
                 cancelled_.erase(id);
         }
-        libcurl().multi_wakeup(multi_.get());
+        if (multi_) libcurl().multi_wakeup(multi_.get());
     }
 
     std::vector<News> take() {
@@ -88,6 +83,16 @@ class HttpLoop::Worker {
         bool too_large = false;
         std::unique_ptr<Exchange> exchange;
     };
+
+    /// Returns false if libcurl does not start, which in newer versions needs a free file descriptor.
+    bool start_thread() {
+        open_curl("http://localhost");  // libcurl itself must be started first
+        multi_ = {libcurl().multi_init(), libcurl().multi_cleanup};
+        if (!multi_) return false;
+        libcurl().multi_setopt(multi_.get(), CURLMOPT_MAX_HOST_CONNECTIONS, connections_);
+        thread_ = std::thread([this] { run(); });
+        return true;
+    }
 
     /// Under the lock it is dropped where it was cancelled since.
     void tell(News news) {
@@ -174,8 +179,7 @@ class HttpLoop::Worker {
     }
 
     void run() {
-        // libcurl starts without its means to be woken where no descriptor is free, and never makes them
-        // later.
+        // An older libcurl starts even if no descriptor is free, and can then never be woken.
         const int wait = libcurl().multi_wakeup(multi_.get()) == CURLM_OK ? kLongestWait : kWaitWithoutWakeUp;
         while (take_orders()) {
             int count = 0;
