@@ -170,7 +170,6 @@ TEST(NetworkProfile, InternetIsAsLibtorrentIs) {
     EXPECT_EQ(s.get_int(pack::unchoke_slots_limit), static_cast<int>(internet.fewest_slots))
         << "what it begins with";
     for (const int setting : {pack::mixed_mode_algorithm,
-                              pack::peer_dscp,
                               pack::request_queue_time,
                               pack::max_out_request_queue,
                               pack::request_timeout,
@@ -206,6 +205,8 @@ TEST(NetworkProfile, InternetIsAsLibtorrentIs) {
           pack::dht_ignore_dark_internet, pack::dht_prefer_verified_node_ids}) {
         EXPECT_EQ(s.get_bool(setting), defaults.get_bool(setting)) << lt::name_for_setting(setting);
     }
+    // libtorrent writes this value to the whole traffic class byte. The default of 2.0.14, 1, marks nothing.
+    EXPECT_EQ(s.get_int(pack::peer_dscp), 1 << 2) << "the DSCP of lower effort is 1 (RFC 8622)";
     EXPECT_FALSE(network_profile(Network::kInternet).ration);
     EXPECT_FALSE(network_profile(Network::kInternet).ignore_tracker_minimum);
 }
