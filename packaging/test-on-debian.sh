@@ -52,7 +52,7 @@ elif [ $# -gt 0 ]; then
 elif [ "$release" = "$archive_suite" ]; then
     copy_tree "$root/root/shoal"
     timed examples/quickstart.sh
-    inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libgmock-dev python3 >/dev/null
+    inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libgmock-dev python3 redis-server >/dev/null
     inside cmake --preset release -Wno-dev -DSHOAL_WERROR=OFF >/dev/null
     timed cmake --build --preset release --target unit_tests policy_plugin_tests
     timed ctest --preset release -L unit -j "$((2 * $(nproc)))"
