@@ -2,7 +2,7 @@
 # Runs the images of build-images.sh with runc as a cluster would: an account without rights, a root that cannot be written to, no
 # capabilities; a tracker, an origin and a follower that move a file.
 #   packaging/image/test-images.sh [--out DIR]
-# DIR (build/debs) is that of build-images.sh. Needs root, umoci and runc.
+# DIR (build/debs) is that of build-images.sh. Needs root, and installs umoci and runc.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -20,6 +20,7 @@ images=$out/images
 for image in shoal shoal-tracker; do
     [ -d "$images/$image" ] || die "$images/$image: not found: run packaging/image/build-images.sh first"
 done
+"$repo/packaging/install-deps.sh" --images
 version=$(sed -n '1s/.*(\(.*\)).*/\1/p' "$repo/packaging/debian/changelog")
 
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/shoal-images-test.XXXXXX")
