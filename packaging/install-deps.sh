@@ -14,7 +14,7 @@ set -euo pipefail
 build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev zlib1g-dev libexpat1-dev)
-tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl curl systemd
+tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl ca-certificates curl systemd
     git shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     sudo nftables strace xfsprogs btrfs-progs docker-registry skopeo podman
@@ -22,6 +22,8 @@ tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy pr
 # Docker's own packages conflict with Debian's.
 command -v containerd >/dev/null || tests+=(containerd)
 command -v dockerd >/dev/null || tests+=(docker.io)
+# From Debian 13 on, the client is a package of its own.
+command -v docker >/dev/null || grep -qx VERSION_CODENAME=bookworm /etc/os-release || tests+=(docker-cli)
 browser=(chromium)
 bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
