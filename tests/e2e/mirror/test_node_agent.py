@@ -129,8 +129,10 @@ class NewNode(AgentCase):
         class Api(http.server.BaseHTTPRequestHandler):
             def do_GET(self, status: int = 200) -> None:
                 self.send_response_only(status if (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc") else 403)
+                body = json.dumps(node).encode()
+                self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
-                self.wfile.write(json.dumps(node).encode())
+                self.wfile.write(body)
 
             def do_PATCH(self) -> None:
                 patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
