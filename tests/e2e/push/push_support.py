@@ -5,6 +5,8 @@ import hashlib
 import json
 import os
 import pathlib
+import shlex
+import sys
 import tempfile
 import unittest
 
@@ -15,12 +17,8 @@ from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program
 from shoal_testing.withholding import withheld_data
 
-# Passes the origin's messages on, but holds the hashes back until the file "release" exists.
-WITHOUT_HASHES = r"""
-while IFS= read -r line; do
-    case $line in *'"type":"hashes"'*) held=$line ;; *) printf '%s\n' "$line" ;; esac
-    if [ -n "$held" ] && [ -e release ]; then printf '%s\n' "$held"; held=; fi
-done | sh -c "$2"; exit"""
+# The launcher's code for a host that gets no hashes until the file "release" exists.
+WITHOUT_HASHES = shlex.join([sys.executable, str(pathlib.Path(__file__).with_name("hold_hashes.py"))]) + ' | sh -c "$2"; exit'
 
 
 def events(output, kind):
