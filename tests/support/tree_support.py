@@ -106,7 +106,10 @@ class TreeCase(ChannelCase):
         return json.loads(self.shoal("list", "--json", *(("--rpc", machine.rpc) if machine else ())))
 
     def wait_for_error(self, text, machine=None):
-        wait_until(lambda: any(text in json.dumps(one) for one in self.torrents(machine)), f"a torrent with the error '{text}'")
+        try:
+            wait_until(lambda: text in json.dumps(self.torrents(machine)), f"a torrent with the error '{text}'")
+        except AssertionError as timeout:
+            self.fail(f"{timeout}: {self.torrents(machine)}\n{(machine.daemon if machine else self.publisher).output()}")
 
     def wait_for_tree(self, path, expected):
         def arrived():

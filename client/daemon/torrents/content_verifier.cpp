@@ -43,6 +43,7 @@ void ContentVerifier::verify(Torrent& torrent) {
         torrent.question = AskedByUser{};
         swarm_.hold(torrent.transfer.id());
     }
+    if (auto* const change = std::get_if<SeenToChange>(&torrent.question)) change->also_asked_by_user = true;
     if (torrent.joining())
         torrent.look = Look::kJoiningToVerify;
     else
@@ -62,7 +63,7 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     log::warning("content changed while it was served",
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
-    torrent.question = SeenToChange{seen};
+    torrent.question = SeenToChange{seen, torrent.is_verified_for_user()};
     torrent.destination.distrust();
     swarm_.hold(torrent.transfer.id());
     // Reading all of a source cannot clear a file that is missing or has another size.

@@ -35,9 +35,14 @@ manifest::Match Torrent::match() const {
     if (record.role == TorrentRole::kRelease || record.may_replace())
         return record.wants_all() ? Match::kExact : Match::kTree;
     // A user who changes a mode or a link after the download does not stop the seeding by that.
-    const bool asked = std::holds_alternative<AskedByUser>(question) ||
+    const bool asked = is_verified_for_user() ||
                        (trouble == TroubleKind::kLocal && trouble_reason == TroubleReason::kPlaceTaken);
     return record.done_at == 0 || asked ? Match::kTree : Match::kBytes;
+}
+
+bool Torrent::is_verified_for_user() const {
+    const auto* const change = std::get_if<SeenToChange>(&question);
+    return change != nullptr ? change->also_asked_by_user : std::holds_alternative<AskedByUser>(question);
 }
 
 bool Torrent::checking() const {

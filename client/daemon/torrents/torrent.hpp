@@ -101,6 +101,7 @@ using Work = std::variant<Settled, Queued, Copying, FinishingMove, Flushing, Del
 struct AskedByUser {};
 struct SeenToChange {
     std::string what;
+    bool also_asked_by_user = false;
 };
 using Question = std::variant<std::monostate, AskedByUser, SeenToChange>;
 
@@ -170,6 +171,8 @@ struct Torrent {
     [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
     /// How closely what is in its place must match the manifest to count as its content.
     [[nodiscard]] manifest::Match match() const;
+    /// Whether a user waits for the result of the current check.
+    [[nodiscard]] bool is_verified_for_user() const;
     [[nodiscard]] bool checking() const;
     [[nodiscard]] bool complete() const;
     /// Is there something that only its peers can give?

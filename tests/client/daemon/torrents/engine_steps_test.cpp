@@ -326,6 +326,21 @@ TEST_F(EngineSteps, VerifyTheDeliveredTreeIfAskedDuringTheDelivery) {
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("b is missing"));
 }
 
+TEST_F(EngineSteps, VerifyTheWholeTreeIfAskedWhileAChangeIsChecked) {
+    AddRequest request;
+    request.manifest = manifest();
+    request.manifest.insert(request.manifest.find("6:length"), "4:attr1:x");
+    const TorrentNumber number = engine_->add(request).number;
+    deliver(1);
+    engine_->handle(client::ContentMoved{1, downloads_});
+    std::filesystem::permissions(downloads_ / "show/a", std::filesystem::perms::owner_read);
+    engine_->handle(client::TorrentFailed{1, "a", 0, "was touched", true});
+    engine_->verify(number);
+    engine_->handle(client::ContentChecked{1});
+    say(1, client::TorrentActivity::State::kFinished);
+    EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("a should be executable"));
+}
+
 TEST_F(EngineSteps, NeverAllowADownloadWhenATorrentIsResumedDuringItsVerification) {
     const TorrentNumber number = add();
     deliver(1);
