@@ -2,6 +2,7 @@
 
 #include <netdb.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -50,13 +51,20 @@ const Authorities& authorities_of(const HttpRequest& request) {
     return request.authorities ? *request.authorities : Authorities::of_environment();
 }
 
+bool has_default_ca_file(CURL* curl) {
+    const char* file = nullptr;
+    libcurl().easy_getinfo(curl, CURLINFO_CAINFO, &file);
+    return file != nullptr && ::access(file, R_OK) == 0;
+}
+
 /// @param trusted  must outlive the request
 void trust(CURL* curl, const Authorities& trusted) {
     if (const std::string& text = trusted.certificates(); !text.empty()) {
         curl_blob blob{const_cast<char*>(text.data()), text.size(), CURL_BLOB_NOCOPY};
         for (const CURLoption option : {CURLOPT_CAINFO_BLOB, CURLOPT_PROXY_CAINFO_BLOB})
             libcurl().easy_setopt(curl, option, &blob);
-    } else if (const char* const file = portable_ca_file()) {
+    } else if (const char* const file = portable_ca_file(); file != nullptr || !has_default_ca_file(curl)) {
+        // A null file turns off the default one. If that is missing, libcurl does not read the directories.
         for (const CURLoption option : {CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO})
             libcurl().easy_setopt(curl, option, file);
     }

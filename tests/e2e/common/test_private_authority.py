@@ -37,6 +37,16 @@ class PrivateAuthority(ClientTest):
                 self.assertEqual((self.folder / name / "model.bin").read_bytes(), self.content.read_bytes())
                 self.assertTrue(self.tracker.heard)
 
+    def test_a_system_without_authorities_of_its_own(self) -> None:
+        hidden = [tool("unshare"), "--mount", "sh", "-c", 'mount -t tmpfs none /etc/ssl/certs && exec "$@"', "sh", program("shoal")]
+        self.make_torrent(self.content, "-w", self.url, name="served/model.torrent")
+        for name, value in self.settings.items():
+            with self.subTest(name):
+                done = run([*hidden, *self.get_args(self.nginx.url + "/model.torrent", self.folder / name)],
+                           env={**os.environ, **UNSET, name: value})
+                self.assertEqual(done.returncode, 0, done.stderr)
+                self.assertEqual((self.folder / name / "model.bin").read_bytes(), self.content.read_bytes())
+
     def test_all_files_count(self) -> None:
         other = self.serve(Nginx(self.folder, self.content.parent, tls=True))
         for server in (self.nginx, other):
