@@ -45,8 +45,13 @@ class IdleTorrents(unittest.TestCase):
         client = clients.CLIENTS[name]
         place = Place(self.leech_host, self.folder / name, self.content.name, self.torrent)
         self.start(Background(client.leech(place), place.log, place.host, cwd=place.folder))
-        wait_until(lambda: client.done_at(place) is not None, f"{name} has it")
-        self.assertEqual(content.digest(place.content), content.digest(self.content))
+        expected = content.digest(self.content)
+        try:
+            # qBittorrent can skip its completion hook after a short download.
+            wait_until(lambda: place.content.exists() and content.digest(place.content) == expected, f"{name} has it")
+        except AssertionError as timeout:
+            logs = [place.log, *self.folder.rglob("*.log")]
+            self.fail("\n".join([str(timeout), *(f"{log}:\n{log.read_text(errors='replace')}" for log in logs)]))
 
     def test_shoal(self):
         self.client_gets_it("shoal")
