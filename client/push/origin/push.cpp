@@ -281,8 +281,10 @@ class Push {
         const auto now = Clock::now();
         status.update(progress, now);
         timers_.note_progress(status);
-        // A host that has all bytes needs no peers: it is waiting for their hashes or for its disk.
-        if (status.state != HostState::kDownloading || progress.bytes_done >= job_.facts.bytes) return;
+        // A host that has all bytes is waiting for their hashes.
+        if (status.state != HostState::kDownloading ||
+            (!content_.is_hashed() && progress.bytes_done >= job_.facts.bytes))
+            return;
         if (peers_.help(host, status, progress, now)) timers_.pass_over(status);
     }
 

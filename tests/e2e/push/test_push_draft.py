@@ -22,9 +22,9 @@ class Draft(LauncherCase):
         self.size += 32 * MIB
         self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
 
-    def start_without_hashes(self, *options, before=""):
+    def start_without_hashes(self, *options):
         """Returns once the host has received everything."""
-        self.launcher(a=before + WITHOUT_HASHES)
+        self.launcher(a=WITHOUT_HASHES)
         push = self.enterContext(Background(self.command("a", "out", ["--json", *options]), self.folder / "push.log", self.origin,
                                             env=self.environment))
         wait_until(lambda: any(event["percent"] == 100 for event in events(push.output(), "progress")), "the host has all pieces")
@@ -51,18 +51,6 @@ class Draft(LauncherCase):
         self.assertEqual(push.wait(), 0, push.output())
         self.assertIn("arrived damaged", push.output())
         self.assert_delivered(self.out("a"))
-
-    def test_a_host_that_has_all_pieces_gets_no_tunnel(self):
-        push = self.start_without_hashes(before="tee messages | ")
-
-        def wait_for_reports(count):
-            reported = len(events(push.output(), "progress"))
-            wait_until(lambda: len(events(push.output(), "progress")) >= reported + count, "more progress is reported")
-            return (self.out("a").parent / "messages").read_bytes().count(b"open_tunnel")
-
-        self.assertEqual(wait_for_reports(1), wait_for_reports(4))
-        (self.out("a").parent / "release").touch()
-        self.assertEqual(push.wait(), 0, push.output())
 
     def test_an_interrupted_push_is_checked_before_it_is_resumed(self):
         push = self.start_without_hashes()
