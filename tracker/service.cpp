@@ -130,9 +130,12 @@ Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds 
     if (const auto certificate = server->certificate()) vitals.certificate_expires = certificate->end;
     vitals.resident_bytes = metrics::resident_bytes();
     vitals.channel_hosts = count_hosts(*channels, now);
-    for (const ChannelView& view : channels->table.all())
+    for (const ChannelView& view : channels->table.all()) {
+        vitals.channel_expiries.push_back(
+            {view.name, view.root_expires, view.head_expires, view.head_lifetime});
         if (const auto watcher = channels->hosts.watcher(view.name))
             vitals.watcher_states.emplace(view.name, watcher->state(now));
+    }
     return vitals;
 }
 

@@ -2,6 +2,7 @@ add_library(shoal_channel STATIC
   bencode_reader.cpp
   channel_name.cpp
   ed25519.cpp
+  expiry.cpp
   head.cpp
   minisign.cpp
   publication.cpp

@@ -4,6 +4,7 @@ shoal_unit_test(channel_tests
     bencode_reader_test.cpp
     channel_name_test.cpp
     ed25519_test.cpp
+    expiry_test.cpp
     head_test.cpp
     minisign_test.cpp
     publication_test.cpp
@@ -12,4 +13,5 @@ shoal_unit_test(channel_tests
     release_test.cpp
     root_draft_test.cpp
     root_test.cpp
+    used_numbers_test.cpp
     wave_test.cpp)

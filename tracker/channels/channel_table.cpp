@@ -17,32 +17,6 @@ using Outcome = ChannelAnswer::Outcome;
 
 constexpr std::int64_t kMostReleases = 100;  // of a channel, whatever its followers keep
 
-std::shared_ptr<const std::string> shared(std::string bytes) {
-    return std::make_shared<const std::string>(std::move(bytes));
-}
-
-void show(const channel::Publication& publication, std::string_view bytes, ChannelView& view) {
-    view.publication = shared(std::string(bytes));
-    view.head = shared(channel::write_head(publication.head));
-    view.manifest = shared(publication.manifest);
-    view.release_bytes = shared(publication.release.bytes);
-    view.signature = shared(channel::write_signature(publication.release.signature));
-    view.sequence = publication.head.head.sequence;
-    view.head_expires = publication.head.head.expires;
-    view.release = publication.release.release;
-    view.wave = publication.head.head.wave;
-    if (view.wave && view.wave->share == channel::kBuckets) view.wave.reset();
-}
-
-KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at) {
-    return {release.name(),
-            at,
-            release.release.size,
-            release.release.note,
-            shared(channel::write_package(release, manifest)),
-            swarms_of_release(release.release)};
-}
-
 std::string write_files(const std::vector<std::shared_ptr<const std::string>>& files) {
     std::string bytes;
     if (files.empty()) return bytes;
@@ -58,7 +32,7 @@ std::vector<std::shared_ptr<const std::string>> read_files(std::string_view byte
     if (bytes.empty()) return files;
     channel::BencodeReader in(bytes, std::move(source));
     in.begin_list();
-    while (!in.at_end()) files.push_back(shared(std::string(in.string(channel::kMaxChannelFileBytes))));
+    while (!in.at_end()) files.push_back(shared_bytes(std::string(in.string(channel::kMaxChannelFileBytes))));
     in.end();
     in.finish();
     return files;
@@ -72,29 +46,15 @@ std::vector<channel::Sha256> needed_beside(const channel::Head& head, const chan
     return needed;
 }
 
+channel::UnixSeconds signed_at(const channel::SignedHead& head, const channel::Root& root) {
+    return std::max<channel::UnixSeconds>(1, head.head.expires - root.lifetime);
+}
+
 ChannelAnswer unknown(std::string_view name) {
     return {Outcome::kUnknown, fmt::format("there is no channel '{}'", name)};
 }
 
 }  // namespace
-
-std::vector<InfoHash> swarms_of_release(const channel::Release& release) {
-    std::vector<InfoHash> info_hashes;
-    const auto add = [&](const auto& hash) {
-        if (hash)
-            info_hashes.push_back(*InfoHash::from_bytes(channel::view(*hash).substr(0, InfoHash::kSize)));
-    };
-    add(release.info_hash_v1);
-    add(release.info_hash_v2);
-    return info_hashes;
-}
-
-std::shared_ptr<const std::string> ChannelView::root_of(std::int64_t version) const {
-    if (version == root_version) return root;
-    if (version < 1 || version > root_version) return nullptr;
-    const auto back = static_cast<std::size_t>(root_version - version);
-    return back > earlier_roots.size() ? nullptr : earlier_roots[earlier_roots.size() - back];
-}
 
 bool ChannelTable::put_before_the_oldest(Entry& entry, const channel::SignedRoot& root,
                                          std::string_view file) {
@@ -108,7 +68,7 @@ bool ChannelTable::put_before_the_oldest(Entry& entry, const channel::SignedRoot
     } catch (const Error&) {
         return false;
     }
-    earlier.insert(earlier.begin(), shared(std::string(file)));
+    earlier.insert(earlier.begin(), shared_bytes(std::string(file)));
     changed_.insert(entry.view.name);
     return true;
 }
@@ -144,18 +104,16 @@ ChannelAnswer ChannelTable::put_root(std::string_view file) {
             entry.view.earlier_roots.erase(entry.view.earlier_roots.begin());
     }
     entry.view.name = root.root.name;
-    entry.view.root = shared(std::string(file));
+    entry.view.root = shared_bytes(std::string(file));
     entry.view.root_version = root.root.version;
     entry.view.root_expires = root.root.expires;
+    entry.view.head_lifetime = root.root.lifetime;
     entry.ratchet = channel::Ratchet(root.root, entry.ratchet, "its ratchet").write();
     if (entry.view.publication) {
         try {
             channel::read_publication(*entry.view.publication, root.root, kMaxReleaseManifestBytes, "it");
         } catch (const Error&) {
-            entry.view.publication = entry.view.head = entry.view.manifest = nullptr;
-            entry.view.head_expires = 0;
-            entry.view.release = {};
-            entry.view.wave.reset();
+            entry.view.withdraw_publication();
         }
     }
     if (!entry.view.publication)
@@ -192,20 +150,66 @@ ChannelAnswer ChannelTable::point(std::string_view name, std::string_view head, 
     if (view.head && *view.head == head) return {Outcome::kKnown, {}};
     try {
         const channel::SignedHead signed_head = channel::read_head(head, "the head");
-        const auto release =
-            std::find_if(view.releases.begin(), view.releases.end(),
-                         [&](const KeptRelease& kept) { return kept.name == signed_head.head.newest(); });
-        if (release == view.releases.end())
-            return {Outcome::kRefused,
-                    fmt::format("the tracker does not have release {}: send it with its manifest",
-                                signed_head.head.release)};
-        channel::Package package = channel::read_package(*release->package, found->second.root.root,
-                                                         kMaxReleaseManifestBytes, "the release");
-        return take_publication(found->second,
-                                {signed_head, std::move(package.release), std::move(package.manifest)}, now);
+        return point_to_kept(found->second, signed_head, now)
+            .value_or(
+                ChannelAnswer{Outcome::kRefused,
+                              fmt::format("the tracker does not have release {}: send it with its manifest",
+                                          signed_head.head.release)});
     } catch (const Error& failure) {
         return {Outcome::kRefused, failure.what()};
     }
+}
+
+ChannelAnswer ChannelTable::recover(std::string_view name, std::string_view head) {
+    const Lock lock(mutex_);
+    const auto found = entries_.find(name);
+    if (found == entries_.end()) return unknown(name);
+    Entry& entry = found->second;
+    try {
+        const channel::SignedHead signed_head = channel::read_head(head, "the head");
+        channel::Ratchet ratchet(entry.root.root, entry.ratchet, "its ratchet");
+        // An expired head still shows which numbers were used, and followers check the expiry themselves.
+        const channel::Decision decision = ratchet.offer(signed_head, 0);
+        if (decision.verdict == channel::Verdict::kKnown) return {Outcome::kKnown, {}};
+        if (decision.verdict != channel::Verdict::kNew) return {Outcome::kRefused, decision.why};
+        entry.view.used.add_after_gap(signed_head.head.release, signed_head.head.sequence);
+        entry.view.sequence = signed_head.head.sequence;
+        entry.ratchet = ratchet.write();
+        entry.view.withdraw_publication();
+        changed_.insert(entry.view.name);
+        return point_to_kept(entry, signed_head, signed_at(signed_head, entry.root.root))
+            .value_or(ChannelAnswer{});
+    } catch (const Error& failure) {
+        return {Outcome::kRefused, failure.what()};
+    }
+}
+
+ChannelAnswer ChannelTable::complete(std::string_view name, std::string_view publication) {
+    const Lock lock(mutex_);
+    const auto found = entries_.find(name);
+    if (found == entries_.end()) return unknown(name);
+    Entry& entry = found->second;
+    if (entry.view.publication) return {Outcome::kBehind, "the tracker lacks no release"};
+    try {
+        const channel::Root& root = entry.root.root;
+        const auto whole =
+            channel::read_publication(publication, root, kMaxReleaseManifestBytes, "the publication");
+        if (channel::Ratchet(root, entry.ratchet, "its ratchet").judge(whole.head, 0).verdict !=
+            channel::Verdict::kKnown)
+            return {Outcome::kRefused, "the tracker has not asked for this release"};
+        return take_publication(entry, whole, signed_at(whole.head, root));
+    } catch (const Error& failure) {
+        return {Outcome::kRefused, failure.what()};
+    }
+}
+
+std::optional<ChannelAnswer> ChannelTable::point_to_kept(Entry& entry, const channel::SignedHead& head,
+                                                         channel::UnixSeconds now) {
+    const auto release = std::ranges::find(entry.view.releases, head.head.newest(), &KeptRelease::name);
+    if (release == entry.view.releases.end()) return std::nullopt;
+    channel::Package package =
+        channel::read_package(*release->package, entry.root.root, kMaxReleaseManifestBytes, "the release");
+    return take_publication(entry, {head, std::move(package.release), std::move(package.manifest)}, now);
 }
 
 ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Publication& publication,
@@ -215,8 +219,9 @@ ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Public
     switch (decision.verdict) {
         case channel::Verdict::kNew:
             break;
-        // The head is there, then, with another manifest: the first one stays.
         case channel::Verdict::kKnown:
+            if (!entry.view.publication) break;  // recover() has taken the head alone
+            // The head is there, then, with another manifest: the first one stays.
             return {Outcome::kBehind, "this head was already published with a different manifest"};
         case channel::Verdict::kOlder:
         case channel::Verdict::kConflict:
@@ -230,7 +235,7 @@ ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Public
         !problem.empty())
         return {Outcome::kRefused, std::move(problem)};
     entry.ratchet = ratchet.write();
-    show(publication, channel::write_publication(publication), entry.view);
+    entry.view.show(publication, channel::write_publication(publication));
     keep(entry, publication, now);
     changed_.insert(entry.view.name);
     return {};
@@ -293,6 +298,8 @@ ChannelAnswer ChannelTable::offer(std::string_view name, std::string_view packag
         view.releases.insert(view.releases.end() - (any_named ? 1 : 0),
                              kept_release(offered.release, offered.manifest, published_at));
         changed_releases_.emplace(view.name, one.digest);
+        view.used.add(one.number, 0);
+        changed_.insert(view.name);
         std::vector<channel::Sha256> needed;
         if (view.head) needed = needed_beside(channel::read_head(*view.head, "the head").head, view.release);
         needed.push_back(one.digest);
@@ -366,7 +373,10 @@ bool ChannelTable::merge(const ChannelRecord& record, const std::vector<ReleaseR
     const Lock lock(mutex_);
     const auto here = entries_.find(view.name);
     if (here == entries_.end()) return false;
-    const ChannelView& ours = here->second.view;
+    ChannelView& ours = here->second.view;
+    const channel::UsedNumbers before = ours.used;
+    ours.used.add(view.used.release, view.used.sequence);
+    if (ours.used != before) changed_.insert(view.name);
     const bool newer_root = ours.root_version > view.root_version;
     const bool newer_head = ours.publication && (!view.publication || ours.sequence > view.sequence);
     if (newer_root || newer_head) touch(view.name);
@@ -411,7 +421,8 @@ void ChannelTable::take_changes(Changes& changes) {
         }
         const ChannelView& view = found->second.view;
         changes.channels.push_back({name, *view.root, view.publication ? *view.publication : std::string(),
-                                    found->second.ratchet, write_files(view.earlier_roots)});
+                                    found->second.ratchet, write_files(view.earlier_roots), view.used.release,
+                                    view.used.sequence});
     }
 }
 
@@ -419,17 +430,20 @@ void ChannelTable::restore(const ChannelRecord& record) {
     Entry entry;
     entry.root = channel::read_signed_root(record.root, fmt::format("channel '{}'", record.name));
     entry.view.name = entry.root.root.name;
-    entry.view.root = shared(record.root);
+    entry.view.root = shared_bytes(record.root);
     entry.view.earlier_roots = read_files(record.earlier, fmt::format("channel '{}'", record.name));
     entry.view.root_version = entry.root.root.version;
     entry.view.root_expires = entry.root.root.expires;
+    entry.view.head_lifetime = entry.root.root.lifetime;
     entry.ratchet = record.ratchet;
     entry.view.sequence =
         channel::Ratchet(entry.root.root, entry.ratchet, fmt::format("channel '{}'", record.name)).highest();
+    entry.view.used.add(record.highest_release, record.highest_sequence);
+    entry.view.used.add(0, entry.view.sequence);
     if (!record.publication.empty()) {
         const auto publication = channel::read_publication(record.publication, entry.root.root,
                                                            kMaxReleaseManifestBytes, record.name);
-        show(publication, record.publication, entry.view);
+        entry.view.show(publication, record.publication);
         entry.view.releases.push_back(kept_release(publication.release, publication.manifest, 0));
     }
     const Lock lock(mutex_);
@@ -445,6 +459,7 @@ void ChannelTable::restore(const ReleaseRecord& record) {
                               fmt::format("a release of '{}'", record.channel));
     std::vector<KeptRelease>& releases = found->second.view.releases;
     KeptRelease release = kept_release(package.release, package.manifest, record.published_at);
+    found->second.view.used.add(release.name.number, 0);
     // The current one is there already, and last, though it may be an older one again.
     if (!found->second.view.publication)
         releases.push_back(std::move(release));

@@ -15,6 +15,7 @@
 #include "channel/ratchet.hpp"
 #include "channel/root.hpp"
 #include "common/base/mutex.hpp"
+#include "tracker/channels/channel_view.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {
@@ -34,43 +35,6 @@ struct ChannelAnswer {
     };
     Outcome outcome = Outcome::kTaken;
     std::string why;  ///< for people; empty where it was taken or known
-};
-
-/// A release that was published, or waits for that, for who wants that one.
-struct KeptRelease {
-    channel::ReleaseName name;
-    std::int64_t published_at = 0;  ///< seconds since 1970; 0: no head has named it yet
-    std::int64_t size = 0;          ///< bytes of content
-    std::string note;
-    std::shared_ptr<const std::string> package;  ///< channel::Package
-    std::vector<InfoHash> info_hashes{};
-};
-
-/// Returns the info-hashes that peers announce, v1 first.
-std::vector<InfoHash> swarms_of_release(const channel::Release& release);
-
-/// A channel as it is now. What it points at never changes.
-struct ChannelView {
-    std::string name;
-    std::shared_ptr<const std::string> root;  ///< the `.channel` file
-    /// Those before it, the oldest first, without a gap: for who knows an older one.
-    std::vector<std::shared_ptr<const std::string>> earlier_roots;
-    std::shared_ptr<const std::string> publication;    ///< null: nothing was published
-    std::shared_ptr<const std::string> head;           ///< the publication's
-    std::shared_ptr<const std::string> manifest;       ///< the publication's .torrent
-    std::shared_ptr<const std::string> release_bytes;  ///< what a publisher has signed of it
-    std::shared_ptr<const std::string> signature;      ///< minisign's, of those bytes
-    std::int64_t root_version = 0;
-    std::int64_t root_expires = 0;
-    std::int64_t sequence = 0;  ///< the highest that the root's keys have signed, also without a publication
-    // Of the publication.
-    std::int64_t head_expires = 0;
-    channel::Release release;
-    std::optional<channel::Wave> wave;
-    std::vector<KeptRelease> releases;  ///< as many as followers keep, the one that was named last at the end
-
-    /// Null: it is not here.
-    [[nodiscard]] std::shared_ptr<const std::string> root_of(std::int64_t version) const;
 };
 
 /// Channels by their names. It hands on what it was given and believes nobody: a root once it is there is
@@ -94,6 +58,11 @@ class ChannelTable final : public ChangeSource {
     /// @param published_at  of one that another tracker tells of; 0: no head has named it there either
     ChannelAnswer offer(std::string_view name, std::string_view package,
                         channel::UnixSeconds published_at = 0);
+    /// Takes a head that a follower has, for a tracker that was restored or has lost its database. If its
+    /// release is not here, the older publication is withdrawn until complete() gets that release.
+    ChannelAnswer recover(std::string_view name, std::string_view head);
+    /// Takes a publication only if recover() has taken its head.
+    ChannelAnswer complete(std::string_view name, std::string_view publication);
     /// False where there is none.
     bool remove(std::string_view name);
 
@@ -120,6 +89,10 @@ class ChannelTable final : public ChangeSource {
         std::string ratchet;  ///< its state
     };
 
+    /// Throws Error for a damaged release.
+    /// @return nothing if the head's release is not here
+    std::optional<ChannelAnswer> point_to_kept(Entry& entry, const channel::SignedHead& head,
+                                               channel::UnixSeconds now) SHOAL_REQUIRES(mutex_);
     ChannelAnswer take_publication(Entry& entry, const channel::Publication& publication,
                                    channel::UnixSeconds now) SHOAL_REQUIRES(mutex_);
     /// False where it is not the one that the oldest root there follows.

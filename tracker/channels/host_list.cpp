@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/text/hex.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::tracker {
@@ -16,11 +17,15 @@ bool has_release(const HostRecord& host) {
     return host.state == "fetched" || host.state == "switched" || host.state == "healthy";
 }
 
+/// A follower that reports no digest is taken to mean the release with that number.
+bool is_about(const HostRecord& host, const channel::ReleaseName& release) {
+    return host.newest == release.number &&
+           (host.digest.empty() || from_hex<kReleaseDigestBytes>(host.digest) == release.digest);
+}
+
 std::string_view state_of(const HostRecord& host, const ChannelView& channel, std::int64_t now) {
     if (is_silent(host, now)) return "silent";
-    // A host that knows a later head than this tracker is not behind.
-    if (channel.publication && host.sequence < channel.sequence && host.newest != channel.release.number &&
-        has_release(host))
+    if (channel.publication && has_release(host) && !is_about(host, {channel.release.number, channel.digest}))
         return "behind";
     const auto* const known = std::find(kHostStates.begin(), kHostStates.end(), host.state);
     return known == kHostStates.end() ? "waiting" : *known;
@@ -45,7 +50,11 @@ ListedHost assess_host(HostRecord report, const ChannelView& channel, std::int64
         if (!report.why.empty()) host.why += fmt::format(" ({})", report.why);
         host.since = report.seen_at;
     } else if (host.state == "behind" && host.why.empty()) {
-        host.why = fmt::format("has not reported on release {} yet", channel.release.number);
+        host.why =
+            report.sequence < channel.sequence
+                ? fmt::format("has not reported on release {} yet", channel.release.number)
+                : fmt::format("has another head than this tracker, for its own release {}: publish again",
+                              report.newest);
     }
     if (report.state == "fetching" && report.interval != 0) {
         host.permille = report.permille;

@@ -15,7 +15,7 @@ constexpr std::string_view kStoppedLabel = "stopped";
 
 auto news_of(const HostRecord& record) {
     return std::tie(record.name, record.labels, record.state, record.why, record.current, record.newest,
-                    record.sequence, record.place);
+                    record.sequence, record.place, record.digest);
 }
 
 }  // namespace
@@ -171,6 +171,11 @@ void HostTable::merge(HostRecord record) {
         record.interval = known->second.interval;
         record.permille = known->second.permille;
         record.rate = known->second.rate;
+    }
+    if (known != hosts_.end() && record.digest.empty() && record.seen_at == known->second.seen_at &&
+        record.sequence == known->second.sequence) {
+        record.digest = known->second.digest;
+        record.checked_at = known->second.checked_at;
     }
     if (known == hosts_.end() ? hosts_.size() >= most_ : known->second == record) return;
     changed_.insert(key);  // also where this one's is later: the others are told it again

@@ -74,9 +74,13 @@ struct ChannelRecord {
     std::string publication;  ///< empty: nothing was published
     std::string ratchet;      ///< which sequences were seen
     std::string earlier{};    ///< the `.channel` files before the root, as a bencoded list; empty: none
+    std::int64_t highest_release = 0;   ///< see channel::UsedNumbers
+    std::int64_t highest_sequence = 0;  ///< the same
 
     bool operator==(const ChannelRecord&) const = default;
 };
+
+constexpr std::size_t kReleaseDigestBytes = 32;
 
 /// A release that a channel keeps.
 struct ReleaseRecord {
@@ -124,8 +128,10 @@ struct HostRecord {
     /// The maximum time between two of its reports, in seconds; 0: an older follower, which reports none of
     /// these three.
     std::int64_t interval = 0;
-    std::int64_t permille = 0;  ///< of the release that it downloads
-    std::int64_t rate = 0;      ///< of that download, in bytes a second
+    std::int64_t permille = 0;    ///< of the release that it downloads
+    std::int64_t rate = 0;        ///< of that download, in bytes a second
+    std::string digest{};         ///< of the release `newest`, as 64 hex digits; empty: not reported
+    std::int64_t checked_at = 0;  ///< when its health program last passed; 0: it has none, or not yet
 
     bool operator==(const HostRecord&) const = default;
 };

@@ -6,8 +6,8 @@
 
 #include "tracker/model/record.hpp"
 
-/// The fields of a HostRecord that host_value() lacks: interval, permille and rate. Older trackers refuse a
-/// longer host_value(), so these are stored beside it, where those trackers do not look.
+/// The fields of a HostRecord that host_value() lacks: interval, permille, rate, checked_at and digest. Older
+/// trackers refuse a longer host_value(), so these are stored beside it, where those trackers do not look.
 namespace shoal::tracker::shared {
 
 std::string host_details_bytes(std::span<const HostRecord> hosts);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/text/hex.hpp"
+#include "common/text/text.hpp"
 #include "tracker/shared/bytes.hpp"
 #include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/host_details.hpp"
@@ -19,7 +20,6 @@ namespace shoal::tracker::shared {
 namespace {
 
 constexpr std::string_view kReleasePrefix = "r:";
-constexpr std::size_t kDigestBytes = 32;
 // A host that was silent for a week is forgotten.
 constexpr std::string_view kHostsLive = "691200";
 // As ChannelLog::kMost.
@@ -35,7 +35,7 @@ std::string release_field(const ReleaseRecord& record) {
 
 std::optional<ReleaseRecord> release_of(const std::string& channel, std::string_view field,
                                         std::string_view value) {
-    const auto digest = from_hex<kDigestBytes>(field.substr(kReleasePrefix.size()));
+    const auto digest = from_hex<kReleaseDigestBytes>(field.substr(kReleasePrefix.size()));
     if (!digest || value.size() < sizeof(std::uint64_t)) return std::nullopt;
     const auto published_at = Reader(value).number<std::uint64_t>();
     return ReleaseRecord{channel, std::string(digest->begin(), digest->end()),
@@ -54,7 +54,9 @@ void write_channels(const Changes& changes,
         send({"HDEL", key(kChannelKey, record.channel), release_field(record)});
     for (const ChannelRecord& record : changes.channels) {
         send({"HSET", key(kChannelKey, record.name), "root", record.root, "earlier", record.earlier,
-              "publication", record.publication, "ratchet", record.ratchet});
+              "publication", record.publication, "ratchet", record.ratchet, "highest_release",
+              std::to_string(record.highest_release), "highest_sequence",
+              std::to_string(record.highest_sequence)});
     }
     for (const ReleaseRecord& record : changes.releases) {
         Writer value(sizeof(std::uint64_t) + record.package.size());
@@ -93,6 +95,10 @@ std::uint64_t load_channel(RedisConnection& connection, const std::string& name,
         if (field == "earlier") record.earlier = value;
         if (field == "publication") record.publication = value;
         if (field == "ratchet") record.ratchet = value;
+        if (field == "highest_release")
+            record.highest_release = parse_number<std::int64_t>(value).value_or(0);
+        if (field == "highest_sequence")
+            record.highest_sequence = parse_number<std::int64_t>(value).value_or(0);
         if (!field.starts_with(kReleasePrefix)) continue;
         if (auto release = release_of(name, field, value)) {
             releases.push_back(std::move(*release));

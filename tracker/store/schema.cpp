@@ -15,7 +15,7 @@ namespace shoal::tracker {
 namespace {
 
 // Step i leads from version i to i + 1. A step that was released is never edited: add another one.
-constexpr std::array<const char*, 8> kMigrations{
+constexpr std::array<const char*, 9> kMigrations{
     R"(
 CREATE TABLE tracker (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -101,6 +101,12 @@ ALTER TABLE channel_host ADD COLUMN place TEXT NOT NULL DEFAULT '';
 ALTER TABLE channel_host ADD COLUMN report_interval INTEGER NOT NULL DEFAULT 0;  -- seconds; 0: not reported
 ALTER TABLE channel_host ADD COLUMN permille INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE channel_host ADD COLUMN rate INTEGER NOT NULL DEFAULT 0;
+)",
+    R"(
+ALTER TABLE channel ADD COLUMN highest_release INTEGER NOT NULL DEFAULT 0;  -- also of keys that were replaced
+ALTER TABLE channel ADD COLUMN highest_sequence INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE channel_host ADD COLUMN digest TEXT NOT NULL DEFAULT '';  -- of the release `newest`
+ALTER TABLE channel_host ADD COLUMN checked_at INTEGER NOT NULL DEFAULT 0;
 )"};
 
 }  // namespace

@@ -184,8 +184,10 @@ void SqliteStore::load(UnixSeconds now, UnixSeconds max_age,
 void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>& channel,
                                 const std::function<void(const ReleaseRecord&)>& release) {
     for_each_row(
-        "SELECT name, root, publication, ratchet, earlier FROM channel", [&](SQLite::Statement& row) {
-            channel({text_at(row, 0), text_at(row, 1), text_at(row, 2), text_at(row, 3), text_at(row, 4)});
+        "SELECT name, root, publication, ratchet, earlier, highest_release, highest_sequence FROM channel",
+        [&](SQLite::Statement& row) {
+            channel({text_at(row, 0), text_at(row, 1), text_at(row, 2), text_at(row, 3), text_at(row, 4),
+                     row.getColumn(5).getInt64(), row.getColumn(6).getInt64()});
         });
     for_each_row(
         "SELECT channel, digest, published_at, package FROM channel_release ORDER BY published_at = 0, "
@@ -198,12 +200,12 @@ void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>&
 void SqliteStore::load_hosts(const std::function<void(const HostRecord&)>& host) {
     for_each_row(
         "SELECT channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place, "
-        "report_interval, permille, rate FROM channel_host",
+        "report_interval, permille, rate, digest, checked_at FROM channel_host",
         [&](SQLite::Statement& row) {
             const auto text = [&](int column) { return text_at(row, column); };
             const auto number = [&](int column) { return row.getColumn(column).getInt64(); };
             host({text(0), text(1), text(2), text(3), text(4), text(5), number(6), number(7), number(8),
-                  number(9), number(10), text(11), number(12), number(13), number(14)});
+                  number(9), number(10), text(11), number(12), number(13), number(14), text(15), number(16)});
         });
 }
 
@@ -290,10 +292,10 @@ void SqliteStore::write_channels(const Changes& changes) {
          {"DELETE FROM channel WHERE name = ?", "DELETE FROM channel_release WHERE channel = ?",
           "DELETE FROM channel_host WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"})
         execute_each(sql, changes.removed_channels, [](auto run, const std::string& name) { run(name); });
-    execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?)", changes.channels,
+    execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?, ?, ?)", changes.channels,
                  [](auto run, const ChannelRecord& one) {
                      run(one.name, Blob{one.root}, Blob{one.publication}, Blob{one.ratchet},
-                         Blob{one.earlier});
+                         Blob{one.earlier}, one.highest_release, one.highest_sequence);
                  });
     execute_each("DELETE FROM channel_release WHERE channel = ? AND digest = ?", changes.removed_releases,
                  [](auto run, const ReleaseRecord& one) { run(one.channel, Blob{one.digest}); });
@@ -303,12 +305,13 @@ void SqliteStore::write_channels(const Changes& changes) {
                  });
     execute_each("DELETE FROM channel_host WHERE channel = ? AND host = ?", changes.removed_hosts,
                  [](auto run, const HostRecord& one) { run(one.channel, one.host); });
-    execute_each("INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                 changes.hosts, [](auto run, const HostRecord& one) {
-                     run(one.channel, one.host, one.name, one.labels, one.state, one.why, one.current,
-                         one.newest, one.sequence, one.since, one.seen_at, one.place, one.interval,
-                         one.permille, one.rate);
-                 });
+    execute_each(
+        "INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        changes.hosts, [](auto run, const HostRecord& one) {
+            run(one.channel, one.host, one.name, one.labels, one.state, one.why, one.current, one.newest,
+                one.sequence, one.since, one.seen_at, one.place, one.interval, one.permille, one.rate,
+                one.digest, one.checked_at);
+        });
     execute_each("INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)", changes.events,
                  [](auto run, const EventRecord& one) { run(one.channel, one.at, one.from, one.what); });
     execute_each(

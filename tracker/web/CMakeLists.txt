@@ -9,6 +9,7 @@ add_library(shoal_tracker_web STATIC
   api.cpp
   api_query.cpp
   channel_routes.cpp
+  channel_status.cpp
   fleet_gate.cpp
   host_report.cpp
   json_answer.cpp

@@ -82,7 +82,8 @@ void Api::handle(const http::Request& request, http::Response& response) {
 std::size_t Api::body_limit(const http::Request& request) const {
     constexpr std::size_t kOthers = std::size_t{1} << 20;
     const bool manifest = request.method == "POST" && request.path == kTorrents;
-    if (ChannelRoutes::owns(request.path) && role_of(request) >= Role::kPublish)
+    if (ChannelRoutes::owns(request.path) &&
+        (role_of(request) >= Role::kPublish || channels_.accepts_recovery(request)))
         return ChannelRoutes::kMaxBodyBytes;
     return manifest && may_operate(request) ? manifest::kMaxManifestBytes : kOthers;
 }

@@ -14,6 +14,7 @@
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
+#include "tracker/web/channel_status.hpp"
 #include "tracker/web/host_report.hpp"
 #include "tracker/web/json_answer.hpp"
 
@@ -23,55 +24,10 @@ namespace {
 constexpr std::string_view kChannels = "/api/v1/channels";
 constexpr std::string_view kRelease = "release=";
 constexpr std::string_view kRootVersion = "part=root&version=";
+constexpr std::string_view kRecovered = ", recovered from a follower";
 constexpr std::string_view kNotWritten =
     "the change is in effect, but the database cannot be written, so a restart would undo it; check /healthz "
     "and the log, then repeat the request";
-
-nlohmann::ordered_json summary(const ChannelView& view) {
-    nlohmann::ordered_json out{
-        {"name", view.name}, {"root_version", view.root_version}, {"root_expires", view.root_expires}};
-    out["sequence"] = view.sequence;
-    if (!view.publication) {
-        out["release"] = nullptr;
-        return out;
-    }
-    const auto digits = [](const auto& hash) {
-        return hash ? nlohmann::ordered_json(hex(channel::view(*hash))) : nlohmann::ordered_json();
-    };
-    out["release"] = {{"number", view.release.number},
-                      {"size", view.release.size},
-                      {"note", view.release.note},
-                      {"info_hash", digits(view.release.info_hash_v1)},
-                      {"info_hash_v2", digits(view.release.info_hash_v2)},
-                      {"expires", view.head_expires}};
-    return out;
-}
-
-/// What followers keep, the one that was named last at the end.
-nlohmann::ordered_json releases_json(const ChannelView& view, const std::vector<ListedHost>& hosts) {
-    nlohmann::ordered_json out = nlohmann::json::array();
-    for (const KeptRelease& release : view.releases) {
-        const auto users = std::count_if(hosts.begin(), hosts.end(), [&](const ListedHost& host) {
-            return host.report.current == release.name.number;
-        });
-        out.push_back({{"number", release.name.number},
-                       {"digest", hex(channel::view(release.name.digest))},
-                       {"size", release.size},
-                       {"note", release.note},
-                       {"published_at", release.published_at},
-                       {"hosts", users}});
-    }
-    return out;
-}
-
-nlohmann::ordered_json wave_json(const channel::Wave& wave) {
-    nlohmann::ordered_json others;
-    if (wave.others)
-        others = {{"number", wave.others->number}, {"digest", hex(channel::view(wave.others->digest))}};
-    return {{"share", static_cast<double>(wave.share) / channel::kBuckets},
-            {"labels", wave.labels},
-            {"others", std::move(others)}};
-}
 
 /// "release 43, sequence 51, for 10 % and label canary, by key 0123456789ABCDEF"
 std::string words_of(const ChannelView& view) {
@@ -126,9 +82,9 @@ std::shared_ptr<const std::string> part_of(const ChannelView& view, std::string_
     return query == "part=signature" ? view.signature : nullptr;
 }
 
-std::string event_data(const ChannelView& view) {
+std::string event_data(const ChannelView& view, std::int64_t now) {
     nlohmann::ordered_json data{
-        {"sequence", view.sequence}, {"head", nullptr}, {"root_version", view.root_version}};
+        {"sequence", view.sequence}, {"head", nullptr}, {"root_version", view.root_version}, {"now", now}};
     if (view.head) data["head"] = encode_base64(*view.head);
     return dump_json(data);
 }
@@ -139,20 +95,10 @@ void confirm(const ChannelAnswer& answer, bool persisted, http::Response& respon
     answer_json(response, "{}");
 }
 
-nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts,
-                                      const HostTable& table, std::int64_t now) {
-    nlohmann::ordered_json out = summary(view);
-    out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
-    out["releases"] = releases_json(view, hosts);
-    out["hosts"] = states_json(hosts);
-    out["watcher"] = watcher_json(table.watcher(view.name), now);
-    return out;
-}
-
 }  // namespace
 
 ChannelRoutes::ChannelRoutes(Channels& channels, Calls calls)
-    : channels_(channels), calls_(std::move(calls)) {}
+    : channels_(channels), calls_(std::move(calls)), recovery_(calls_.now()) {}
 
 bool ChannelRoutes::owns(std::string_view path) {
     return path == kChannels || (path.starts_with(kChannels) && path[kChannels.size()] == '/');
@@ -172,6 +118,8 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
     // Not PUT: an older tracker would read the body as a publication.
     if (request.method == "POST" && request.query == "watcher")
         return take_heartbeat(request, name, response);
+    if (request.method == "POST" && request.query == "recover")
+        return recover_release(request, name, response);
     // Not DELETE: an older tracker would ignore the query and remove the channel.
     if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
@@ -233,10 +181,13 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (query == "part=root") return signed_bytes(response, *view->root);
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
     if (query.starts_with("events")) return listen(*view, query == "events", response);
-    if (query == "status")
-        return answer_json(response,
-                           dump_json(channel_status(*view, list_hosts(channels_.hosts, *view, calls_.now()),
-                                                    channels_.hosts, calls_.now())));
+    if (query == "status") {
+        const std::int64_t now = calls_.now();
+        const std::vector<ListedHost> hosts = list_hosts(channels_.hosts, *view, now);
+        nlohmann::ordered_json out = channel_status(*view, hosts, channels_.hosts, now);
+        out["awaits_reports"] = recovery_.awaits_reports(name, !hosts.empty(), now);
+        return answer_json(response, dump_json(out));
+    }
     if (query == "hosts") {
         const std::int64_t now = calls_.now();
         nlohmann::ordered_json out{{"now", now}, {"hosts", nlohmann::json::array()}};
@@ -276,13 +227,17 @@ void ChannelRoutes::publish(const http::Request& request, std::string_view name,
                                      ? channels_.table.point(name, request.body, calls_.now())
                                      : channels_.table.publish(name, request.body, calls_.now());
     if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
-    const auto view = channels_.table.find(name);
-    if (view && view->publication) {
-        if (answer.outcome == ChannelAnswer::Outcome::kTaken) note(request, name, words_of(*view));
-        calls_.published(view->release);
-        tell(*view);
-    }
+    published(request, name, answer);
     confirm(answer, calls_.persist(), response);
+}
+
+void ChannelRoutes::published(const http::Request& request, std::string_view name,
+                              const ChannelAnswer& answer, std::string_view remark) {
+    const auto view = channels_.table.find(name);
+    if (!view || !view->publication) return;
+    if (answer.outcome == ChannelAnswer::Outcome::kTaken) note(request, name, words_of(*view).append(remark));
+    calls_.published(view->release);
+    tell(*view);
 }
 
 void ChannelRoutes::take_release(const http::Request& request, std::string_view name,
@@ -310,10 +265,16 @@ void ChannelRoutes::note(const http::Request& request, std::string_view channel,
 
 void ChannelRoutes::take_report(const http::Request& request, std::string_view name,
                                 http::Response& response) {
-    if (!channels_.table.find(name)) return answer_error(response, 404, "there is no such channel");
+    const auto view = channels_.table.find(name);
+    if (!view) {
+        recovery_.report_refused(name, calls_.now());
+        return answer_error(response, 404, "there is no such channel");
+    }
+    bool wants_release = false;
     try {
-        HostRecord host = read_host_report(name, request.body);
-        host.seen_at = calls_.now();
+        std::string head;
+        HostRecord host = read_host_report(name, request.body, calls_.now(), &head);
+        wants_release = recover_head(request, *view, host, head);
         if (calls_.lacks_newest_secret(request)) note_missing_secret(host);
         if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
         if (host.state == kLeftState)
@@ -323,7 +284,31 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
     } catch (const Error& failure) {
         return answer_error(response, 400, failure.what());
     }
-    answer_json(response, "{}");
+    recovery_.report_taken(name);
+    answer_json(response, wants_release ? R"({"send_release":true})" : "{}");
+}
+
+bool ChannelRoutes::recover_head(const http::Request& request, const ChannelView& view,
+                                 const HostRecord& host, std::string_view head) {
+    if (head.empty() || host.sequence < view.sequence + (view.publication ? 1 : 0)) return false;
+    const ChannelAnswer answer = channels_.table.recover(view.name, head);
+    if (!is_there(answer)) return false;
+    if (answer.outcome == ChannelAnswer::Outcome::kTaken) published(request, view.name, answer, kRecovered);
+    const auto after = channels_.table.find(view.name);
+    return after && !after->publication && recovery_.may_ask_for_release(view.name, host.seen_at);
+}
+
+bool ChannelRoutes::accepts_recovery(const http::Request& request) const {
+    return request.query == "recover" && request.path.size() > kChannels.size() &&
+           recovery_.has_asked_for_release(request.path.substr(kChannels.size() + 1), calls_.now());
+}
+
+void ChannelRoutes::recover_release(const http::Request& request, std::string_view name,
+                                    http::Response& response) {
+    const ChannelAnswer answer = channels_.table.complete(name, request.body);
+    if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
+    published(request, name, answer, kRecovered);
+    confirm(answer, calls_.persist(), response);
 }
 
 void ChannelRoutes::take_heartbeat(const http::Request& request, std::string_view name,
@@ -379,7 +364,7 @@ void ChannelRoutes::remove(const http::Request& request, std::string_view name, 
 void ChannelRoutes::listen(const ChannelView& view, bool stays, http::Response& response) {
     response.content_type = "text/event-stream";
     response.headers.emplace_back("Cache-Control", "no-store");
-    response.body = http::event_frame("head", event_data(view));
+    response.body = http::event_frame("head", event_data(view, calls_.now()));
     if (stays) response.events = listeners_of(view.name);
 }
 
@@ -391,7 +376,7 @@ std::shared_ptr<http::EventChannel> ChannelRoutes::listeners_of(std::string_view
 }
 
 void ChannelRoutes::tell(const ChannelView& view) {
-    listeners_of(view.name)->publish("head", event_data(view));
+    listeners_of(view.name)->publish("head", event_data(view, calls_.now()));
 }
 
 void ChannelRoutes::tell(std::string_view name) {

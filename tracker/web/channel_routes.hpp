@@ -11,6 +11,7 @@
 #include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
 #include "tracker/access/access_lists.hpp"
+#include "tracker/channels/channel_recovery.hpp"
 #include "tracker/channels/channels.hpp"
 #include "tracker/model/record.hpp"
 
@@ -40,6 +41,9 @@ class ChannelRoutes {
     /// holds.
     static constexpr std::size_t kMaxBodyBytes = kMaxReleaseManifestBytes + (std::size_t{64} << 10);
 
+    /// Whether a follower may send the release that this request is for, up to kMaxBodyBytes.
+    [[nodiscard]] bool accepts_recovery(const http::Request& request) const;
+
     /// Says the current heads again to who listens: a head that came between a listener's first answer and
     /// its joining would else be lost, and a connection that says nothing may be cut. Called once a second.
     void remind();
@@ -56,6 +60,13 @@ class ChannelRoutes {
     void take_release(const http::Request& request, std::string_view name, http::Response& response);
     void note(const http::Request& request, std::string_view channel, std::string what);
     void take_report(const http::Request& request, std::string_view name, http::Response& response);
+    /// @return whether the follower should send the release of that head too
+    bool recover_head(const http::Request& request, const ChannelView& view, const HostRecord& host,
+                      std::string_view head);
+    void recover_release(const http::Request& request, std::string_view name, http::Response& response);
+    /// Logs a change of the channel's publication, and announces it.
+    void published(const http::Request& request, std::string_view name, const ChannelAnswer& answer,
+                   std::string_view remark = {});
     void take_heartbeat(const http::Request& request, std::string_view name, http::Response& response);
     void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);
@@ -66,6 +77,7 @@ class ChannelRoutes {
 
     Channels& channels_;
     Calls calls_;
+    ChannelRecovery recovery_;
     Mutex mutex_;
     std::map<std::string, std::shared_ptr<http::EventChannel>, std::less<>> listeners_
         SHOAL_GUARDED_BY(mutex_);

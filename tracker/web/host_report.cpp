@@ -10,8 +10,11 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "channel/head.hpp"
 #include "channel/wave.hpp"
 #include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
 
@@ -86,10 +89,12 @@ void note_missing_secret(HostRecord& host) {
     host.why = host.why.empty() || both.size() > kMostWhy ? note : both;
 }
 
-HostRecord read_host_report(std::string_view channel, std::string_view body) {
+HostRecord read_host_report(std::string_view channel, std::string_view body, std::int64_t now,
+                            std::string* head) {
     const json from = parse_report(body);
     HostRecord host;
     host.channel = channel;
+    host.seen_at = now;
     host.host = text_of(from, "host", kMostHost);
     if (host.host.empty()) throw refused("host", "is empty");
     if (host.host == kWatcherId) throw refused("host", "is reserved");
@@ -102,6 +107,18 @@ HostRecord read_host_report(std::string_view channel, std::string_view body) {
     host.current = number_of(from, "current");
     host.newest = number_of(from, "newest");
     host.sequence = number_of(from, "sequence");
+    if (from.contains("digest")) {
+        const auto digest = from_hex<kReleaseDigestBytes>(text_of(from, "digest", 2 * kReleaseDigestBytes));
+        if (!digest) throw refused("digest", "is not 64 hex digits");
+        host.digest = hex(channel::view(*digest));
+    }
+    if (from.contains("checked_ago"))
+        host.checked_at = std::max<std::int64_t>(1, now - number_of(from, "checked_ago"));
+    if (head != nullptr && from.contains("head")) {
+        auto bytes = decode_base64(text_of(from, "head", 2 * channel::kMaxHeadBytes));
+        if (!bytes) throw refused("head", "is not base64");
+        *head = std::move(*bytes);
+    }
     if (from.contains("interval")) host.interval = report_interval(from);
     if (const auto percent = from.find("percent"); percent != from.end()) {
         if (!percent->is_number() || percent->get<double>() < 0 || percent->get<double>() > 100)
@@ -140,6 +157,8 @@ nlohmann::ordered_json host_json(const ListedHost& host) {
     if (host.permille) out["percent"] = static_cast<double>(*host.permille) / kPermillePerPercent;
     if (host.rate) out["bytes_per_second"] = *host.rate;
     if (report.interval != 0) out["interval"] = report.interval;
+    if (!report.digest.empty()) out["digest"] = report.digest;
+    if (report.checked_at != 0) out["checked_at"] = report.checked_at;
     return out;
 }
 

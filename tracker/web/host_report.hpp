@@ -13,7 +13,10 @@ namespace shoal::tracker {
 inline constexpr std::string_view kLeftState = "left";
 
 /// Reads a HostReport of docs/openapi.yaml; unknown keys are ignored. Throws Error (kRefused).
-HostRecord read_host_report(std::string_view channel, std::string_view body);
+/// @param now   when it has arrived
+/// @param head  gets the signed head that the report contains, if any; nothing of it is verified
+HostRecord read_host_report(std::string_view channel, std::string_view body, std::int64_t now = 0,
+                            std::string* head = nullptr);
 
 /// A Host of docs/openapi.yaml.
 nlohmann::ordered_json host_json(const ListedHost& host);

@@ -167,6 +167,22 @@ void write_store(const Vitals& vitals, Page& page) {
                vitals.store_written_at);
 }
 
+void write_expiries(const std::vector<ChannelExpiry>& channels, Page& page) {
+    if (channels.empty()) return;
+    const auto write = [&](const char* name, const char* help, std::int64_t ChannelExpiry::*value) {
+        page.metric(name, "gauge", help);
+        for (const ChannelExpiry& one : channels)
+            if (one.*value != 0)
+                page.sample({{"channel", one.channel}}, static_cast<std::uint64_t>(one.*value));
+    };
+    write("shoal_tracker_channel_root_expiry_timestamp_seconds",
+          "When a channel's root expires; hosts accept no new head after that.", &ChannelExpiry::root);
+    write("shoal_tracker_channel_head_expiry_timestamp_seconds",
+          "When a channel's head expires; new hosts get no release after that.", &ChannelExpiry::head);
+    write("shoal_tracker_channel_head_lifetime_seconds", "How long a new head of a channel is valid.",
+          &ChannelExpiry::head_lifetime);
+}
+
 void write_sharing(const Vitals& vitals, Page& page) {
     page.gauge("shoal_tracker_shared_healthy", "0 while Redis cannot be used: this tracker runs on its own.",
                vitals.shared_healthy ? 1 : 0);
@@ -260,6 +276,7 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
         for (const auto& [channel, state] : vitals.watcher_states)
             page.sample({{"channel", channel}, {"state", state}}, 1);
     }
+    write_expiries(vitals.channel_expiries, page);
     if (vitals.certificate_expires) {
         page.gauge("shoal_tracker_certificate_expiry_timestamp_seconds",
                    "When the first certificate of the TLS chain expires.",

@@ -15,6 +15,14 @@
 
 namespace shoal::tracker {
 
+/// When the signed documents of a channel expire, in Unix seconds.
+struct ChannelExpiry {
+    std::string channel;
+    std::int64_t root = 0;
+    std::int64_t head = 0;           ///< 0: it has no head
+    std::int64_t head_lifetime = 0;  ///< in seconds
+};
+
 /// How the whole program does, collected from its parts.
 struct Vitals {
     UnixSeconds started = 0;
@@ -53,6 +61,7 @@ struct Vitals {
     std::uint64_t resident_bytes = 0;
     std::vector<HostCount> channel_hosts;                    ///< that follow channels
     std::map<std::string, std::string_view> watcher_states;  ///< by channel
+    std::vector<ChannelExpiry> channel_expiries;
 };
 
 /// What is wrong with the sharing, for /healthz; empty: nothing.

@@ -1,0 +1,117 @@
+#include "tracker/channels/channel_recovery.hpp"
+
+#include <gtest/gtest.h>
+
+#include "channel/ed25519.hpp"
+#include "common/text/hex.hpp"
+#include "tests/tracker/channels/publications.hpp"
+#include "tracker/channels/channel_table.hpp"
+#include "tracker/channels/host_list.hpp"
+
+namespace shoal::tracker {
+namespace {
+
+/// A tracker that was restored from a backup with release 1.
+class RestoredTracker : public testing::Test {
+  protected:
+    using Result = ChannelAnswer::Outcome;
+
+    RestoredTracker() {
+        table_.put_root(first_file());
+        table_.publish(kName, whole(1, 1), channel::test::kNow);
+    }
+
+    static channel::Publication made(std::int64_t number, std::int64_t sequence, std::uint8_t key = 2) {
+        channel::Release release = release_of(manifest_of(number));
+        release.number = number;
+        const channel::SignedRelease signed_release = channel::sign_release(release, channel::test::key(2));
+        return {channel::sign_head(channel::test::head_of(signed_release, sequence), channel::test::key(key)),
+                signed_release, manifest_of(number)};
+    }
+    static std::string whole(std::int64_t number, std::int64_t sequence) {
+        return channel::write_publication(made(number, sequence));
+    }
+    Result recover(std::int64_t number, std::int64_t sequence, std::uint8_t key = 2) {
+        return table_.recover(kName, channel::write_head(made(number, sequence, key).head)).outcome;
+    }
+    [[nodiscard]] ChannelView view() const { return table_.find(kName).value(); }
+
+    ChannelTable table_;
+};
+
+TEST_F(RestoredTracker, TakesAFollowersHeadAndThenItsRelease) {
+    EXPECT_EQ(recover(3, 3), Result::kTaken);
+    EXPECT_EQ(view().publication, nullptr) << "new hosts must not get the outdated release";
+    EXPECT_EQ(view().used, (channel::UsedNumbers{3, 3}));
+    EXPECT_EQ(table_.publish(kName, whole(2, 2), channel::test::kNow).outcome, Result::kBehind);
+    EXPECT_EQ(table_.complete(kName, whole(3, 3)).outcome, Result::kTaken);
+    EXPECT_EQ(view().release.number, 3);
+}
+
+TEST_F(RestoredTracker, NeedsOnlyTheHeadOfAReleaseThatItKeeps) {
+    EXPECT_EQ(recover(1, 4), Result::kTaken);
+    EXPECT_EQ(view().release.number, 1);
+    EXPECT_EQ(view().used, (channel::UsedNumbers{3, 4})) << "the two missed heads may have had new releases";
+}
+
+TEST_F(RestoredTracker, TrustsOnlyALaterHeadWithAValidSignature) {
+    EXPECT_EQ(recover(9, 9, 3), Result::kRefused);
+    EXPECT_EQ(recover(2, 1), Result::kRefused);
+    EXPECT_EQ(table_.recover(kName, "junk").outcome, Result::kRefused);
+    EXPECT_EQ(view().used, (channel::UsedNumbers{1, 1}));
+    EXPECT_EQ(view().release.number, 1);
+}
+
+TEST_F(RestoredTracker, TakesNoReleaseThatItHasNotAskedFor) {
+    EXPECT_EQ(table_.complete(kName, whole(2, 2)).outcome, Result::kBehind);
+    recover(3, 3);
+    EXPECT_EQ(table_.complete(kName, whole(4, 4)).outcome, Result::kRefused);
+}
+
+TEST_F(RestoredTracker, RemembersItsNumbersAfterAKeyIsReplacedAndARestart) {
+    table_.publish(kName, whole(5, 8), channel::test::kNow);
+    channel::Root next = channel::test::plain_root();
+    next.version = 2;
+    next.publish_keys = next.head_keys = {channel::test::key(3).public_key()};
+    ASSERT_EQ(table_.put_root(file_of(next, {channel::test::key(1)})).outcome, Result::kTaken);
+    ASSERT_TRUE(view().releases.empty());
+    Changes changes;
+    table_.take_changes(changes);
+    ChannelTable restarted;
+    restarted.restore(changes.channels.at(0));
+    EXPECT_EQ(restarted.all().at(0).used, (channel::UsedNumbers{5, 8}));
+}
+
+TEST_F(RestoredTracker, CountsAHostAsHealthyOnlyForTheReleaseThatItReports) {
+    HostRecord host{kName, "id", "gpu1", "", "healthy", "", 1, 1, 1};
+    host.digest = hex(channel::view(view().digest));
+    EXPECT_EQ(assess_host(host, view(), 0).state, "healthy");
+    host.digest = std::string(64, 'a');
+    EXPECT_EQ(assess_host(host, view(), 0).state, "behind");
+    host.digest.clear();
+    host.newest = host.sequence = 3;
+    EXPECT_EQ(assess_host(host, view(), 0).state, "behind") << "an older follower that is ahead";
+}
+
+TEST(ChannelRecovery, AwaitsTheFirstReportOnlyOfAChannelWithFollowers) {
+    ChannelRecovery recovery(100);
+    EXPECT_FALSE(recovery.awaits_reports("a", false, 100));
+    EXPECT_TRUE(recovery.awaits_reports("a", true, 115));
+    EXPECT_FALSE(recovery.awaits_reports("a", true, 116));
+    recovery.report_refused("a", 500);
+    EXPECT_TRUE(recovery.awaits_reports("a", false, 510));
+    recovery.report_taken("a");
+    EXPECT_FALSE(recovery.awaits_reports("a", true, 510));
+}
+
+TEST(ChannelRecovery, AsksOneFollowerAtATimeForARelease) {
+    ChannelRecovery recovery(100);
+    EXPECT_FALSE(recovery.has_asked_for_release("a", 100));
+    EXPECT_TRUE(recovery.may_ask_for_release("a", 100));
+    EXPECT_FALSE(recovery.may_ask_for_release("a", 101));
+    EXPECT_TRUE(recovery.has_asked_for_release("a", 101));
+    EXPECT_TRUE(recovery.may_ask_for_release("a", 102));
+}
+
+}  // namespace
+}  // namespace shoal::tracker

@@ -1,0 +1,54 @@
+#include "tracker/channels/channel_recovery.hpp"
+
+#include <cstddef>
+
+#include "channel/channel_name.hpp"
+
+namespace shoal::tracker {
+namespace {
+
+constexpr std::int64_t kFollowerInterval = 16;  // seconds; every running follower reports within this time
+constexpr std::int64_t kAskInterval = 2;        // seconds
+constexpr std::size_t kMaxUnknownChannels = 1000;
+
+template <class Times>
+bool is_recent(const Times& times, std::string_view channel, std::int64_t now, std::int64_t seconds) {
+    const auto found = times.find(channel);
+    return found != times.end() && now >= found->second && now - found->second < seconds;
+}
+
+}  // namespace
+
+void ChannelRecovery::report_refused(std::string_view channel, std::int64_t now) {
+    if (!channel::name_problem(channel).empty()) return;
+    const Lock lock(mutex_);
+    if (refused_at_.size() >= kMaxUnknownChannels) refused_at_.clear();
+    refused_at_.insert_or_assign(std::string(channel), now);
+    heard_.erase(std::string(channel));
+}
+
+void ChannelRecovery::report_taken(std::string_view channel) {
+    const Lock lock(mutex_);
+    if (!heard_.contains(channel)) heard_.emplace(channel);
+}
+
+bool ChannelRecovery::awaits_reports(std::string_view channel, bool lists_hosts, std::int64_t now) const {
+    const Lock lock(mutex_);
+    return !heard_.contains(channel) &&
+           ((lists_hosts && now >= started_at_ && now - started_at_ < kFollowerInterval) ||
+            is_recent(refused_at_, channel, now, kFollowerInterval));
+}
+
+bool ChannelRecovery::may_ask_for_release(std::string_view channel, std::int64_t now) {
+    const Lock lock(mutex_);
+    if (is_recent(asked_at_, channel, now, kAskInterval)) return false;
+    asked_at_.insert_or_assign(std::string(channel), now);
+    return true;
+}
+
+bool ChannelRecovery::has_asked_for_release(std::string_view channel, std::int64_t now) const {
+    const Lock lock(mutex_);
+    return is_recent(asked_at_, channel, now, kFollowerInterval);
+}
+
+}  // namespace shoal::tracker

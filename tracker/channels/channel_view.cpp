@@ -1,0 +1,54 @@
+#include "tracker/channels/channel_view.hpp"
+
+namespace shoal::tracker {
+
+KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at) {
+    return {release.name(),
+            at,
+            release.release.size,
+            release.release.note,
+            shared_bytes(channel::write_package(release, manifest)),
+            swarms_of_release(release.release)};
+}
+
+std::vector<InfoHash> swarms_of_release(const channel::Release& release) {
+    std::vector<InfoHash> info_hashes;
+    const auto add = [&](const auto& hash) {
+        if (hash)
+            info_hashes.push_back(*InfoHash::from_bytes(channel::view(*hash).substr(0, InfoHash::kSize)));
+    };
+    add(release.info_hash_v1);
+    add(release.info_hash_v2);
+    return info_hashes;
+}
+
+std::shared_ptr<const std::string> ChannelView::root_of(std::int64_t version) const {
+    if (version == root_version) return root;
+    if (version < 1 || version > root_version) return nullptr;
+    const auto back = static_cast<std::size_t>(root_version - version);
+    return back > earlier_roots.size() ? nullptr : earlier_roots[earlier_roots.size() - back];
+}
+
+void ChannelView::show(const channel::Publication& next, std::string_view bytes) {
+    publication = shared_bytes(std::string(bytes));
+    head = shared_bytes(channel::write_head(next.head));
+    manifest = shared_bytes(next.manifest);
+    release_bytes = shared_bytes(next.release.bytes);
+    signature = shared_bytes(channel::write_signature(next.release.signature));
+    sequence = next.head.head.sequence;
+    head_expires = next.head.head.expires;
+    release = next.release.release;
+    digest = next.head.head.digest;
+    used.add(release.number, sequence);
+    wave = next.head.head.wave;
+    if (wave && wave->share == channel::kBuckets) wave.reset();
+}
+
+void ChannelView::withdraw_publication() {
+    publication = head = manifest = nullptr;
+    head_expires = 0;
+    release = {};
+    wave.reset();
+}
+
+}  // namespace shoal::tracker

@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "channel/publication.hpp"
+#include "channel/used_numbers.hpp"
+#include "tracker/model/record.hpp"
+
+namespace shoal::tracker {
+
+inline std::shared_ptr<const std::string> shared_bytes(std::string bytes) {
+    return std::make_shared<const std::string>(std::move(bytes));
+}
+
+/// A release that was published, or waits for that, for who wants that one.
+struct KeptRelease {
+    channel::ReleaseName name;
+    std::int64_t published_at = 0;  ///< seconds since 1970; 0: no head has named it yet
+    std::int64_t size = 0;          ///< bytes of content
+    std::string note;
+    std::shared_ptr<const std::string> package;  ///< channel::Package
+    std::vector<InfoHash> info_hashes{};
+};
+
+KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at);
+
+/// Returns the info-hashes that peers announce, v1 first.
+std::vector<InfoHash> swarms_of_release(const channel::Release& release);
+
+/// A channel as it is now. What it points at never changes.
+struct ChannelView {
+    std::string name;
+    std::shared_ptr<const std::string> root;  ///< the `.channel` file
+    /// Those before it, the oldest first, without a gap: for who knows an older one.
+    std::vector<std::shared_ptr<const std::string>> earlier_roots;
+    std::shared_ptr<const std::string> publication;    ///< null: nothing was published
+    std::shared_ptr<const std::string> head;           ///< the publication's
+    std::shared_ptr<const std::string> manifest;       ///< the publication's .torrent
+    std::shared_ptr<const std::string> release_bytes;  ///< what a publisher has signed of it
+    std::shared_ptr<const std::string> signature;      ///< minisign's, of those bytes
+    std::int64_t root_version = 0;
+    std::int64_t root_expires = 0;
+    std::int64_t sequence = 0;  ///< the highest that the root's keys have signed, also without a publication
+    channel::UsedNumbers used;
+    std::int64_t head_lifetime = 0;  ///< in seconds, as the root says
+    // Of the publication.
+    std::int64_t head_expires = 0;
+    channel::Release release;
+    channel::Sha256 digest{};  ///< of the release
+    std::optional<channel::Wave> wave;
+    std::vector<KeptRelease> releases;  ///< as many as followers keep, the one that was named last at the end
+
+    /// Null: it is not here.
+    [[nodiscard]] std::shared_ptr<const std::string> root_of(std::int64_t version) const;
+    /// @param bytes  the same publication, as it is sent
+    void show(const channel::Publication& next, std::string_view bytes);
+    void withdraw_publication();
+};
+
+}  // namespace shoal::tracker

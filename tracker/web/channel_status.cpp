@@ -1,0 +1,75 @@
+#include "tracker/web/channel_status.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "channel/ed25519.hpp"
+#include "common/text/hex.hpp"
+#include "tracker/web/host_report.hpp"
+
+namespace shoal::tracker {
+namespace {
+
+nlohmann::ordered_json summary(const ChannelView& view) {
+    nlohmann::ordered_json out{
+        {"name", view.name}, {"root_version", view.root_version}, {"root_expires", view.root_expires}};
+    out["sequence"] = view.sequence;
+    out["highest_release"] = view.used.release;
+    out["highest_sequence"] = view.used.sequence;
+    out["head_lifetime"] = view.head_lifetime;
+    if (!view.publication) {
+        out["release"] = nullptr;
+        return out;
+    }
+    const auto digits = [](const auto& hash) {
+        return hash ? nlohmann::ordered_json(hex(channel::view(*hash))) : nlohmann::ordered_json();
+    };
+    out["release"] = {{"number", view.release.number},
+                      {"size", view.release.size},
+                      {"note", view.release.note},
+                      {"info_hash", digits(view.release.info_hash_v1)},
+                      {"info_hash_v2", digits(view.release.info_hash_v2)},
+                      {"expires", view.head_expires}};
+    return out;
+}
+
+/// What followers keep, the one that was named last at the end.
+nlohmann::ordered_json releases_json(const ChannelView& view, const std::vector<ListedHost>& hosts) {
+    nlohmann::ordered_json out = nlohmann::json::array();
+    for (const KeptRelease& release : view.releases) {
+        const auto users = std::count_if(hosts.begin(), hosts.end(), [&](const ListedHost& host) {
+            return host.report.current == release.name.number;
+        });
+        out.push_back({{"number", release.name.number},
+                       {"digest", hex(channel::view(release.name.digest))},
+                       {"size", release.size},
+                       {"note", release.note},
+                       {"published_at", release.published_at},
+                       {"hosts", users}});
+    }
+    return out;
+}
+
+nlohmann::ordered_json wave_json(const channel::Wave& wave) {
+    nlohmann::ordered_json others;
+    if (wave.others)
+        others = {{"number", wave.others->number}, {"digest", hex(channel::view(wave.others->digest))}};
+    return {{"share", static_cast<double>(wave.share) / channel::kBuckets},
+            {"labels", wave.labels},
+            {"others", std::move(others)}};
+}
+
+}  // namespace
+
+nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts,
+                                      const HostTable& table, std::int64_t now) {
+    nlohmann::ordered_json out = summary(view);
+    out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
+    out["releases"] = releases_json(view, hosts);
+    out["hosts"] = states_json(hosts);
+    out["watcher"] = watcher_json(table.watcher(view.name), now);
+    return out;
+}
+
+}  // namespace shoal::tracker
