@@ -64,6 +64,7 @@ MembershipSource FleetAccess::membership() const {
         for (const fleet::StandardClient& client : fleet->file().clients)
             result.admitted.push_back(client.address);
         result.announce_url = [fleet](const std::string& url) { return fleet->announce_url(url); };
+        result.trackers = fleet->file().trackers;
         result.tls = fleet->file().tls;
         result.version = fleet->version();
         return result;
@@ -77,6 +78,16 @@ std::vector<std::string> FleetAccess::trackers(const std::vector<std::string>& n
         if (fleet->announce_url(url).empty())
             throw Error(ExitCode::kUsage, url, kForeignTracker, kForeignAdvice);
     return named.empty() ? fleet->file().trackers : named;
+}
+
+std::vector<std::string> FleetAccess::channel_trackers(const std::vector<std::string>& of_root) const {
+    const auto fleet = current();
+    if (!fleet || fleet->file().trackers.empty()) return of_root;
+    std::vector<std::string> urls = fleet->file().trackers;
+    std::ranges::stable_partition(urls, [&](const std::string& url) {
+        return std::ranges::count(of_root, fleet::url_origin(url), fleet::url_origin) > 0;
+    });
+    return urls;
 }
 
 bool FleetAccess::allows_reading(std::string_view authorization) const {

@@ -41,6 +41,9 @@ class FleetAccess {
     /// Returns `named`, or the fleet's trackers if it is empty. Throws Error (kUsage) for a tracker outside
     /// the fleet. Without a fleet it returns `named`.
     [[nodiscard]] std::vector<std::string> trackers(const std::vector<std::string>& named) const;
+    /// Returns the trackers at which a channel is found: in a fleet all that its file lists now, those of the
+    /// channel's root first. Without a fleet it returns `of_root`.
+    [[nodiscard]] std::vector<std::string> channel_trackers(const std::vector<std::string>& of_root) const;
     /// Whether a request with this Authorization header may read metrics. Without a fleet, every request may.
     [[nodiscard]] bool allows_reading(std::string_view authorization) const;
 

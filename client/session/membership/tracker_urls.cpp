@@ -22,6 +22,12 @@ std::string TrackerUrls::with_key(const std::string& url) {
     return keyed;
 }
 
+std::vector<std::string> TrackerUrls::own_trackers() {
+    std::vector<std::string> urls = keys_ ? keys_->current()->trackers : std::vector<std::string>();
+    for (std::string& url : urls) url = with_key(url);
+    return urls;
+}
+
 std::string TrackerUrls::without_key(const std::string& url) const {
     const auto found = plain_.find(url);
     return found == plain_.end() ? url : found->second;
@@ -41,25 +47,27 @@ void TrackerUrls::add_keys(lt::add_torrent_params& params) {
         for (const lt::announce_entry& tracker : trackers) params.ti->add_tracker(tracker.url, tracker.tier);
     }
     params.tracker_tiers.resize(params.trackers.size(), 0);
-    std::size_t kept = 0;
-    for (std::size_t index = 0; index < params.trackers.size(); ++index) {
-        params.trackers[kept] = with_key(params.trackers[index]);
-        params.tracker_tiers[kept] = params.tracker_tiers[index];
-        if (!params.trackers[kept].empty()) ++kept;
+    std::vector<lt::announce_entry> trackers;
+    for (std::size_t index = 0; index < params.trackers.size(); ++index)
+        trackers.emplace_back(params.trackers[index]).tier =
+            static_cast<std::uint8_t>(params.tracker_tiers[index]);
+    params.trackers.clear();
+    params.tracker_tiers.clear();
+    for (const lt::announce_entry& tracker : with_keys(std::move(trackers))) {
+        params.trackers.push_back(tracker.url);
+        params.tracker_tiers.push_back(tracker.tier);
     }
-    params.trackers.resize(kept);
-    params.tracker_tiers.resize(kept);
 }
 
 void TrackerUrls::add_keys(const lt::torrent_handle& torrent) {
+    const std::vector<lt::announce_entry> before = torrent.trackers();
+    // New entries, because the old ones would make libtorrent wait for their next announce.
     std::vector<lt::announce_entry> trackers;
-    bool changed = false;
-    for (const lt::announce_entry& old : torrent.trackers()) {
-        // A new entry, because the old one would make libtorrent wait for its next announce.
-        trackers.emplace_back(with_key(old.url)).tier = old.tier;
-        changed = changed || trackers.back().url != old.url;
-    }
-    if (changed) torrent.replace_trackers(trackers);  // which skips empty URLs
+    trackers.reserve(before.size());
+    for (const lt::announce_entry& old : before) trackers.emplace_back(old.url).tier = old.tier;
+    trackers = with_keys(std::move(trackers));
+    if (!std::ranges::equal(trackers, before, {}, &lt::announce_entry::url, &lt::announce_entry::url))
+        torrent.replace_trackers(trackers);
 }
 
 }  // namespace shoal::client

@@ -1,11 +1,13 @@
 #pragma once
 
+#include <algorithm>
 #include <libtorrent/add_torrent_params.hpp>
 #include <libtorrent/torrent_handle.hpp>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "client/session/membership/member_keys.hpp"
 #include "client/swarm/events.hpp"
@@ -26,17 +28,25 @@ class TrackerUrls {
     /// Applies without_key() to the URL of an event about a tracker.
     void remove_key(Event& event) const;
 
-    /// These apply with_key() to all trackers of a torrent.
+    /// These apply with_key() to all trackers of a torrent. If that removes one, they add the membership's
+    /// own.
     void add_keys(libtorrent::add_torrent_params& params);
     void add_keys(const libtorrent::torrent_handle& torrent);
     template <class Trackers>
     Trackers with_keys(Trackers trackers) {
         for (auto& tracker : trackers) tracker.url = with_key(tracker.url);
-        std::erase_if(trackers, [](const auto& tracker) { return tracker.url.empty(); });
+        if (std::erase_if(trackers, [](const auto& tracker) { return tracker.url.empty(); }) == 0)
+            return trackers;
+        for (const std::string& url : own_trackers())
+            if (std::ranges::count(trackers, url, &Trackers::value_type::url) == 0)
+                trackers.emplace(trackers.begin())->url = url;  // in the first tier
         return trackers;
     }
 
   private:
+    /// With their keys.
+    std::vector<std::string> own_trackers();
+
     std::shared_ptr<const MemberKeys> keys_;
     std::map<std::string, std::string> plain_;  ///< by the URL with a key
     std::set<std::string> refused_;
