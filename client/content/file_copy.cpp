@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/free_space.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/copy_bytes.hpp"
@@ -64,6 +65,14 @@ bool reflink_file(const fs::path& from, const fs::path& to) {
     if (source.get() >= 0 && clone_file(source.get(), target.get()) && target.close() == 0) return true;
     ::unlink(to.c_str());
     return false;
+}
+
+void require_space_for_copy(const manifest::Manifest& manifest, const std::filesystem::path& to) {
+    const auto free = FreeSpace::of(to.parent_path());
+    if (!free) return;
+    const auto shortage =
+        free->shortage(manifest.name, missing_space(manifest, to) + kSpaceForNotes, 0, "free some space");
+    if (shortage && !supports_reflinks(to.parent_path())) throw Error(*shortage);
 }
 
 bool supports_reflinks(const fs::path& directory) {

@@ -16,6 +16,10 @@ namespace shoal::client {
 void copy_content(const manifest::Manifest& manifest, const std::filesystem::path& from,
                   const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
 
+/// Throws Error (kFileSystem, ENOSPC) if the rest of the content does not fit at `to`. It leaves the check to
+/// the download if the file system has reflinks, because copies may then take no space.
+void require_space_for_copy(const manifest::Manifest& manifest, const std::filesystem::path& to);
+
 /// Gives the empty file `to` the content of `from` in one step, without a copy of its blocks (FICLONE).
 /// False, with errno, where their file system cannot.
 bool clone_file(int from, int to);

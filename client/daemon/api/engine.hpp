@@ -42,10 +42,11 @@ struct AddRequest {
     int peer_limit = 0;          ///< 0: the session's
     TorrentPriority priority = TorrentPriority::kNormal;
     std::vector<std::string> labels;
-    std::string reuse;      ///< absolute; an older version of the content, to start from; empty: none
-    bool replace = false;   ///< other content of its name; that is where it starts unless `reuse` says other
-    bool keep_old = false;  ///< what it replaces stays beside it
-    /// Before those whose turn has not come, and whatever room is left on its disk.
+    std::string reuse;       ///< absolute; an older version of the content, to start from; empty: none
+    bool replace = false;    ///< other content of its name; that is where it starts unless `reuse` says other
+    bool keep_old = false;   ///< what it replaces stays beside it
+    bool hard_links = true;  ///< a release may share unchanged files with an earlier one in this way
+    /// Before those whose turn has not come, and whatever space other downloads are still to take.
     bool first = false;
     /// Refused where another torrent is on its way to the same path: only one of them could get there.
     bool own_place = false;

@@ -207,6 +207,7 @@ std::string write_record(const TorrentRecord& record) {
     settings_fields(record.settings, Writer{document["settings"]});
     if (!record.role_missing) write("role", record.role);
     if (record.first) write("first", true);
+    if (!record.hard_links) write("hard_links", false);
     // In hex: JSON's numbers would be rounded by others who write this.
     write("content_mark", fmt::format("{:x}", record.content_mark));
     write("pieces", record.have.size());
@@ -233,6 +234,7 @@ TorrentRecord read_record(const std::string& text) {
         record.role_missing = !document.contains("role");
         read("role", record.role, {.optional = true, .max = 2});
         read("first", record.first, kOptional);
+        read("hard_links", record.hard_links, kOptional);
         const auto mark = parse_number<std::uint64_t>(document.value("content_mark", "0"), 16);
         if (!mark) throw damaged("content_mark", "is not a hexadecimal number");
         record.content_mark = *mark;

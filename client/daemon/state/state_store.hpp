@@ -31,6 +31,7 @@ struct TorrentRecord : TorrentProperties, client::DestinationRecord {
     bool removing = false;   ///< it is no torrent any more: its content is being deleted
     std::string watched;     ///< the file of the watch folder that it came from; empty: none
     bool first = false;      ///< see AddRequest::first
+    bool hard_links = true;  ///< see AddRequest::hard_links
     bool hook_owed = false;  ///< it is done, and the hook that is to hear of that has not ended yet
     std::vector<std::vector<std::string>> trackers;  ///< edited ones; empty: the manifest's
     std::uint64_t content_mark = 0;  ///< of complete content in its place, see ContentWatch; 0: none

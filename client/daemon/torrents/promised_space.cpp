@@ -19,15 +19,21 @@ std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torre
         // Most files of such a release are complete, and counting its pieces avoids a stat for each.
         const auto missing =
             static_cast<std::uint64_t>(std::count(record.have.begin(), record.have.end(), false));
-        return Need{
-            free->file_system(), std::min(facts.total_size, missing * facts.piece_size), {}, std::nullopt};
+        const std::uint64_t at_most = std::min(facts.total_size, missing * facts.piece_size);
+        if (at_most <= free->bytes()) return Need{free->file_system(), at_most, {}, std::nullopt};
     }
     Need need{free->file_system(), facts.total_size, torrent.destination.content_path(),
               torrent.destination.wanted(facts)};
     if (begun || !record.file_choices.empty()) need.bytes = client::missing_space(*need.wanted, need.content);
     if (need.wanted->files.size() > kFewFiles) need.wanted.reset();
+    if (need.bytes == 0) return need;
     // A channel deletes older releases when its disk is full. A mere promise to others must not cause that.
-    if (need.bytes == 0 || record.first) return need;
+    if (record.first) {
+        if (auto shortage =
+                free->shortage(record.name, need.bytes + client::kSpaceForNotes, 0, "free some space"))
+            return std::move(*shortage);
+        return need;
+    }
     std::uint64_t promised = 0;
     if (const auto found = disks_.find(need.file_system); found != disks_.end()) {
         Disk& disk = found->second;

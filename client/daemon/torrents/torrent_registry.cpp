@@ -210,6 +210,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     record.keep_old = request.keep_old;
     record.watched = request.watched;
     record.first = request.first;
+    record.hard_links = request.hard_links;
     record.made_folder = client::first_missing(record.folder).string();
     make_directories(record.folder);
     if (request.magnet.empty()) torrent->destination.choose(source);

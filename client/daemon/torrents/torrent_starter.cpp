@@ -356,7 +356,9 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
         older.release = earlier_release(torrent.record);
         older.partial = partial_release(torrent.record);
         // A repair trusts no file: the damage may be in a shared inode whose stamp does not show it.
-        if (client::is_there(torrent.destination.path())) older.release.verified.reset();
+        // Only trusted files are linked.
+        if (client::is_there(torrent.destination.path()) || !torrent.record.hard_links)
+            older.release.verified.reset();
     }
     prepare(torrent, torrent.destination.reuse_job(manifest, facts, std::move(older)));
 }

@@ -127,6 +127,8 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
                                    : SharedFiles{.rest = wanted, .pieces = older.pieces};
     const bool has_older = is_there(older.path) && (!older.files || !older.files->empty());
     const fs::path from = has_older ? older.path : older.release.root;
+    // Other downloads check the space before they come here. For a release, it depends on the hard links.
+    if (!older.partial.empty()) require_space_for_copy(shared.rest, to);
     if (is_there(from)) {
         protect_copies(shared.rest, from, to.parent_path());
         copy_content(worth_copying(manifest_bytes, shared, from, progress), from, to, progress);
