@@ -64,26 +64,34 @@ void setup_follow(CLI::App& app) {
     command
         .add_option("--place", options.place,
                     "How 'current' is switched; link replaces a symbolic link, and exchange swaps "
-                    "directories, for programs that do not follow links")
-        ->check(CLI::IsMember({"link", "exchange"}))
+                    "directories, for programs that do not follow links. copy is like link, but releases "
+                    "share no hard links")
+        ->check(CLI::IsMember({"link", "exchange", "copy"}))
         ->default_str("link");
     add_hook(command, "--check", options.check,
              "Program that must accept a release before the switch; '' removes it. Exit code 0 accepts the "
              "release, which is in SHOAL_HOOK_PATH. It may have arguments, and runs without a shell");
     add_hook(command, "--on-switch", options.on_switch,
              "Program to run after the switch; '' removes it. If it fails, the previous release is restored");
+    add_hook(
+        command, "--health", options.health,
+        "Program that checks the service after the switch and then periodically; '' removes it. While it "
+        "fails, the host counts as failed, which stops a rollout");
+    add_duration(command, "--health-interval", options.health_interval, "Time between two runs of --health")
+        ->default_str("10s");
     add_duration(command, "--hook-timeout", options.hook_timeout,
-                 "Kill a program that runs longer than this, and count it as failed")
+                 "Kill a program that runs longer than this, and count it as failed. After a switch, "
+                 "--health also has this long to pass for the first time")
         ->default_str("1m");
     add_value(command, "--label", options.labels, "WORD",
               "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
               "ones, and '' removes them");
     add_fleet_option(command, options.fleet);
     add_rpc_options(command, options.rpc, options.json);
-    show_in_help(command, {"--to", "--check", "--on-switch", "--label", "--rpc", "--json"});
+    show_in_help(command, {"--to", "--check", "--on-switch", "--health", "--label", "--rpc", "--json"});
     command.footer(
         "Examples:\n  shoal follow camera-latest.channel --to /srv/camera\n"
-        "  shoal follow camera/latest --on-switch 'systemctl reload cam' --check ''");
+        "  shoal follow camera/latest --on-switch /usr/local/bin/reload-cam --check ''");
 }
 
 void setup_unfollow(CLI::App& app) {

@@ -124,8 +124,7 @@ class Daemon::Parts {
           store_(options_.state_folder, kLockPatience),
           swarm_(client::open_swarm(options_.profile)),
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
-          channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share,
-                    options_.fleet.authorizer()),
+          channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share, options_.fleet),
           mirror_(open_mirror()),
           control_(options_.control, loop_, engine_, channels_, mirror_.get(),
                    std::bind_front(read_source, options_.fleet), [this] { return metrics(); }) {

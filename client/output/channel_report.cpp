@@ -78,7 +78,7 @@ std::string remark(const json& channel) {
     std::string why = channel.at("why");
     if (why.empty()) why = channel.at("trackerTrouble");
     if (why.empty() && channel.at("stale").get<bool>())
-        why = "stale: the release has expired; publish it again";
+        why = "stale: the head has expired; run 'shoal channel renew'";
     return why;
 }
 
@@ -144,8 +144,9 @@ void print_following(const remote::Replies<json>& replies, bool as_json) {
         if (as_json) continue;
         const std::string prefix = host_prefix(host);
         fmt::print("{}following {} in {}\n", prefix, text_cell(one, "name"), text_cell(one, "folder"));
-        for (const auto& [key, title] : {std::pair("check", "check"), std::pair("onSwitch", "on-switch"),
-                                         std::pair("previousFolder", "earlier releases stay in")})
+        for (const auto& [key, title] :
+             {std::pair("check", "check"), std::pair("onSwitch", "on-switch"), std::pair("health", "health"),
+              std::pair("previousFolder", "earlier releases stay in")})
             if (const std::string value = text_cell(one, key); !value.empty())
                 fmt::print("{}  {}: {}\n", prefix, title, value);
     }
@@ -162,6 +163,7 @@ void print_followed(const remote::Replies<json>& replies, bool as_json) {
                  {"LABELS", Table::kLeft, 6, 2, true},
                  {"CHECK", Table::kLeft, 10, 0, true},
                  {"ON-SWITCH", Table::kLeft, 10, 0, true},
+                 {"HEALTH", Table::kLeft, 10, 0, true},
                  {"WHY", Table::kLeft, 12}});
     json all = json::array();
     for (const auto& [host, channels] : replies.answers) {
@@ -171,7 +173,8 @@ void print_followed(const remote::Replies<json>& replies, bool as_json) {
                 state += fmt::format(" {:.1f}%", std::floor(1000 * one.at("progress").get<double>()) / 10);
             table.add({host, text_cell(one, "name"), release_cell(one, "current"),
                        release_cell(one, "newest"), state, text_cell(one, "folder"), labels_cell(one),
-                       text_cell(one, "check"), text_cell(one, "onSwitch"), printable(remark(one))});
+                       text_cell(one, "check"), text_cell(one, "onSwitch"), text_cell(one, "health"),
+                       printable(remark(one))});
             all.push_back(with_host(one, host));
         }
     }

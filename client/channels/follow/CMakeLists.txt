@@ -2,8 +2,10 @@ add_library(shoal_follow STATIC
   channel_followers.cpp
   follow_hooks.cpp
   follow_options.cpp
+  follow_plan.cpp
   follow_record.cpp
   follow_store.cpp
+  follow_view.cpp
   follower.cpp
   item_exchange.cpp
   kept_releases.cpp
@@ -14,6 +16,7 @@ add_library(shoal_follow STATIC
   release_marker.cpp
   release_readers.cpp
   release_request.cpp
+  space_shortage.cpp
   trusted_head.cpp)
 target_link_libraries(shoal_follow
   PUBLIC shoal_daemon shoal_session shoal_receive shoal_manifest shoal_client_channels

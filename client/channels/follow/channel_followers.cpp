@@ -39,14 +39,15 @@ std::string what_of(const std::exception_ptr& failure) {
 
 ChannelFollowers::ChannelFollowers(Engine& engine, client::Swarm& swarm, const fs::path& state_folder,
                                    std::string host_name, std::function<double()> random,
-                                   fetch::Authorize authorize)
+                                   client::FleetAccess fleet)
     : engine_(engine),
       items_(swarm, engine, random),
       store_(state_folder),
       host_name_(std::move(host_name)),
       host_(store_.host_id(host_name_)),
       random_(std::move(random)),
-      http_(0, std::move(authorize)) {}
+      fleet_(std::move(fleet)),
+      http_(0, fleet_.authorizer()) {}
 
 ChannelFollowers::~ChannelFollowers() = default;
 
@@ -77,7 +78,8 @@ void ChannelFollowers::listen(Followed& one) {
     one.feeds.clear();
     one.roots.clear();
     one.urls.clear();
-    for (const std::string& tracker : one.follower->root().trackers) {
+    one.trackers = fleet_.channel_trackers(one.follower->root().trackers);
+    for (const std::string& tracker : one.trackers) {
         one.urls.push_back(client::channels_url(tracker) + "/" + one.follower->name());
         one.feeds.push_back(std::make_unique<client::HeadFeed>(http_, one.urls.back(), random_));
         one.feeds.back()->tick(std::chrono::steady_clock::now());
@@ -85,6 +87,13 @@ void ChannelFollowers::listen(Followed& one) {
     }
     one.reports = std::make_unique<client::HostReports>(http_, one.urls, random_);
     if (one.release_request != 0) ask_for_release(*one.follower, *one.wish);
+}
+
+bool ChannelFollowers::update_trackers(Followed& one) {
+    if (fleet_.channel_trackers(one.follower->root().trackers) == one.trackers) return false;
+    log::info("a channel has other trackers", {{"channel", one.follower->name()}});
+    listen(one);
+    return true;
 }
 
 std::vector<int> ChannelFollowers::file_descriptors() const {
@@ -121,6 +130,7 @@ void ChannelFollowers::work(Time now) {
 
 void ChannelFollowers::tick(Time now) {
     for (auto& [name, one] : followed_) {
+        update_trackers(one);
         for (const auto& feed : one.feeds) feed->tick(now);
         items_.look(one.follower->root(), is_deaf(one), now);
         one.follower->tick();
@@ -139,17 +149,20 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
     client::HostReport report = report_of(view);
     if (view.state == FollowState::kFetching)
         report.download = client::HostReport::Download{view.progress, view.rate, one.follower->bottleneck()};
+    report.head = one.follower->head_for_trackers();
     one.reports->tell(report, now);
 }
 
 client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
-    return {host_,    host_name_,   view.folder, view.labels,   std::string(name_of(view.state)),
-            view.why, view.current, view.newest, view.sequence, std::nullopt};
+    return {host_,       host_name_,      view.folder, view.labels,   std::string(name_of(view.state)),
+            view.why,    view.current,    view.newest, view.sequence, std::nullopt,
+            view.digest, view.checked_ago};
 }
 
 void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Time now) {
     if (one.reports->take(news, now)) {
         one.changed = true;  // what came meanwhile
+        one.reports->send_release_if_asked([&] { return one.follower->publication(); });
         return;
     }
     if (news.id == one.release_request) return take_release(one, news);
@@ -158,7 +171,8 @@ void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Ti
         if (!one.feeds[i]->owns(news.id)) continue;
         for (const client::HeadNews& said : one.feeds[i]->take(news, now)) {
             one.roots[i]->look(said.root_version, one.follower->root().version, now);
-            if (!said.head.empty()) one.follower->take_head(said.head, HeadSource::kTracker);
+            if (!said.head.empty()) one.follower->take_head(said.head, HeadSource::kTracker, said.now);
+            if (said.first) one.reports->repeat_to(i);
         }
         return;
     }
@@ -169,10 +183,8 @@ void ChannelFollowers::take_root(Followed& one, std::size_t tracker, const fetch
     client::RootFeed& feed = *one.roots[tracker];
     const auto file = feed.take(news, one.follower->root().version, now);
     if (!file) return;
-    const std::vector<std::string> trackers = one.follower->root().trackers;
     if (!one.follower->take_root(*file)) return feed.refuse(now);
-    if (one.follower->root().trackers != trackers) return listen(one);
-    feed.go_on(one.follower->root().version, now);
+    if (!update_trackers(one)) feed.go_on(one.follower->root().version, now);
 }
 
 void ChannelFollowers::take_item(const client::ItemReceived& received) {
@@ -338,10 +350,9 @@ std::string ChannelFollowers::take_bundle(const std::string& bytes, const std::s
         throw Error(ExitCode::kUsage, content, "not an absolute path",
                     "give the full path on the daemon's host");
     Followed& one = found->second;
-    const std::vector<std::string> trackers = one.follower->root().trackers;
     for (const std::string& root : bundle.earlier_roots) one.follower->take_root(root);
     one.follower->take_root(bundle.root);
-    if (one.follower->root().trackers != trackers) listen(one);
+    update_trackers(one);
     try {
         one.bundled = channel::read_publication(bundle.publication, one.follower->root(),
                                                 client::kMaxManifestOfRelease, "the bundle");
@@ -419,6 +430,7 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
         // A copy whose bytes are intact may be in use, so it is repaired where it is.
         if (!difference().empty()) {
             delete_all(to);
+            client::require_space_for_copy(facts, to);
             client::copy_content(facts, from, to, go_on);
             if (const std::string differs = difference(); !differs.empty())
                 throw Error(ExitCode::kMismatch, from.string(), differs,

@@ -21,6 +21,7 @@
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
+#include "client/fleet/fleet_access.hpp"
 #include "client/hooks/hook_runner.hpp"
 #include "client/swarm/events.hpp"
 #include "common/fetch/http_loop.hpp"
@@ -36,7 +37,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
 
     /// @param random  0 to 1
     ChannelFollowers(Engine& engine, client::Swarm& swarm, const std::filesystem::path& state_folder,
-                     std::string host_name, std::function<double()> random, fetch::Authorize authorize);
+                     std::string host_name, std::function<double()> random, client::FleetAccess fleet);
     ~ChannelFollowers() override;
 
     /// Goes on with what is followed, once the engine has its torrents.
@@ -64,7 +65,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
         // One a tracker.
         std::vector<std::unique_ptr<client::HeadFeed>> feeds;
         std::vector<std::unique_ptr<client::RootFeed>> roots;
-        std::vector<std::string> urls;  ///< of the channel
+        std::vector<std::string> trackers;  ///< announce URLs
+        std::vector<std::string> urls;      ///< of the channel
         std::unique_ptr<client::HostReports> reports;
         bool changed = true;   ///< there may be something to report
         bool fetches = false;  ///< that is to be reported, where it lasts
@@ -92,6 +94,9 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void stop(Followed& one);
     [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
+    /// Listens again if the root or the fleet file names other trackers now.
+    /// @return whether it does
+    bool update_trackers(Followed& one);
     Followed& of(const Follower& follower) { return followed_.at(follower.name()); }
     void take(Followed& one, const fetch::HttpLoop::News& news, Time now);
     void take_release(Followed& one, const fetch::HttpLoop::News& news);
@@ -124,6 +129,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     std::string host_name_;
     std::string host_;
     std::function<double()> random_;
+    client::FleetAccess fleet_;
     fetch::HttpLoop http_;
     HookRunner hooks_;
     client::FileJobs jobs_;

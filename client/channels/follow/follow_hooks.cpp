@@ -21,7 +21,9 @@ std::string write_hooks(const FollowHooks& hooks) {
                    {"check", hooks.check},
                    {"on_switch", hooks.on_switch},
                    {"seconds", hooks.seconds},
-                   {"mark", hooks.mark}};
+                   {"mark", hooks.mark},
+                   {"health", hooks.health},
+                   {"health_interval", hooks.health_interval}};
     return dump_json(out, 1) + "\n";
 }
 
@@ -36,8 +38,11 @@ FollowHooks read_hooks(const std::string& text) {
         hooks.on_switch = from.at("on_switch").get<std::string>();
         hooks.seconds = from.at("seconds").get<std::int64_t>();
         hooks.mark = from.at("mark").get<std::string>();
-        if (hooks.seconds >= 1) return hooks;
-        throw Error(ExitCode::kFailed, "a channel's hooks", "the timeout is less than a second");
+        hooks.health = from.value("health", hooks.health);
+        hooks.health_interval = from.value("health_interval", hooks.health_interval);
+        if (hooks.seconds >= 1 && hooks.health_interval >= 1) return hooks;
+        throw Error(ExitCode::kFailed, "a channel's hooks",
+                    "the timeout or the interval is less than a second");
     } catch (const json::exception& failure) {
         throw Error(ExitCode::kFailed, "a channel's hooks", failure.what());
     }
@@ -53,7 +58,9 @@ HookJob hook_job(const FollowHooks& hooks, std::string_view event, std::string_v
     facts.path = (folder / release.target()).string();
     HookJob job;
     job.event = event;
-    job.command = split_command(event == "check" ? hooks.check : hooks.on_switch);
+    job.command = split_command(event == "check"    ? hooks.check
+                                : event == "health" ? hooks.health
+                                                    : hooks.on_switch);
     job.environment = hook_variables(facts);
     job.environment["SHOAL_HOOK_CHANNEL"] = channel;
     job.environment["SHOAL_HOOK_RELEASE"] = std::to_string(release.name.number);

@@ -44,7 +44,7 @@ FollowRecord record_after(const FollowRequest& request, const std::string& name,
 }
 
 void check_root_change(const Follower& follower, const channel::SignedRoot& offered) {
-    if (follower.hooks().check.empty() && follower.hooks().on_switch.empty()) return;
+    if (!follower.hooks().any()) return;
     const channel::SignedRoot trusted = channel::read_signed_root(follower.record().root, "the trusted root");
     if (offered.root.version < trusted.root.version || offered.bytes == trusted.bytes) return;
     try {

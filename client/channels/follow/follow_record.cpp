@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "channel/release.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
@@ -49,11 +50,15 @@ ReleaseName name_from(const json& from) {
 
 // Names of content are a publisher's words, and any bytes.
 json release_json(const LocalRelease& release) {
-    return {{"name", name_json(release.name)},     {"hash", release.hash},
-            {"publisher", release.publisher},      {"folder", release.folder},
-            {"root", encode_base64(release.root)}, {"single_file", release.single_file},
-            {"complete", release.complete},        {"healthy", release.healthy},
-            {"used_at", release.used_at},          {"adopted", release.adopted}};
+    json out{{"name", name_json(release.name)},     {"hash", release.hash},
+             {"publisher", release.publisher},      {"folder", release.folder},
+             {"root", encode_base64(release.root)}, {"single_file", release.single_file},
+             {"complete", release.complete},        {"healthy", release.healthy},
+             {"used_at", release.used_at},          {"adopted", release.adopted}};
+    if (release.signed_bytes.empty()) return out;
+    out["signed"] = encode_base64(release.signed_bytes);
+    out["signature"] = encode_base64(release.signature);
+    return out;
 }
 
 LocalRelease release_from(const json& from) {
@@ -68,6 +73,12 @@ LocalRelease release_from(const json& from) {
     release.healthy = from.at("healthy").get<bool>();
     release.adopted = from.value("adopted", false);  // older ones lack it
     release.used_at = from.at("used_at").get<std::int64_t>();
+    if (from.contains("signed")) {
+        release.signed_bytes = bytes_of(from, "signed");
+        release.signature = bytes_of(from, "signature");
+        if (channel::sha256(release.signed_bytes) != release.name.digest) throw damaged("signed");
+        release.previous = channel::read_release(release.signed_bytes, "a release").previous;
+    }
     // It is deleted one day: it must be one below the channel's.
     if (release.folder.empty() || release.folder.find('/') != std::string::npos ||
         release.folder.front() == '.')
@@ -82,6 +93,7 @@ std::string write_record(const FollowRecord& record) {
                    {"root", encode_base64(record.root)},
                    {"folder", encode_base64(record.folder)},
                    {"exchange", record.placement == Placement::kExchange},
+                   {"copy", record.placement == Placement::kCopy},
                    {"labels", record.labels},
                    {"ratchet", encode_base64(record.ratchet)},
                    {"head", encode_base64(record.head)},
@@ -102,6 +114,7 @@ FollowRecord read_follow_record(const std::string& text) {
         record.folder = bytes_of(from, "folder");
         if (!std::filesystem::path(record.folder).is_absolute()) throw damaged("folder");
         if (from.value("exchange", false)) record.placement = Placement::kExchange;  // older ones lack it
+        if (from.value("copy", false)) record.placement = Placement::kCopy;
         record.labels = from.at("labels").get<std::vector<std::string>>();
         record.ratchet = bytes_of(from, "ratchet");
         record.head = bytes_of(from, "head");

@@ -5,6 +5,7 @@
 #include <exception>
 #include <utility>
 
+#include "client/channels/follow/follow_view.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "common/base/log.hpp"
 
@@ -16,17 +17,7 @@ using channel::ReleaseName;
 
 constexpr std::int64_t kAgain = 10;      // seconds until what has failed is tried again
 constexpr std::int64_t kTidyEvery = 10;  // seconds
-constexpr std::size_t kFewest = 1;       // releases where the disk is full, beside those that must stay
 constexpr std::size_t kAll = SIZE_MAX;   // complete releases stay
-
-/// `left` falls only with each complete piece, so the bytes that were received count if they are more.
-double progress_of(const TorrentView& torrent) {
-    if (torrent.size == 0) return 0;
-    constexpr double kAlmostAll = 0.999;
-    const auto size = static_cast<double>(torrent.size);
-    const double received = static_cast<double>(torrent.downloaded) - static_cast<double>(torrent.corrupt);
-    return std::max(1 - static_cast<double>(torrent.left) / size, std::min(received / size, kAlmostAll));
-}
 
 }  // namespace
 
@@ -51,20 +42,8 @@ void Follower::save() {
     unsaved_ = false;
 }
 
-std::optional<ReleaseName> Follower::due() const {
-    const channel::Head& head = this->head()->head;
-    const bool waits = head.wave && !channel::is_in(*head.wave, name(), host_, record_.labels);
-    return waits ? head.wave->others : head.newest();
-}
-
-std::optional<ReleaseName> Follower::goal() const {
-    if (!head()) return std::nullopt;
-    if (begun_) return begun_;
-    if (!gave_up()) return due();
-    const auto failed = due();
-    const LocalRelease* const last =
-        failed ? record_.releases.last_healthy(*failed, root().publish_keys) : nullptr;
-    return last == nullptr ? std::nullopt : std::optional(last->name);
+Assignment Follower::assignment() const {
+    return {record_, root(), head() ? &head()->head : nullptr, host_, begun_, previous_rejected_};
 }
 
 void Follower::guarded(const std::function<void()>& what) {
@@ -73,22 +52,30 @@ void Follower::guarded(const std::function<void()>& what) {
     } catch (const std::exception& failure) {
         if (std::exchange(trouble_, failure.what()) != failure.what())
             log::error("a channel cannot be updated", {{"channel", name()}, {"why", trouble_}});
-        calls_.stop_hook(*this);
+        stop_hook();
         fetch_.stop();
         state_ = Idle{};
         begun_.reset();
         again_at_ = calls_.engine().now() + kAgain;
-        if (reason_of(failure) == TroubleReason::kDiskFull) make_room();
+        if (reason_of(failure) == TroubleReason::kDiskFull) make_room(failure.what());
     }
 }
 
-void Follower::make_room() {
-    // Readers lose their releases only if a retry has shown that deleting the others was not enough.
-    using enum KeptReleases::Retain;
-    const std::int64_t now = calls_.engine().now();
-    if (!full_since_) full_since_ = now;
+void Follower::make_room(const std::string& why) {
     try {
-        tidy(kFewest, now - *full_since_ < 2 * kAgain ? kInUse : kNone);
+        const std::int64_t now = calls_.engine().now();
+        const bool retries = space_.make_room(why, record_.folder, kept_,
+                                              std::bind_front(&Assignment::wants, assignment()), now);
+        changed();
+        if (retries) return fetch_.retry_soon();
+        const LocalRelease* const staged = fetch_.fills_disk();
+        if (staged == nullptr) return;
+        trouble_ = why;
+        fetch_.stop();
+        state_ = Idle{};
+        kept_.discard(*staged);
+        constexpr int kMaxDoublings = 6;
+        again_at_ = now + (kAgain << std::min(discarded_++, kMaxDoublings));
     } catch (const std::exception& failure) {
         log::error("cannot delete older releases", {{"channel", name()}, {"why", failure.what()}});
     }
@@ -99,12 +86,10 @@ void Follower::drop_overtaken() {
     if (overtaken_) tidy(2 * static_cast<std::size_t>(root().keep));
 }
 
-void Follower::tidy(std::size_t keep, KeptReleases::Retain retain) {
+void Follower::tidy(std::size_t keep) {
     overtaken_ = false;
-    const bool any = kept_.tidy(keep, retain, [this](const ReleaseName& one) {
-        return head() && (one == head()->head.newest() || one == due() || one == begun_);
-    });
-    if (any) changed();
+    if (kept_.tidy(keep, KeptReleases::Retain::kAll, std::bind_front(&Assignment::wants, assignment())))
+        changed();
 }
 
 void Follower::go_on() {
@@ -119,38 +104,46 @@ void Follower::go_on() {
 }
 
 void Follower::step() {
-    fetch_.stop();
-    state_ = Idle{};
-    // Others still fetch what we have: what this machine alone needs done can wait.
-    again_at_ = calls_.engine().now() + kTidyEvery;
-    trouble_.clear();
-    if (begun_ && record_.told == begun_ && record_.told_ended) {
-        begun_.reset();
-        overtaken_ = true;
-    }
-    const auto wish = goal();
-    if (wish) {
-        LocalRelease* const release = record_.releases.find(*wish);
-        if (release != nullptr && (release->adopted || (kept_.was_changed(*release) && may_repair(*release))))
-            return fetch_again(*release);
-        if (release == nullptr || !release->complete) return obtain(*wish);
-        const LocalRelease* const used = kept_.current();
-        if (used == nullptr || used->name != release->name) {
-            if (!release->healthy && !hooks_.check.empty()) return check(*release);
-            return switch_to(*release);
+    for (bool ended = true; ended;) {
+        fetch_.stop();
+        state_ = Idle{};
+        // Others still fetch what we have: what this machine alone needs done can wait.
+        again_at_ = calls_.engine().now() + kTidyEvery;
+        trouble_.clear();
+        if (begun_ && record_.told == begun_ && record_.told_ended) {
+            begun_.reset();
+            overtaken_ = true;
         }
-        if (record_.told != release->name || !record_.told_ended) return switch_to(*release);
+        const auto goal = assignment().goal();
+        const LocalRelease* const release = goal ? record_.releases.find(*goal) : nullptr;
+        const bool damaged =
+            release != nullptr && !release->adopted && kept_.was_changed(*release) && may_repair(*release);
+        ended = perform(next_action(assignment(), {kept_.current(), damaged}, !hooks_.check.empty()));
     }
-    // What is not to be used here yet is fetched, so that its wave finds it here.
-    if (!head()) return;
-    const LocalRelease* const next = record_.releases.find(head()->head.newest());
-    if (next != nullptr && next->adopted) return fetch_again(*next);
-    if (next == nullptr || !next->complete) obtain(head()->head.newest());
+}
+
+bool Follower::perform(const FollowAction& action) {
+    using enum FollowAction::Kind;
+    LocalRelease* const release = record_.releases.find(action.release);
+    if (action.kind == kNothing) return false;
+    if (action.kind == kSwitch) return switch_to(*release);
+    if (action.kind == kCheck) {
+        state_ = Checking{action.release};
+        run_hook("check", *release);
+        return false;
+    }
+    if (action.kind == kRepair) reopen(*release);
+    state_ = Obtaining{};
+    fetch_.begin(action.release);
+    if (!poll_download()) return false;
+    begun_.reset();
+    overtaken_ = true;
+    return true;
 }
 
 void Follower::move_to_head() {
     begun_.reset();
-    calls_.stop_hook(*this);
+    stop_hook();
     overtaken_ = true;
     step();
     if (!fetch_.asks()) drop_overtaken();
@@ -163,7 +156,7 @@ bool Follower::is_advancing(const ReleaseName& release) const {
 }
 
 bool Follower::is_behind() const {
-    const auto wish = goal();
+    const auto wish = assignment().goal();
     const LocalRelease* const release = wish ? record_.releases.find(*wish) : nullptr;
     return release != nullptr && release->complete && release != kept_.current();
 }
@@ -194,21 +187,28 @@ void Follower::inspect() {
     }
     if (!std::holds_alternative<Idle>(state_)) return;
     if (used != nullptr && kept_.was_changed(*used)) {
-        if (may_repair(*used)) return fetch_again(*used);
+        if (may_repair(*used)) {
+            if (perform({FollowAction::Kind::kRepair, used->name})) step();
+            return;
+        }
     } else if (used != nullptr && kept_.current_was_changed(*used) && may_repair(*used)) {
         log::warning("'current' differs from its release: restoring it", {{"channel", name()}});
-        return switch_to(*record_.releases.find(used->name));
+        if (perform({FollowAction::Kind::kSwitch, used->name})) step();
+        return;
     }
     tidy(static_cast<std::size_t>(root().keep));
 }
 
-std::string Follower::take_head(std::string_view bytes, HeadSource source) {
+std::string Follower::take_head(std::string_view bytes, HeadSource source, std::int64_t tracker_now) {
     std::string why;
     guarded([&] {
-        const auto before = goal();
-        const TrustedHead::Answer answer = trust_.offer(bytes, calls_.engine().now(), source);
+        const auto before = assignment().goal();
+        const std::string standstill = trust_.standstill();
+        const TrustedHead::Answer answer = trust_.offer(bytes, calls_.engine().now(), source, tracker_now);
         why = answer.why;
+        if (trust_.standstill() != standstill) calls_.changed(*this);
         if (!answer.is_new) return;
+        space_.end();
         trust_.write_to(record_);
         record_.given_up = 0;  // its sequence may be the new one too, where another key has signed that
         record_.failure.clear();
@@ -218,11 +218,12 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source) {
                                {"sequence", std::to_string(sequence())}});
         begun_.reset();
         if (answer.continues && before && is_advancing(*before)) {
-            if (before != due()) begun_ = before;
+            if (before != assignment().due()) begun_ = before;
             return;
         }
         const bool runs = std::holds_alternative<Checking>(state_) || std::holds_alternative<Telling>(state_);
-        if (runs && goal() == before) return;  // a program that looks at the right release goes on
+        if (runs && assignment().goal() == before)
+            return;  // a program that looks at the right release goes on
         move_to_head();
     });
     return why;
@@ -250,17 +251,13 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
     record_.failure.clear();
     kept_.forget_vanishing();
     repairs_ = {};
+    health_ = {};
+    space_.end();
     begun_.reset();
     hooks_ = std::move(hooks);
     save();
-    calls_.stop_hook(*this);
+    stop_hook();
     go_on();
-}
-
-void Follower::obtain(const ReleaseName& wish) {
-    state_ = Obtaining{};
-    fetch_.begin(wish);
-    look();
 }
 
 void Follower::take_package(std::string_view bytes, std::string_view source, const std::string& content) {
@@ -279,46 +276,62 @@ void Follower::take_release(const channel::SignedRelease& release, const std::ve
     look();
 }
 
+bool Follower::poll_download() {
+    if (!fetch_.look()) make_room(std::string(fetch_.trouble()));
+    if (fetch_.downloads() && !space_.failure().empty()) {
+        space_.end();
+        calls_.changed(*this);
+    }
+    // A correction should not wait long for the release that it replaces. Skipping only once still ensures
+    // progress.
+    return begun_ &&
+           (!is_advancing(*begun_) || (fetch_.is_far_from_done() && !std::exchange(skipped_, true)));
+}
+
 void Follower::look() {
     guarded([&] {
-        if (!fetch_.look()) make_room();
-        if (!begun_) return;
-        // A correction should not wait long for the release that it replaces. Skipping only once still
-        // ensures progress.
-        if (!is_advancing(*begun_) || (fetch_.is_far_from_done() && !std::exchange(skipped_, true)))
-            move_to_head();
+        if (poll_download()) move_to_head();
     });
 }
 
 void Follower::written_out(const std::exception_ptr& failure) {
     guarded([&] {
         if (!fetch_.written_out(failure)) return;
-        full_since_.reset();
+        space_.end();
+        discarded_ = 0;
         skipped_ = false;
         step();
     });
 }
 
-void Follower::check(const LocalRelease& release) {
-    state_ = Checking{release.name};
-    calls_.run(*this, hook_job(hooks_, "check", name(), release, record_.folder));
+void Follower::run_hook(std::string_view event, const LocalRelease& release) {
+    stop_hook();
+    if (event == "health") health_.start(calls_.engine().now());
+    calls_.run(*this, hook_job(hooks_, event, name(), release, record_.folder));
 }
 
-void Follower::switch_to(LocalRelease& release) {
+void Follower::stop_hook() {
+    calls_.stop_hook(*this);
+    health_.cancel();
+}
+
+bool Follower::switch_to(LocalRelease& release) {
     if (unsaved_) save();  // a replay of an older head must be known as one after a crash too
     kept_.switch_to(release);
     log::info("switched", {{"channel", name()}, {"release", std::to_string(release.name.number)}});
-    tell(release);
-}
-
-void Follower::tell(LocalRelease& release) {
     record_.releases.use(release);
     record_.told = release.name;
     record_.told_ended = false;
-    if (hooks_.on_switch.empty()) return told(release);
+    health_ = {};
+    if (hooks_.on_switch.empty() && hooks_.health.empty()) {
+        told(release);
+        return true;
+    }
     changed();
-    state_ = Telling{release.name};
-    calls_.run(*this, hook_job(hooks_, "switch", name(), release, record_.folder));
+    Telling& telling = state_.emplace<Telling>(Telling{release.name});
+    if (hooks_.on_switch.empty()) telling.health_until = calls_.engine().now() + hooks_.seconds;
+    run_hook(telling.health_until ? "health" : "switch", release);
+    return false;
 }
 
 void Follower::told(LocalRelease& release) {
@@ -326,54 +339,80 @@ void Follower::told(LocalRelease& release) {
     release.healthy = true;
     // Where nobody has to be told it does no harm to do it once more.
     hooks_.on_switch.empty() ? changed() : save();
-    step();
 }
 
 void Follower::hook_ended(const HookResult& result) {
     guarded([&] {
         const std::string why = refusal_of(result);
-        if (const auto* const checking = std::get_if<Checking>(&state_)) {
-            if (!why.empty()) {
-                give_up(checking->name, "--check: " + why);
-                return step();
-            }
-            return switch_to(*record_.releases.find(checking->name));
-        }
-        const auto* const telling = std::get_if<Telling>(&state_);
-        if (telling == nullptr) return;
-        LocalRelease& release = *record_.releases.find(telling->name);
-        if (why.empty()) return told(release);
-        record_.told_ended = true;
-        // On the way back there is nothing behind it to go back to.
-        if (!gave_up()) {
-            const bool was_healthy = std::exchange(release.healthy, false);
-            give_up(release.name, "--on-switch: " + why);
-            // A superseded release must not stay in use during the next download either.
-            const LocalRelease* const last = record_.releases.last_healthy(release.name, root().publish_keys);
-            if (!gave_up() && !was_healthy && last != nullptr) begun_ = last->name;
-        } else {
-            log::error("on-switch hook failed during rollback", {{"channel", name()}, {"why", why}});
-            save();
-        }
-        step();
+        const bool is_health = health_.runs();
+        const bool is_news = is_health && health_.end(why, calls_.engine().now());
+        if (is_news) calls_.changed(*this);
+        if (auto* const telling = std::get_if<Telling>(&state_))
+            return switch_hook_ended(*telling, is_health ? "--health" : "--on-switch", why);
+        if (is_news && !why.empty()) log::warning("health check failed", {{"channel", name()}, {"why", why}});
+        const auto* const checking = std::get_if<Checking>(&state_);
+        if (checking == nullptr) return;
+        if (!why.empty()) give_up(checking->name, "--check: " + why);
+        if (!why.empty() || switch_to(*record_.releases.find(checking->name))) step();
     });
+}
+
+void Follower::switch_hook_ended(Telling& telling, std::string_view option, const std::string& why) {
+    LocalRelease& release = *record_.releases.find(telling.name);
+    const std::int64_t now = calls_.engine().now();
+    if (why.empty() && !telling.health_until && !hooks_.health.empty()) {
+        telling.health_until = now + hooks_.seconds;
+        return run_hook("health", release);
+    }
+    if (why.empty()) {
+        told(release);
+        return step();
+    }
+    if (telling.health_until && now < *telling.health_until) return;  // the service may still be starting
+    record_.told_ended = true;
+    // On the way back there is nothing behind it to go back to.
+    if (!assignment().gave_up()) {
+        const bool was_healthy = std::exchange(release.healthy, false);
+        give_up(release.name, std::string(option) + ": " + why);
+        // A superseded release must not stay in use during the next download either.
+        const LocalRelease* const last = record_.releases.last_healthy(release.name, root().publish_keys);
+        if (!assignment().gave_up() && !was_healthy && last != nullptr) begun_ = last->name;
+    } else {
+        log::error("on-switch hook failed during rollback", {{"channel", name()}, {"why", why}});
+        save();
+    }
+    step();
 }
 
 void Follower::give_up(const ReleaseName& release, const std::string& why) {
     if (std::exchange(begun_, std::nullopt)) {
         overtaken_ = true;  // the head's own release has not been tried yet
+    } else if (assignment().gave_up()) {
+        previous_rejected_ = true;
     } else {
         record_.given_up = sequence();
         record_.failure = why;
+        previous_rejected_ = false;
     }
     save();
     log::error("release rejected",
                {{"channel", name()}, {"release", std::to_string(release.number)}, {"why", why}});
 }
 
+void Follower::check_health(std::int64_t now) {
+    if (hooks_.health.empty() || !record_.told || std::holds_alternative<Checking>(state_)) return;
+    const auto* const telling = std::get_if<Telling>(&state_);
+    // Each tick repeats it while the service starts.
+    const bool due = telling != nullptr ? telling->health_until && !health_.runs()
+                                        : record_.told_ended && health_.is_due(now, hooks_.health_interval);
+    if (const LocalRelease* const release = due ? record_.releases.find(*record_.told) : nullptr)
+        run_hook("health", *release);
+}
+
 void Follower::tick() {
     look();
     const std::int64_t now = calls_.engine().now();
+    guarded([&] { check_health(now); });
     const auto calm = [this] {
         return std::holds_alternative<Idle>(state_) || std::holds_alternative<Obtaining>(state_);
     };
@@ -389,17 +428,16 @@ void Follower::tick() {
     if (unsaved_ && calm() && trouble_.empty()) guarded([this] { save(); });
 }
 
-void Follower::fetch_again(const LocalRelease& release) {
+void Follower::reopen(const LocalRelease& release) {
     if (!release.adopted)
         log::warning("a release was modified: downloading it again",
                      {{"channel", name()}, {"release", std::to_string(release.name.number)}});
     if (record_.told == release.name) record_.told_ended = false;  // who uses it has read the wrong one
     kept_.reopen(release);
-    obtain(release.name);
 }
 
 void Follower::leave() {
-    calls_.stop_hook(*this);
+    stop_hook();
     fetch_.stop();
     state_ = Idle{};
     begun_.reset();
@@ -411,47 +449,22 @@ void Follower::leave() {
 }
 
 FollowView Follower::view() const {
-    FollowView view;
-    view.channel = name();
-    view.folder = record_.folder;
-    view.placement = record_.placement;
-    view.labels = record_.labels;
-    view.check = hooks_.check;
-    view.on_switch = hooks_.on_switch;
-    view.hook_timeout = hooks_.seconds;
-    view.why = trouble_.empty() ? fetch_.trouble() : trouble_;
-    if (view.why.empty() && kept_.has_vanished())
-        view.why = "its directory had vanished: mount its disk, or 'shoal follow' it again to accept that";
-    view.refused = trust_.refused();
     const LocalRelease* const used = kept_.current();
-    view.current = used == nullptr ? 0 : used->name.number;
-    if (view.why.empty() && obstructed_ && used == nullptr)
-        view.why = "'current' contains files that belong to no release: move it away";
-    for (const LocalRelease& release : record_.releases.all())
-        if (release.complete) view.kept.push_back(release.name.number);
-    if (!head()) return view;
-    view.newest = head()->head.release;
-    if (const auto assigned = due()) view.due = assigned->number;
-    view.sequence = sequence();
-    view.stale = head()->head.expires <= calls_.engine().now();
-    const LocalRelease* const next = record_.releases.find(head()->head.newest());
-    if (gave_up()) {
-        view.state = FollowState::kFailed;
-        view.why = record_.failure;
-    } else if (next == nullptr || !next->complete) {
-        view.state = FollowState::kFetching;
-    } else if (next != used) {
-        view.state = FollowState::kFetched;
-    } else if (repairs_.holds_back(next->name)) {
-        view.state = FollowState::kFailed;
-        view.why = "a program keeps writing to the release: stop it, and run 'shoal follow' again";
-    } else {
-        const bool told = record_.told == next->name && record_.told_ended;
-        view.state = told ? FollowState::kHealthy : FollowState::kSwitched;
-    }
+    const std::int64_t now = calls_.engine().now();
+    FollowView view = view_of(assignment(), hooks_, used, now);
+    view.refused = trust_.refused();
+    view.head_refusal = trust_.standstill();
+    if (const auto passed_at = health_.passed_at())
+        view.checked_ago = std::max<std::int64_t>(0, now - *passed_at);
+    explain(view, {.error = trouble_.empty() ? fetch_.trouble() : trouble_,
+                   .no_space = space_.failure(),
+                   .health_failure = health_.failure(),
+                   .vanished = kept_.has_vanished(),
+                   .obstructed = obstructed_ && used == nullptr,
+                   .keeps_changing = used != nullptr && repairs_.holds_back(used->name)});
     if (const auto number = download()) {
         const TorrentView torrent = calls_.engine().view(*number);
-        view.progress = progress_of(torrent);
+        view.progress = download_progress(torrent);
         view.rate = torrent.rate_down;
     }
     return view;

@@ -13,32 +13,35 @@
 #include "channel/release.hpp"
 #include "channel/root.hpp"
 #include "client/channels/follow/follow_hooks.hpp"
+#include "client/channels/follow/follow_plan.hpp"
 #include "client/channels/follow/follow_record.hpp"
 #include "client/channels/follow/follower_calls.hpp"
 #include "client/channels/follow/kept_releases.hpp"
 #include "client/channels/follow/release_fetch.hpp"
 #include "client/channels/follow/repair_limit.hpp"
+#include "client/channels/follow/service_health.hpp"
+#include "client/channels/follow/space_shortage.hpp"
 #include "client/channels/follow/trusted_head.hpp"
 #include "client/daemon/api/channels.hpp"
 #include "client/hooks/hook_runner.hpp"
 
 namespace shoal::daemon {
 
-/// One channel that this machine follows. What it is to do next follows from three things: the newest head
-/// that may be believed, which releases are here, and where the link `current` leads. So it can be killed at
-/// any moment, and goes on from what it finds.
+/// One channel that this machine follows. next_action() derives its next step from the newest trusted head,
+/// the releases that are here, and the target of `current`. So it can be killed at any moment, and continues
+/// from what it finds.
 ///
 ///     Idle        the current release is the one that this host is to have
-///     Obtaining   it comes: see ReleaseFetch
-///     Checking    --check looks at it, unless it was healthy here before
-///     Telling     `current` leads to it, and --on-switch tells those who use it
+///     Obtaining   it is being downloaded: see ReleaseFetch
+///     Checking    --check runs, unless it was healthy here before
+///     Telling     `current` leads to it, --on-switch runs, and then --health until it passes
 ///
 ///     Idle -> Obtaining -> Checking -> Telling -> Idle
 ///
-/// A release that is here is not fetched. Where --check or --on-switch fails, this host gives the head up:
-/// the release that was healthy last is the one to have, until there is a newer head. A newer head may come
-/// in each state. If it only adds releases, the one under way is finished first, for as long as it receives
-/// data; otherwise a slow host would never switch. Any other head, and any new root, ends that work.
+/// If a program fails, this host rejects the head, and uses the previous release until there is a newer head.
+/// A later failure of --health is only reported. A newer head may come in each state. If it only adds
+/// releases, the one under way is finished first, for as long as it receives data; otherwise a slow host
+/// would never switch. Any other head, and any new root, ends that work.
 class Follower {
   public:
     /// Throws Error (kRefused) for a record whose root or ratchet is damaged.
@@ -57,6 +60,11 @@ class Follower {
     [[nodiscard]] const std::optional<channel::SignedHead>& head() const { return trust_.head(); }
     /// The release whose torrent was added last, since the daemon's start.
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return fetch_.released(); }
+    /// These two are for a tracker that has lost them, and may be empty.
+    [[nodiscard]] std::string head_for_trackers() const { return trust_.for_trackers(calls_.engine().now()); }
+    [[nodiscard]] std::string publication() const {
+        return head() ? kept_.publication(*head()) : std::string();
+    }
     /// Of the newest head.
     [[nodiscard]] std::int64_t sequence() const { return head() ? head()->head.sequence : 0; }
 
@@ -64,7 +72,9 @@ class Follower {
     void go_on();
     /// Whatever way it came.
     /// @return why it is not believed; empty: it is, or is known
-    std::string take_head(std::string_view head, HeadSource source = HeadSource::kOperator);
+    /// @param tracker_now  see TrustedHead::offer()
+    std::string take_head(std::string_view head, HeadSource source = HeadSource::kOperator,
+                          std::int64_t tracker_now = 0);
     /// The next root, of which the old one's keys tell whether it may be believed. False: it may not.
     bool take_root(std::string_view file);
     /// The operator's word: another placement, other labels and programs, and what has failed is tried again.
@@ -97,6 +107,7 @@ class Follower {
     };
     struct Telling {
         channel::ReleaseName name;
+        std::optional<std::int64_t> health_until{};  ///< none: --on-switch is still running
     };
 
     /// What a step throws holds this channel up, is told, and is tried again later.
@@ -104,13 +115,18 @@ class Follower {
     /// To be saved before anybody acts on it, and within a second in any case.
     void changed();
     void save();
-    /// Where the disk is full: older releases go.
-    void make_room();
-    void tidy(std::size_t keep, KeptReleases::Retain retain = KeptReleases::Retain::kAll);
+    /// @param why  of an attempt that has found the disk full
+    void make_room(const std::string& why);
+    void tidy(std::size_t keep);
     /// An older release that is on its way would cost the new one time. It stays until the new one is known:
     /// without a tracker only its peers can tell of that.
     void drop_overtaken();
+    /// Performs next_action() until an action has to be waited for.
     void step();
+    /// @return whether the action has ended, or was abandoned
+    bool perform(const FollowAction& action);
+    /// @return whether the begun release should be abandoned for the head's
+    bool poll_download();
     /// Ends the work on any other release, and starts on the one that the head assigns to this host.
     void move_to_head();
     /// Whether the work on `release` is under way and makes progress.
@@ -121,23 +137,23 @@ class Follower {
     void inspect();
     /// Whether `current` leads to another release than the due one, or to none, although that one is here.
     [[nodiscard]] bool is_behind() const;
-    /// The release that the head wants here; none: the first one is for others.
-    [[nodiscard]] std::optional<channel::ReleaseName> due() const;
-    [[nodiscard]] bool gave_up() const { return head() && record_.given_up == sequence(); }
-    /// What `current` is to be; none: whatever it is.
-    [[nodiscard]] std::optional<channel::ReleaseName> goal() const;
+    [[nodiscard]] Assignment assignment() const;
 
     /// The torrent of the begun or else the newest release, while that is incomplete.
     [[nodiscard]] std::optional<TorrentNumber> download() const;
-    void obtain(const channel::ReleaseName& name);
-    void check(const LocalRelease& release);
-    void switch_to(LocalRelease& release);
-    /// Once `current` leads to it. After a crash in between too.
-    void tell(LocalRelease& release);
+    void run_hook(std::string_view event, const LocalRelease& release);
+    void stop_hook();
+    /// Points `current` to it. After a crash in between too.
+    /// @return whether no program has to be waited for
+    bool switch_to(LocalRelease& release);
+    /// Takes the result of --on-switch, or of --health after it.
+    void switch_hook_ended(Telling& telling, std::string_view option, const std::string& why);
     void told(LocalRelease& release);
     void give_up(const channel::ReleaseName& release, const std::string& why);
     /// Somebody has changed its files, or nobody has verified them yet.
-    void fetch_again(const LocalRelease& release);
+    void reopen(const LocalRelease& release);
+    /// Runs --health if it is due.
+    void check_health(std::int64_t now);
 
     FollowRecord record_;
     FollowHooks hooks_;
@@ -147,10 +163,13 @@ class Follower {
     KeptReleases kept_;
     ReleaseFetch fetch_;
     RepairLimit repairs_;
+    ServiceHealth health_;
+    SpaceShortage space_;
     std::variant<Idle, Obtaining, Checking, Telling> state_;
     std::optional<channel::ReleaseName> begun_;  ///< superseded, but switched to before the head's release
-    std::optional<std::int64_t> full_since_;  ///< no download has ended since the disk was full at this time
-    std::string trouble_;                     ///< what holds it up, beside fetch_'s own
+    bool previous_rejected_ = false;             ///< see Assignment
+    int discarded_ = 0;                          ///< downloads that have filled the disk, since one has ended
+    std::string trouble_;                        ///< what holds it up, beside fetch_'s own
     bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data
     bool skipped_ = false;     ///< a long download was abandoned, and none has ended since
     bool unsaved_ = false;

@@ -8,15 +8,18 @@
 #include <utility>
 #include <vector>
 
+#include "channel/release_manifest.hpp"
 #include "client/channels/follow/linked_tree.hpp"
 #include "client/channels/follow/release_marker.hpp"
 #include "client/channels/follow/release_request.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/receive/reuse/reuse.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
 #include "common/text/hex.hpp"
 
 namespace shoal::daemon {
@@ -144,7 +147,7 @@ const LocalRelease* KeptReleases::current() const {
 }
 
 void KeptReleases::switch_to(const LocalRelease& release) {
-    if (record_.placement == Placement::kLink && current() == nullptr && current_holds_data())
+    if (record_.placement != Placement::kExchange && current() == nullptr && current_holds_data())
         throw Error(ExitCode::kFileSystem, folders_.link().string(),
                     "contains files that belong to no release", "move it away");
     const LocalRelease* const before = current();
@@ -183,6 +186,9 @@ LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
         return folders_.free_name(name.number, hex(channel::view(name.digest)));
     });
     entry.publisher = channel::key_name(release.signature.id);
+    entry.previous = release.release.previous;
+    entry.signed_bytes = release.bytes;
+    entry.signature = channel::write_signature(release.signature);
     return entry;
 }
 
@@ -197,7 +203,7 @@ void KeptReleases::reopen(const LocalRelease& release) {
 bool KeptReleases::is_retained(const LocalRelease& release, std::size_t keep, Retain retain) {
     constexpr std::int64_t kGraceSeconds = 10;
     constexpr std::size_t kMaxExtraReleases = 100;
-    if (!release.complete || retain == Retain::kNone) return false;
+    if (!release.complete) return false;
     const std::int64_t now = engine_.now();
     if (retain == Retain::kAll && record_.releases.all().size() <= keep + kMaxExtraReleases) {
         const auto replaced = replaced_at_.find(release.folder);
@@ -234,6 +240,29 @@ void KeptReleases::remove(const LocalRelease& release) {
     }
     log::info("release removed", {{"channel", root_.name}, {"release", std::to_string(release.name.number)}});
     record_.releases.remove(release.name);
+}
+
+void KeptReleases::discard(const LocalRelease& release) {
+    remove(release);
+    drop_partial();
+}
+
+std::string KeptReleases::publication(const channel::SignedHead& head) const {
+    const LocalRelease* const release = record_.releases.find(head.head.newest());
+    const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
+    if (!torrent || release->signed_bytes.empty()) return {};
+    try {
+        channel::Publication whole{
+            head,
+            channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release"),
+            {}};
+        whole.manifest = read_file(engine_.torrent_file(*torrent), client::kMaxManifestOfRelease);
+        // A manifest that came from peers lacks the chunk index.
+        if (!channel::manifest_problem(whole.release.release, whole.manifest).empty()) return {};
+        return channel::write_publication(whole);
+    } catch (const Error&) {
+        return {};  // its key was replaced, for example
+    }
 }
 
 void KeptReleases::keep_partial(const LocalRelease& release) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "channel/head.hpp"
 #include "channel/release.hpp"
 #include "channel/root.hpp"
 #include "client/channels/follow/follow_record.hpp"
@@ -67,15 +68,20 @@ class KeptReleases {
     void reopen(const LocalRelease& release);
     /// Which releases stay although there are too many.
     enum class Retain {
-        kAll,    ///< those that are in use, are being uploaded, or were current a moment ago
-        kInUse,  ///< only those that a program on this host uses
-        kNone
+        kAll,   ///< those that are in use, are being uploaded, or were current a moment ago
+        kInUse  ///< only those that a program on this host uses
     };
     /// Removes releases until at most `keep` are left. The current one stays, and so do the one before, those
-    /// that are wanted, and those that `retain` names. What is unfinished and not wanted goes.
+    /// that are wanted, and those that `retain` names. What is unfinished and not wanted goes. With `keep` 0,
+    /// the one before goes too if the current one is healthy.
     /// @return whether any has gone; that is not saved yet
     bool tidy(std::size_t keep, Retain retain,
               const std::function<bool(const channel::ReleaseName&)>& wanted);
+    /// Deletes an unfinished download with all its data. That is not saved yet.
+    void discard(const LocalRelease& release);
+    /// Returns the release and its manifest as a publication with this head, or an empty string if they are
+    /// not here or not signed by the root's keys.
+    [[nodiscard]] std::string publication(const channel::SignedHead& head) const;
     /// The daemon serves them no more.
     void leave();
 

@@ -79,8 +79,9 @@ void LocalReleases::doubt(std::string_view folder) {
 std::vector<channel::ReleaseName> LocalReleases::spare(
     std::size_t keep, const LocalRelease* current,
     const std::function<bool(const channel::ReleaseName&)>& wanted) const {
+    const bool needs_before = keep > 0 || current == nullptr || !current->healthy;
     const LocalRelease* const before =
-        last_of([&](const LocalRelease& one) { return &one != current && one.used_at != 0; });
+        last_of([&](const LocalRelease& one) { return needs_before && &one != current && one.used_at != 0; });
     std::vector<const LocalRelease*> others;
     std::vector<channel::ReleaseName> spare;
     for (const LocalRelease& release : all_) {

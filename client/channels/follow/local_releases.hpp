@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,7 +24,12 @@ struct LocalRelease {
     bool complete = false;  ///< all of it is on the disk, read-only
     bool healthy = false;   ///< it was the current one, and those who use it were told and said yes
     bool adopted = false;   ///< found on the disk without a record: its content is verified before it is used
-    std::int64_t used_at = 0;  ///< grows with each switch; 0: it never was the current one
+    std::int64_t used_at = 0;                   ///< grows with each switch; 0: it never was the current one
+    std::optional<channel::Sha256> previous{};  ///< see channel::Release
+    /// The signed release and its signature, for a tracker that has lost them; empty: an older daemon has not
+    /// noted them.
+    std::string signed_bytes{};
+    std::string signature{};
 
     /// Where `current` leads: to the folder with the files, whatever the content is called.
     [[nodiscard]] const std::string& target() const { return single_file ? folder : root; }
@@ -59,7 +65,7 @@ class LocalReleases {
 
     /// What may go so that at most `keep` complete ones stay, the one first that was used least lately:
     /// neither `current`, nor the one before it, nor a wanted one. What is unfinished and not wanted may go
-    /// in any case.
+    /// in any case. With `keep` 0 the one before may go too, if `current` is healthy.
     [[nodiscard]] std::vector<channel::ReleaseName> spare(
         std::size_t keep, const LocalRelease* current,
         const std::function<bool(const channel::ReleaseName&)>& wanted) const;

@@ -11,6 +11,8 @@
 #include "channel/publication.hpp"
 #include "client/channels/follow/release_request.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
+#include "client/content/existing_content.hpp"
+#include "client/content/free_space.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "manifest/manifest.hpp"
@@ -20,9 +22,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::int64_t kLongestWait = 10;  // seconds until what has failed is tried again
-constexpr std::int64_t kStallTime = 10;    // seconds without a byte until a reason is given
-constexpr std::int64_t kPatience = 3;      // seconds without a byte until a newer release is preferred
+constexpr std::int64_t kLongestWait = 10;   // seconds until what has failed is tried again
+constexpr std::int64_t kStallTime = 10;     // seconds without a byte until a reason is given
+constexpr std::int64_t kMaxDeletion = 300;  // seconds for which a retry waits for deleted releases to go
+constexpr std::int64_t kPatience = 3;       // seconds without a byte until a newer release is preferred
 
 /// In a large swarm most hosts are not connected to a seed, so the trackers' counts matter too.
 bool has_seed(const Engine& engine, const TorrentView& torrent) {
@@ -46,7 +49,7 @@ void ReleaseFetch::begin(const channel::ReleaseName& name) {
     stop();
     if (const LocalRelease* const release = record_.releases.find(name)) {
         if (const auto torrent = kept_.torrent_of(*release)) {
-            state_ = Fetching{name, *torrent, 0};
+            state_ = Fetching{name, *torrent};
             return;
         }
     }
@@ -89,7 +92,9 @@ void ReleaseFetch::package_failed(const std::string& why) {
     const std::int64_t wait = std::min(kLongestWait, std::int64_t{1} << std::min(in_vain_, 4));
     asking->again_at = calls_.engine().now() + wait;
     ++in_vain_;
-    trouble_ = fmt::format("cannot get release {}: {}", asking->name.number, why);
+    const std::int64_t number = asking->name.number;
+    trouble_ = fmt::format("cannot get {}: {}",
+                           number == 0 ? "the previous release" : fmt::format("release {}", number), why);
     log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", trouble_}});
 }
 
@@ -100,7 +105,9 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
     channel::Package package;
     try {
         package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source);
-        if (package.release.name() != asking->name)
+        const channel::ReleaseName name = package.release.name();
+        if (name.digest != asking->name.digest ||
+            (asking->name.number != 0 && name.number != asking->name.number))
             throw Error(ExitCode::kRefused, source, "sent a different release than requested");
     } catch (const Error& failure) {
         package_failed(failure.what());
@@ -139,6 +146,7 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     request.replace = true;
     request.first = true;
     request.role = TorrentRole::kRelease;
+    request.hard_links = record_.placement != Placement::kCopy;
     request.labels = {channel_};
     const LocalRelease* const start = kept_.current();
     std::error_code error;
@@ -148,7 +156,7 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     const AddResult added = calls_.engine().add(request);
     const TorrentView torrent = calls_.engine().view(added.number);
     if (torrent.folder == request.folder)
-        state_ = Fetching{release.name, added.number, 0};
+        state_ = Fetching{release.name, added.number};
     else
         copy_from(torrent, release, request.manifest);
     return false;
@@ -174,18 +182,46 @@ bool ReleaseFetch::look() {
         trouble_ = torrent.trouble_text;
         fetching->stalled = true;
         const bool full = torrent.trouble_reason == TroubleReason::kDiskFull;
-        if (fetching->again_at == 0) fetching->again_at = now + kLongestWait;
-        if (now < fetching->again_at) return !full;
+        fetching->downloads = false;
+        if (fetching->again_at == 0) {
+            fetching->failed_at = now;
+            fetching->again_at = now + kLongestWait;
+            return !full;
+        }
+        if (now < fetching->again_at) return true;
+        if (full && now - fetching->failed_at < kMaxDeletion && !kept_.folders().hidden().empty())
+            return true;
         fetching->again_at = fetching->explain_at = 0;
         // Where the daemon was killed after it had made it read-only, and content was lost with that.
         kept_.folders().make_writable(record_.releases.find(fetching->name)->folder);
         calls_.engine().start(fetching->torrent);
-        return !full;
+        return true;
     }
+    fetching->downloads = torrent.state == TorrentState::kDownloading;
     watch_progress(*fetching, torrent, now);
     const bool at_rest = torrent.state == TorrentState::kSeeding || torrent.state == TorrentState::kStopped;
     if (at_rest && torrent.done_at != 0 && torrent.left == 0) fetched(fetching->name, fetching->torrent);
     return true;
+}
+
+void ReleaseFetch::retry_soon() {
+    if (auto* const fetching = std::get_if<Fetching>(&state_)) fetching->again_at = calls_.engine().now() + 1;
+}
+
+bool ReleaseFetch::downloads() const {
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    return fetching != nullptr && fetching->downloads;
+}
+
+const LocalRelease* ReleaseFetch::fills_disk() const {
+    constexpr std::uint64_t kAlmostNothing = 1U << 20;
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    if (fetching == nullptr || calls_.engine().view(fetching->torrent).downloaded == 0) return nullptr;
+    // A repair happens in a directory that may be in use, and a quota stops no other program.
+    const LocalRelease* const release = record_.releases.find(fetching->name);
+    const auto free = client::FreeSpace::of(record_.folder);
+    const bool is_staged = !client::is_there(kept_.folders().path(release->root));
+    return is_staged && free && free->bytes() < kAlmostNothing ? release : nullptr;
 }
 
 void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now) {

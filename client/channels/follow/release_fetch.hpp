@@ -31,6 +31,7 @@ class ReleaseFetch {
     ReleaseFetch(std::string channel, const Follower& follower, FollowerCalls& calls, FollowRecord& record,
                  KeptReleases& kept, std::function<void()> save);
 
+    /// @param name  its number may be 0, for a release of which only the digest is known
     void begin(const channel::ReleaseName& name);
     /// Its torrent goes on, and is found by the next begin().
     void stop();
@@ -60,8 +61,14 @@ class ReleaseFetch {
                       const std::vector<std::string>& peers);
 
     /// How far is its torrent? Cheap.
-    /// @return false where the disk is too full for it
+    /// @return false once for each attempt that has found the disk too full
     bool look();
+    /// Makes the next attempt after a failure in a second, or when the deleted releases are gone.
+    void retry_soon();
+    /// Whether its torrent downloads without an error.
+    [[nodiscard]] bool downloads() const;
+    /// The release whose download has written to a disk that is now full; null: none.
+    [[nodiscard]] const LocalRelease* fills_disk() const;
     /// @return true where the release is here with that
     bool written_out(const std::exception_ptr& failure);
 
@@ -75,11 +82,13 @@ class ReleaseFetch {
         channel::ReleaseName name;
         TorrentNumber torrent = 0;
         std::int64_t again_at = 0;     ///< where the torrent has stopped
+        std::int64_t failed_at = 0;    ///< the same
         std::uint64_t left = 0;        ///< bytes, when it was last looked at
         std::int64_t explain_at = 0;   ///< when to say why nothing arrives, if `left` stays as it is
         std::uint64_t downloaded = 0;  ///< bytes, when it was last looked at
         std::int64_t fed_at = 0;       ///< when it last received data or did not wait for any
         bool stalled = false;
+        bool downloads = false;
         bool far_from_done = false;
     };
     struct WritingOut {

@@ -99,7 +99,7 @@ bool ReleaseFolders::is_current(std::string_view content) const {
 }
 
 void ReleaseFolders::point_to(std::string_view content) const {
-    placement_ == Placement::kLink ? point_link_to(content) : put_tree_of(content);
+    placement_ == Placement::kExchange ? put_tree_of(content) : point_link_to(content);
     remove_stale_markers();
     sync_folder(folder_);
 }

@@ -1,7 +1,13 @@
 #include "client/channels/follow/trusted_head.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -13,6 +19,19 @@ bool only_advances(const channel::Head& before, const channel::Head& next) {
     const std::int64_t heads = next.sequence - before.sequence;
     // Heads may have been missed. A rollback among them has used a sequence number without adding a release.
     return next.release - before.release == heads || (heads == 1 && next.newest() == before.newest());
+}
+
+std::string expiry_reason(const channel::Head& head, const channel::Root& root, channel::UnixSeconds now,
+                          channel::UnixSeconds tracker_now) {
+    // The tracker's time is older than this host's by the delay of its message.
+    constexpr channel::UnixSeconds kMaxDelay = 5;
+    if (tracker_now != 0 && tracker_now < std::min(head.expires, root.expires) &&
+        now - tracker_now > kMaxDelay)
+        return fmt::format(
+            "this host's clock is {} ahead of the tracker's, so the head seems expired: correct it",
+            format_duration(std::chrono::seconds(now - tracker_now)));
+    if (root.expires <= now) return "the channel's root has expired: run 'shoal channel renew'";
+    return fmt::format("the head of release {} has expired: run 'shoal channel renew'", head.release);
 }
 
 }  // namespace
@@ -30,7 +49,8 @@ void TrustedHead::write_to(FollowRecord& record) const {
     record.head = head_bytes_;
 }
 
-TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeconds now, HeadSource source) {
+TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeconds now, HeadSource source,
+                                       channel::UnixSeconds tracker_now) {
     Answer answer;
     if (bytes == head_bytes_) return answer;
     try {
@@ -38,6 +58,10 @@ TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeco
         const channel::Decision decision = ratchet_.offer(head, now);
         if (decision.verdict == channel::Verdict::kKnown) return answer;
         answer = {decision.verdict == channel::Verdict::kNew, decision.why};
+        // Only a tracker tells its time, so its reason is the better one.
+        if (decision.verdict == channel::Verdict::kExpired &&
+            (standstill_.empty() || source == HeadSource::kTracker))
+            standstill_ = expiry_reason(head.head, root(), now, tracker_now);
         const bool may_lag = source == HeadSource::kPeer ||
                              (source == HeadSource::kTracker && now - replaced_at_ < kTrackerLag);
         if (decision.verdict == channel::Verdict::kOlder && may_lag) return answer;
@@ -46,6 +70,8 @@ TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeco
                 std::exchange(same_root_, true) && head_ && only_advances(head_->head, head.head);
             if (head_) replaced_at_ = now;
             head_ = head;
+            accepted_at_ = now;
+            standstill_.clear();
             head_bytes_ = bytes;
         }
     } catch (const Error& failure) {
@@ -57,6 +83,11 @@ TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeco
         log::warning("head refused", {{"channel", root().name}, {"why", answer.why}});
     }
     return answer;
+}
+
+std::string TrustedHead::for_trackers(channel::UnixSeconds now) const {
+    constexpr channel::UnixSeconds kPublisherLead = 2;
+    return head_ && std::abs(now - accepted_at_) >= kPublisherLead ? head_bytes_ : std::string();
 }
 
 bool TrustedHead::offer_root(std::string_view file) {

@@ -35,7 +35,14 @@ class TrustedHead {
     };
     /// An older head is neither logged nor counted if its source may simply be behind: a peer at any time,
     /// and a tracker for a minute after the head has changed.
-    Answer offer(std::string_view head, channel::UnixSeconds now, HeadSource source);
+    /// @param tracker_now  the clock of the tracker that has sent it; 0: unknown
+    Answer offer(std::string_view head, channel::UnixSeconds now, HeadSource source,
+                 channel::UnixSeconds tracker_now = 0);
+    /// Why a later head with a valid signature is not accepted, and what to do; empty: there is none.
+    [[nodiscard]] const std::string& standstill() const { return standstill_; }
+    /// Returns the head for a tracker that may have lost it. It is empty at first, so that the head does not
+    /// overtake the publisher on its way to a second tracker.
+    [[nodiscard]] std::string for_trackers(channel::UnixSeconds now) const;
     /// The next root, of which the old one's keys tell whether it may be believed. False: it may not.
     bool offer_root(std::string_view file);
     /// Without that question.
@@ -50,7 +57,9 @@ class TrustedHead {
     std::optional<channel::SignedHead> head_;
     std::string head_bytes_;  ///< as it came
     std::string last_bad_;    ///< the head that was refused last: that is logged and counted once
+    std::string standstill_;
     std::int64_t refused_ = 0;
+    channel::UnixSeconds accepted_at_ = 0;
     channel::UnixSeconds replaced_at_ = 0;
     bool same_root_ = false;  ///< head_ is known to have been accepted under root_
 };

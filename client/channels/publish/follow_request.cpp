@@ -79,6 +79,9 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
         daemon::FollowHooks hooks = before && followed ? daemon::read_hooks(*before) : daemon::FollowHooks{};
         hooks.check = options.check.value_or(hooks.check);
         hooks.on_switch = options.on_switch.value_or(hooks.on_switch);
+        hooks.health = options.health.value_or(hooks.health);
+        if (options.health_interval)
+            hooks.health_interval = std::chrono::ceil<std::chrono::seconds>(*options.health_interval).count();
         if (options.hook_timeout)
             hooks.seconds = std::chrono::ceil<std::chrono::seconds>(*options.hook_timeout).count();
         channel::Sha256 random{};
@@ -105,12 +108,15 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
 
 remote::Replies<json> follow_channel(const FollowOptions& options) {
     const ChannelRequest request = follow_request(options);
-    const bool sets_hooks = options.check || options.on_switch || options.hook_timeout;
+    const bool sets_hooks = options.check || options.on_switch || options.health || options.health_interval ||
+                            options.hook_timeout;
     if (sets_hooks && daemons_of(options.rpc).size() > 1)
-        throw Error(ExitCode::kUsage, "--check, --on-switch, --hook-timeout",
+        throw Error(ExitCode::kUsage, "--check, --on-switch, --health, --hook-timeout",
                     "apply only to the daemon on this host", "run follow on each host");
     if (options.hook_timeout && options.hook_timeout->count() <= 0)
         throw Error(ExitCode::kUsage, "--hook-timeout", "is zero", "allow at least 1s");
+    if (options.health_interval && options.health_interval->count() <= 0)
+        throw Error(ExitCode::kUsage, "--health-interval", "is zero", "allow at least 1s");
     wait_for_daemon_restart(options.rpc);
     return remote::ask_each(options.rpc, [&](remote::Rpc& client) {
         const json before = followed_view(client, request.name);
@@ -121,6 +127,9 @@ remote::Replies<json> follow_channel(const FollowOptions& options) {
         else
             client.call("channel-follow", own.arguments);
         json after = followed_view(client, request.name);
+        if (options.health && !after.contains("health"))
+            throw Error(ExitCode::kFailed, "--health", "the daemon's version does not run a health program",
+                        "restart the daemon with this version");
         if (!before.is_null() && before.at("folder") != after.at("folder"))
             after["previousFolder"] = before["folder"];
         return after;

@@ -22,6 +22,8 @@ struct FollowOptions {
     std::vector<std::string> labels;       ///< replace all others; an empty string alone clears them
     std::optional<std::string> check;      ///< an empty string clears it
     std::optional<std::string> on_switch;  ///< the same
+    std::optional<std::string> health;     ///< the same
+    std::optional<std::chrono::milliseconds> health_interval;
     std::optional<std::chrono::milliseconds> hook_timeout;
 };
 

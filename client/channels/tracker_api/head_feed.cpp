@@ -34,6 +34,8 @@ bool read_news(std::string_view data, HeadNews& news) {
     }
     const auto version = said.find("root_version");
     if (version != said.end() && version->is_number_integer()) news.root_version = *version;
+    if (const auto now = said.find("now"); now != said.end() && now->is_number_integer())
+        news.now = std::max<std::int64_t>(0, *now);
     return true;
 }
 
@@ -93,7 +95,7 @@ std::vector<HeadNews> HeadFeed::take(const fetch::HttpLoop::News& news, Time now
         all = listening->events.take(news.body);
         if (!all.empty()) {
             listening->heard_at = now;
-            listening->heard = true;
+            all.front().first = !std::exchange(listening->heard, true);
             failures_ = 0;
             trouble_.clear();
         }

@@ -7,8 +7,10 @@
 
 #include "channel/ed25519.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
+#include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::client {
@@ -26,16 +28,19 @@ constexpr long kServerError = 500;
 
 nlohmann::json without_download(const HostReport& report) {
     constexpr std::size_t kPlaceDigits = 16;
-    return {{"host", report.host},
-            {"name", report.name},
-            {"place", hex(channel::view(channel::sha256(report.directory))).substr(0, kPlaceDigits)},
-            {"labels", report.labels},
-            {"state", report.state},
-            {"why", printable(report.why, kMaxReason)},
-            {"current", report.current},
-            {"newest", report.newest},
-            {"sequence", report.sequence},
-            {"interval", kReportInterval.count()}};
+    nlohmann::json body{
+        {"host", report.host},
+        {"name", report.name},
+        {"place", hex(channel::view(channel::sha256(report.directory))).substr(0, kPlaceDigits)},
+        {"labels", report.labels},
+        {"state", report.state},
+        {"why", printable(report.why, kMaxReason)},
+        {"current", report.current},
+        {"newest", report.newest},
+        {"sequence", report.sequence},
+        {"interval", kReportInterval.count()}};
+    if (!report.digest.empty()) body["digest"] = report.digest;
+    return body;
 }
 
 std::string report_text(const nlohmann::json& report) {
@@ -49,13 +54,14 @@ HostReports::HostReports(fetch::HttpRequests& http, const std::vector<std::strin
     : http_(http), random_(std::move(random)) {
     for (const std::string& url : urls) {
         trackers_.emplace_back();
-        trackers_.back().url = url + "?host";
+        trackers_.back().url = url;
     }
 }
 
 HostReports::~HostReports() {
     for (const Tracker& tracker : trackers_)
-        if (tracker.request != 0) http_.cancel(tracker.request);
+        for (const fetch::HttpRequests::Id id : {tracker.request, tracker.upload})
+            if (id != 0) http_.cancel(id);
 }
 
 bool HostReports::is_due(Time now) const {
@@ -66,6 +72,8 @@ bool HostReports::is_due(Time now) const {
 void HostReports::tell(const HostReport& report, Time now) {
     nlohmann::json body = without_download(report);
     const std::string essentials = report_text(body);
+    if (report.checked_ago) body["checked_ago"] = *report.checked_ago;
+    if (!report.head.empty()) body["head"] = encode_base64(report.head);
     if (report.download) {
         body["percent"] = std::floor(1000 * std::clamp(report.download->progress, 0.0, 1.0)) / 10;
         body["bytes_per_second"] = report.download->rate;
@@ -75,7 +83,7 @@ void HostReports::tell(const HostReport& report, Time now) {
         const bool changed = tracker.sent != essentials;
         if (now < tracker.again_at && !(changed && tracker.status == kTaken)) continue;
         if (tracker.request != 0) http_.cancel(tracker.request);
-        fetch::HttpRequest request = tracker_request(tracker.url);
+        fetch::HttpRequest request = tracker_request(tracker.url + "?host");
         request.method = "PUT";
         request.body = report_text(body);
         request.headers = {"Content-Type: application/json"};
@@ -89,6 +97,17 @@ void HostReports::tell(const HostReport& report, Time now) {
     }
 }
 
+void HostReports::send_release_if_asked(const std::function<std::string()>& publication) {
+    for (Tracker& tracker : trackers_) {
+        if (!std::exchange(tracker.wants_release, false) || tracker.upload != 0) continue;
+        fetch::HttpRequest request = tracker_request(tracker.url + "?recover");
+        request.method = "POST";
+        request.body = publication();
+        request.headers = {"Content-Type: application/octet-stream"};
+        if (!request.body.empty()) tracker.upload = http_.ask(std::move(request), kMostAnswer);
+    }
+}
+
 bool HostReports::is_answered(const HostReport& report) const {
     const std::string essentials = report_text(without_download(report));
     return std::all_of(trackers_.begin(), trackers_.end(), [&](const Tracker& tracker) {
@@ -97,9 +116,16 @@ bool HostReports::is_answered(const HostReport& report) const {
 }
 
 bool HostReports::take(const fetch::HttpLoop::News& news, Time now) {
-    const auto found = std::find_if(trackers_.begin(), trackers_.end(),
-                                    [&](const Tracker& one) { return one.request == news.id; });
+    const auto found = std::find_if(trackers_.begin(), trackers_.end(), [&](const Tracker& one) {
+        return one.request == news.id || one.upload == news.id;
+    });
     if (found == trackers_.end()) return false;
+    if (found->upload == news.id) {
+        found->upload = 0;  // the tracker asks again if it has failed
+        return true;
+    }
+    const nlohmann::json answer = try_parse_json(news.body);
+    found->wants_release = answer.is_object() && answer.contains("send_release");
     found->request = 0;
     found->status = news.error ? 0 : news.head.status;
     const seconds pause = news.error                ? kUnreachable

@@ -31,6 +31,11 @@ struct HostReport {
     std::int64_t newest = 0;
     std::int64_t sequence = 0;
     std::optional<Download> download;  ///< A change of this alone waits for the next periodic report.
+    std::string digest{};              ///< of `newest`, in hex; empty: it has no head
+    // As with `download`, a change of these two is not sent at once.
+    std::optional<std::int64_t>
+        checked_ago{};   ///< seconds since the start of the last health check that passed
+    std::string head{};  ///< the signed head, for a tracker that has lost it; may be empty
 };
 
 /// The maximum time between two reports. A tracker calls a host silent after three of them; 1,000 hosts send
@@ -54,6 +59,11 @@ class HostReports {
     /// Whether tell() would send a report even if nothing has changed.
     [[nodiscard]] bool is_due(Time now) const;
     void tell(const HostReport& report, Time now);
+    /// Makes the next report due at once, for a tracker that may have been restarted.
+    void repeat_to(std::size_t tracker) { trackers_.at(tracker).again_at = {}; }
+    /// Sends a publication to the trackers that have asked for it in answer to a report with its head.
+    /// @param publication  is called only then; an empty result is not sent
+    void send_release_if_asked(const std::function<std::string()>& publication);
     /// Whether every tracker has accepted or refused this report.
     [[nodiscard]] bool is_answered(const HostReport& report) const;
     /// True where the news is of a request of its own.
@@ -61,12 +71,14 @@ class HostReports {
 
   private:
     struct Tracker {
-        std::string url;
+        std::string url;                      ///< of the channel
         fetch::HttpRequests::Id request = 0;  ///< 0: none is in flight
         std::string sent;                     ///< the last report, without its download
         long status = 0;                      ///< of the response to it; 0: there was none
         std::chrono::seconds pause{0};        ///< after it, if it is accepted
         Time again_at{};                      ///< the next report, or the timeout of the request
+        bool wants_release = false;
+        fetch::HttpRequests::Id upload = 0;  ///< of that release
     };
 
     fetch::HttpRequests& http_;

@@ -11,8 +11,9 @@ namespace shoal::daemon {
 
 /// What `current` in a channel's folder is.
 enum class Placement {
-    kLink,     ///< a symbolic link to the current release
-    kExchange  ///< a folder with its files, exchanged for that of the next one in one step
+    kLink,      ///< a symbolic link to the current release
+    kExchange,  ///< a folder with its files, exchanged for that of the next one in one step
+    kCopy       ///< as kLink, but releases share no hard links
 };
 
 /// What `channel-follow` asks for. For a channel that is already followed, whatever is empty or absent stays
@@ -35,7 +36,7 @@ enum class FollowState {
     kFetched,   ///< it is here, and not the current one yet: it is being checked, or its wave has not come
     kSwitched,  ///< it is the current one, and who uses it is being told
     kHealthy,   ///< the same, and that went well
-    kFailed,    ///< this release was given up here: what was current before it is so again
+    kFailed,    ///< it was rejected here, it does not fit on the disk, or its health program fails
 };
 
 constexpr std::string_view name_of(FollowState state) {
@@ -49,20 +50,30 @@ struct FollowView {
     Placement placement = Placement::kLink;
     std::vector<std::string> labels;
     FollowState state = FollowState::kWaiting;
-    std::string why;                 ///< of a failure, or of what holds it up; may be empty
-    std::int64_t current = 0;        ///< number of the release that is the current one here; 0: none
-    std::int64_t newest = 0;         ///< of the one that the head names; 0: none was heard of
-    std::int64_t due = 0;            ///< of the one that the head assigns to this host; 0: none
-    std::int64_t sequence = 0;       ///< of that head
-    bool stale = false;              ///< the head has expired: nobody has vouched for it since
-    double progress = 0;             ///< 0 to 1, while it is fetched
-    std::vector<std::int64_t> kept;  ///< releases that are here, by number
-    std::string tracker_trouble;     ///< why no tracker is heard, or none leads to the newest root
-    std::int64_t refused = 0;        ///< heads that were not believed, since the daemon's start
-    std::uint64_t rate = 0;          ///< bytes a second, while it is fetched
-    std::string check;               ///< the command; empty: none
-    std::string on_switch;           ///< the same
-    std::int64_t hook_timeout = 0;   ///< seconds
+    std::string why;                   ///< of a failure, or of what holds it up; may be empty
+    std::int64_t current = 0;          ///< number of the release that is the current one here; 0: none
+    std::int64_t newest = 0;           ///< of the one that the head names; 0: none was heard of
+    std::int64_t due = 0;              ///< of the one that the head assigns to this host; 0: none
+    std::int64_t sequence = 0;         ///< of that head
+    bool stale = false;                ///< the head has expired: nobody has vouched for it since
+    double progress = 0;               ///< 0 to 1, while it is fetched
+    std::vector<std::int64_t> kept;    ///< releases that are here, by number
+    std::string tracker_trouble;       ///< why no tracker is heard, or none leads to the newest root
+    std::int64_t refused = 0;          ///< heads that were not believed, since the daemon's start
+    std::uint64_t rate = 0;            ///< bytes a second, while it is fetched
+    std::string check;                 ///< the command; empty: none
+    std::string on_switch;             ///< the same
+    std::int64_t hook_timeout = 0;     ///< seconds
+    std::string health{};              ///< the command; empty: none
+    std::int64_t health_interval = 0;  ///< seconds
+    std::optional<std::int64_t> checked_ago{};  ///< seconds since the start of the last run that passed
+    bool unhealthy = false;          ///< kFailed only because that command fails: the release is in place
+    bool rejected = false;           ///< a hook has rejected the release `due`, for the reason `why`
+    std::string digest{};            ///< of `newest`, in hex
+    std::string head_refusal{};      ///< why a later head is not accepted; empty: there is none
+    std::int64_t head_expires = 0;   ///< Unix seconds; 0: there is no head
+    std::int64_t head_lifetime = 0;  ///< seconds
+    std::int64_t root_expires = 0;   ///< Unix seconds
 };
 
 /// The channels that this machine follows, as the control protocol sees them. Called from one thread. What

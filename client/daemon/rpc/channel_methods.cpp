@@ -1,5 +1,5 @@
-#include <fmt/format.h>
-
+#include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <unordered_map>
 
@@ -13,8 +13,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* kLink = "link";
-constexpr const char* kExchange = "exchange";
+/// In the order of Placement.
+constexpr std::array<std::string_view, 3> kPlacements{"link", "exchange", "copy"};
 
 std::string needed_text(const json& arguments, const char* name) {
     auto text = text_argument(arguments, name);
@@ -25,10 +25,12 @@ std::string needed_text(const json& arguments, const char* name) {
 json followed_json(const FollowView& view) {
     return {{"name", view.channel},
             {"folder", view.folder},
-            {"place", view.placement == Placement::kLink ? kLink : kExchange},
+            {"place", kPlacements.at(static_cast<std::size_t>(view.placement))},
             {"labels", view.labels},
             {"check", view.check},
             {"onSwitch", view.on_switch},
+            {"health", view.health},
+            {"healthInterval", view.health_interval},
             {"hookTimeout", view.hook_timeout},
             {"state", name_of(view.state)},
             {"why", view.why},
@@ -36,6 +38,11 @@ json followed_json(const FollowView& view) {
             {"newest", view.newest},
             {"sequence", view.sequence},
             {"stale", view.stale},
+            {"digest", view.digest},
+            {"headRefusal", view.head_refusal},
+            {"headExpires", view.head_expires},
+            {"headLifetime", view.head_lifetime},
+            {"rootExpires", view.root_expires},
             {"progress", view.progress},
             {"rateDownload", view.rate},
             {"kept", view.kept},
@@ -55,9 +62,10 @@ json channel_follow(Channels& channels, const json& arguments) {
     request.labels = texts_argument(arguments, "labels");
     request.hooks_mark = text_argument(arguments, "hooks-mark").value_or("");
     if (const auto place = text_argument(arguments, "place")) {
-        if (*place != kLink && *place != kExchange)
-            throw Error(ExitCode::kUsage, "place", fmt::format("is neither '{}' nor '{}'", kLink, kExchange));
-        request.placement = *place == kLink ? Placement::kLink : Placement::kExchange;
+        const auto* const found = std::ranges::find(kPlacements, *place);
+        if (found == kPlacements.end())
+            throw Error(ExitCode::kUsage, "place", "is neither 'link' nor 'exchange' nor 'copy'");
+        request.placement = static_cast<Placement>(found - kPlacements.begin());
     }
     channels.follow(request);
     return nullptr;

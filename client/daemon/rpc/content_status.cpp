@@ -62,19 +62,27 @@ json torrent_readiness(const TorrentView& torrent) {
 
 /// @param min_release  0: any
 json channel_readiness(const FollowView& channel, int min_release) {
-    if (channel.newest == 0) return status_waiting("no release is known yet");
-    if (channel.newest < min_release)
-        return status_waiting(fmt::format("the newest known release is {}", channel.newest));
-    if (channel.state == FollowState::kFailed)
+    if (channel.newest == 0 || channel.newest < min_release) {
+        std::string why = channel.head_refusal.empty() ? channel.tracker_trouble : channel.head_refusal;
+        if (why.empty() && channel.stale) why = "its head has expired, unless this host's clock is wrong";
+        const std::string known = channel.newest == 0
+                                      ? "no release is known yet"
+                                      : fmt::format("the newest known release is {}", channel.newest);
+        return status_waiting(why.empty() ? known : known + ": " + why);
+    }
+    // A service that waits for its release before it starts cannot pass a health check yet.
+    if (channel.rejected || (channel.state == FollowState::kFailed && !channel.unhealthy))
         return status_failed(ExitCode::kFailed,
-                             fmt::format("release {} was rejected: {}", channel.newest, channel.why));
+                             fmt::format("release {} was rejected: {}",
+                                         channel.rejected ? channel.due : channel.newest, channel.why));
     if (channel.due == 0 || channel.due < min_release)
         return status_waiting(
             fmt::format("release {} has not been rolled out to this host yet", channel.newest));
     // The --on-switch command need not have ended: it may restart a service that itself waits.
     const bool switched =
         channel.due == channel.newest
-            ? channel.state == FollowState::kSwitched || channel.state == FollowState::kHealthy
+            ? channel.state == FollowState::kSwitched || channel.state == FollowState::kHealthy ||
+                  channel.unhealthy
             : channel.current == channel.due && std::ranges::count(channel.kept, channel.due) > 0;
     if (switched) return status_ready(std::filesystem::path(channel.folder) / "current");
     return status_waiting(fmt::format("the host has not switched to release {} yet{}{}", channel.due,

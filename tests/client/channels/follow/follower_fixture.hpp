@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
 #include <filesystem>
 #include <fstream>
@@ -101,6 +102,7 @@ class FollowerTest : public testing::Test, protected FollowerCalls {
         out.end();
         channel::Release made = channel::test::plain_release(number);
         channel::describe(manifest, made);
+        if (number > 1) made.previous = release(number - 1).release.name().digest;
         return {channel::sign_release(made, channel::test::key(2)), manifest};
     }
 
@@ -118,7 +120,10 @@ class FollowerTest : public testing::Test, protected FollowerCalls {
     void serve() {
         while (true) {
             if (wish) {
-                const Published one = release(std::exchange(wish, {})->number);
+                Published one = release(std::max<std::int64_t>(1, wish->number));
+                while (wish->number == 0 && one.release.name().digest != wish->digest)
+                    one = release(one.release.release.number + 1);
+                wish.reset();
                 follower->take_package(channel::write_package(one.release, one.manifest), "the tracker");
             } else if (written) {
                 written.reset();

@@ -193,7 +193,7 @@ TEST_F(KeptReleasesTest, PutsAFolderInPlaceOfTheLinkWhereItIsToldTo) {
     EXPECT_EQ(state(), "healthy");
 }
 
-TEST_F(KeptReleasesTest, AReplacedReleaseStaysForSomeTimeAndALockedOneUntilTheDiskStaysFull) {
+TEST_F(KeptReleasesTest, AReplacedReleaseStaysForSomeTimeAndALockedOneEvenIfTheDiskIsFull) {
     start();
     for (std::int64_t number = 1; number <= 9; ++number) {
         say(head(number, number));
@@ -210,11 +210,20 @@ TEST_F(KeptReleasesTest, AReplacedReleaseStaysForSomeTimeAndALockedOneUntilTheDi
     TorrentView& download = files.table.at(fetching()).view;
     download.trouble = TroubleKind::kLocal;
     download.trouble_reason = TroubleReason::kDiskFull;
+    download.trouble_text = download.folder + ": No space left on device";
     follower->look();
     EXPECT_THAT(follower->view().kept, ElementsAre(2, 8, 9));
-    rest();  // the engine refuses to start it
-    rest();
-    EXPECT_THAT(follower->view().kept, ElementsAre(8, 9));
+    EXPECT_EQ(state(), "fetching");
+    const auto fail_again = [&] {
+        rest();  // the engine refuses to start it
+        rest();
+    };
+    fail_again();
+    EXPECT_THAT(follower->view().kept, ElementsAre(2, 9));
+    fail_again();
+    EXPECT_THAT(follower->view().kept, ElementsAre(2, 9));
+    EXPECT_EQ(state(), "failed");
+    EXPECT_EQ(follower->view().why, "No space left on device");
 }
 
 }  // namespace

@@ -1,0 +1,64 @@
+#include "client/channels/follow/follow_plan.hpp"
+
+namespace shoal::daemon {
+
+std::optional<channel::ReleaseName> Assignment::due() const {
+    if (head == nullptr) return std::nullopt;
+    const bool waits = head->wave && !channel::is_in(*head->wave, root.name, host, record.labels);
+    return waits ? head->wave->others : head->newest();
+}
+
+std::optional<channel::ReleaseName> Assignment::goal() const {
+    if (head != nullptr && begun) return begun;
+    const auto assigned = due();
+    if (!assigned || !gave_up()) return assigned;
+    if (const LocalRelease* const last = record.releases.last_healthy(*assigned, root.publish_keys))
+        return last->name;
+    if (previous_rejected) return std::nullopt;
+    if (head->wave && head->wave->others && head->wave->others != assigned) return head->wave->others;
+    const LocalRelease* const rejected = record.releases.find(*assigned);
+    if (rejected == nullptr || !rejected->previous) return std::nullopt;
+    const LocalRelease* const known = record.releases.last_of(
+        [&](const LocalRelease& one) { return one.name.digest == rejected->previous; });
+    return known == nullptr ? channel::ReleaseName{0, *rejected->previous} : known->name;
+}
+
+bool Assignment::wants(const channel::ReleaseName& release) const {
+    return head != nullptr && (release == head->newest() || release == due() || release == goal());
+}
+
+bool Assignment::has_newest() const {
+    const LocalRelease* const newest = head == nullptr ? nullptr : record.releases.find(head->newest());
+    return newest != nullptr && newest->complete;
+}
+
+FollowAction next_action(const Assignment& assignment, const DiskState& disk, bool has_check) {
+    using enum FollowAction::Kind;
+    const FollowRecord& record = assignment.record;
+    if (const auto goal = assignment.goal()) {
+        const LocalRelease* const release = record.releases.find(*goal);
+        if (release != nullptr && (release->adopted || disk.goal_needs_repair)) return {kRepair, *goal};
+        if (release == nullptr || !release->complete) return {kDownload, *goal};
+        if (disk.current == nullptr || disk.current->name != *goal)
+            return {has_check && !release->healthy ? kCheck : kSwitch, *goal};
+        if (record.told != goal || !record.told_ended) return {kSwitch, *goal};
+    }
+    // What is not to be used here yet is downloaded, so that its wave finds it here.
+    if (assignment.head == nullptr) return {};
+    const channel::ReleaseName newest = assignment.head->newest();
+    if (const LocalRelease* const next = record.releases.find(newest); next != nullptr && next->adopted)
+        return {kRepair, newest};
+    return assignment.has_newest() ? FollowAction{} : FollowAction{kDownload, newest};
+}
+
+FollowState state_of(const Assignment& assignment, const LocalRelease* current) {
+    if (assignment.head == nullptr) return FollowState::kWaiting;
+    const channel::ReleaseName newest = assignment.head->newest();
+    if (assignment.gave_up() && assignment.due() == newest) return FollowState::kFailed;
+    if (!assignment.has_newest()) return FollowState::kFetching;
+    if (current == nullptr || current->name != newest || assignment.gave_up()) return FollowState::kFetched;
+    const bool told = assignment.record.told == newest && assignment.record.told_ended;
+    return told ? FollowState::kHealthy : FollowState::kSwitched;
+}
+
+}  // namespace shoal::daemon

@@ -1,0 +1,100 @@
+#include <gmock/gmock.h>
+
+#include "tests/client/channels/follow/follower_fixture.hpp"
+
+namespace shoal::daemon {
+namespace {
+
+/// Release 1 is healthy, and the follower has switched to release 2 and run --on-switch.
+class FollowerHealthTest : public FollowerTest {
+  protected:
+    FollowerHealthTest() {
+        start({"", "reload", 30, "", "probe", 10});
+        for (const std::int64_t number : {1, 2}) {
+            say(head(number, number));
+            serve();
+            end_program(0);
+            if (number == 1) end_program(0);
+        }
+    }
+
+    /// Returns the program that runs afterwards.
+    std::string pass_time(std::int64_t seconds) {
+        files.clock += seconds;
+        follower->tick();
+        return job ? job->command.front() : "";
+    }
+};
+
+TEST_F(FollowerHealthTest, AServiceMayTakeTheHookTimeoutToStart) {
+    ASSERT_EQ(pass_time(0), "probe");
+    end_program(1);
+    EXPECT_EQ(state(), "switched");
+    ASSERT_EQ(pass_time(29), "probe");
+    end_program(0);
+    EXPECT_EQ(state(), "healthy");
+    EXPECT_EQ(follower->view().why, "");
+}
+
+TEST_F(FollowerHealthTest, AReleaseWhoseServiceNeverStartsIsRejected) {
+    pass_time(30);
+    end_program(1);
+    EXPECT_EQ(current(), "v1");
+    EXPECT_EQ(pass_time(0), "reload");
+    EXPECT_EQ(state(), "failed");
+    EXPECT_EQ(follower->view().why, "--health: probe exited with code 1");
+}
+
+TEST_F(FollowerHealthTest, ALaterFailureIsReportedWhileItLastsAndChangesNoFile) {
+    end_program(0);
+    EXPECT_EQ(pass_time(9), "");
+    ASSERT_EQ(pass_time(1), "probe");
+    EXPECT_EQ(follower->view().checked_ago, 10);
+    end_program(1);
+    EXPECT_EQ(state(), "failed");
+    EXPECT_TRUE(follower->view().unhealthy);
+    EXPECT_EQ(current(), "v2");
+    ASSERT_EQ(pass_time(10), "probe");
+    end_program(0);
+    EXPECT_EQ(state(), "healthy");
+}
+
+TEST_F(FollowerHealthTest, ARestartedDaemonClaimsNoHealthBeforeItHasChecked) {
+    end_program(0);
+    start(hooks);
+    EXPECT_EQ(state(), "switched");
+    ASSERT_EQ(pass_time(0), "probe");
+    end_program(0);
+    EXPECT_EQ(state(), "healthy");
+}
+
+TEST_F(FollowerHealthTest, AFailingServiceDoesNotHoldUpItsCorrection) {
+    end_program(0);
+    pass_time(10);
+    end_program(1);
+    ASSERT_EQ(pass_time(10), "probe");
+    say(head(3, 3));
+    EXPECT_EQ(state(), "fetching");
+    serve();
+    ASSERT_EQ(pass_time(0), "reload");
+    end_program(0);
+    end_program(0);
+    EXPECT_EQ(current(), "v3");
+    EXPECT_EQ(state(), "healthy");
+}
+
+TEST_F(FollowerTest, AnExpiredHeadIsTheReasonAndAWrongClockIsToldFromIt) {
+    start();
+    const std::string bytes = channel::write_head(channel::sign_head(head(1, 1), channel::test::key(2)));
+    files.clock += 7200;
+    follower->take_head(bytes, HeadSource::kTracker, files.clock);
+    EXPECT_THAT(follower->view().why, testing::HasSubstr("has expired: run 'shoal channel renew'"));
+    follower->take_head(bytes, HeadSource::kTracker, channel::test::kNow);
+    EXPECT_THAT(follower->view().why, testing::HasSubstr("clock is 2h00m ahead of the tracker's"));
+    files.clock = channel::test::kNow;
+    follower->take_head(bytes, HeadSource::kTracker, files.clock);
+    EXPECT_EQ(follower->view().why, "");
+}
+
+}  // namespace
+}  // namespace shoal::daemon
