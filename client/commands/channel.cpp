@@ -4,6 +4,7 @@
 #include "client/channels/publish/current_release.hpp"
 #include "client/channels/publish/fleet_channels.hpp"
 #include "client/channels/publish/follow_request.hpp"
+#include "client/channels/publish/renew.hpp"
 #include "client/channels/tracker_api/channel_trackers.hpp"
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "client/commands/commands.hpp"
@@ -28,6 +29,7 @@ struct ChannelOptions {
     RootOptions root;  ///< also what other actions share with 'create'
     std::optional<fs::path> state;
     fs::path token;
+    std::vector<fs::path> keys;
     fs::path content;
     std::string host;
     remote::RpcTargets rpc;
@@ -144,6 +146,23 @@ void run_set(const ChannelOptions& options) {
     print_root(file.draft, file.path, options.json);
 }
 
+void run_renew(const ChannelOptions& options) {
+    const StopSignal stop;
+    const auto [root, root_is_new, head] =
+        renew_channel({options.root.name, options.keys, options.token, options.rpc, options.root.fleet},
+                      options.root, stop, print_warning);
+    if (options.json)
+        return print_json(json{{"name", root.name},
+                               {"root_version", root.version},
+                               {"root_expires", root.expires},
+                               {"release", head ? json(head->release) : json()},
+                               {"expires", head ? json(head->expires) : json()}});
+    if (root_is_new)
+        fmt::print("renewed: {} root {}, valid until {}\n", root.name, root.version, utc(root.expires));
+    if (head)
+        fmt::print("renewed: {} release {}, valid until {}\n", root.name, head->release, utc(head->expires));
+}
+
 void run_channel_list(const ChannelOptions& options) {
     const std::vector<std::string> urls = options.root.fleet.trackers(options.root.trackers);
     if (urls.empty())
@@ -178,6 +197,7 @@ void run_channel(const ChannelOptions& options) {
     if (!options.host.empty())
         throw Error(ExitCode::kUsage, options.host, "unexpected argument", "only 'forget' takes a host");
     if (options.action == "set") return run_set(options);
+    if (options.action == "renew") return run_renew(options);
     if (options.action == "remove") return run_channel_remove(options);
     if (options.action == "latest") return run_latest(options);
     if (options.action == "export") return run_export(options);
@@ -225,6 +245,13 @@ std::vector<ActionHelp> channel_actions() {
              {"--keep", "--expires", "--root", "--token-file", "--json"},
              {},
              "shoal channel set camera/latest --keep 10"},
+            {"renew",
+             "Extend the validity of the current release, and of the root",
+             "CHANNEL",
+             file,
+             {"--key", "--root", "--token-file", "--json"},
+             {"--root-expires"},
+             "shoal channel renew camera/latest"},
             {"list",
              "List the channels of the trackers",
              "[PREFIX]",
@@ -309,6 +336,8 @@ void setup_channel(CLI::App& app) {
     add_value(command, "--root", options.root.roots, "FILE",
               "Secret root key that signs the channel file; repeatable. With 'create', pass the public key "
               "of a signer who will run 'sign' later");
+    add_value(command, "-k,--key", options.keys, "FILE",
+              "Secret key with which 'renew' signs the head; in a fleet, the default is the operator's key");
     add_value(command, "--threshold", options.root.threshold, "NUMBER",
               "Number of root keys that must sign the channel file")
         ->default_str("1");
@@ -323,7 +352,7 @@ void setup_channel(CLI::App& app) {
               "Number of releases that a follower keeps; this includes the current one")
         ->default_str("3");
     add_duration(command, "--expires", options.root.expires,
-                 "Validity period of a release; publishing it again renews it")
+                 "Validity period of a release; 'renew' extends it")
         ->default_str("7d");
     add_duration(command, "--root-expires", options.root.root_expires, "Validity period of the channel file");
     add_value(command, "--after", options.root.after, "FILE",

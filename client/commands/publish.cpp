@@ -67,43 +67,79 @@ struct RolloutCommand : RolloutOptions {
     bool json = false;
 };
 
+WaitCalls printing_calls(const std::string& channel, std::int64_t release, bool json,
+                         const StopSignal& stop) {
+    const auto print_event = [channel, release, json](const RolloutEvent& event) {
+        nlohmann::ordered_json out{{"event", event.name}, {"channel", channel}, {"release", release}};
+        for (const auto& [name, count] : event.counts) out[name] = count;
+        fmt::print("{}\n", json ? dump_json(out) : event.text);
+        std::fflush(stdout);
+    };
+    return {print_event, print_warning, print_error, [&stop](auto time) { return stop.wait_for(time); }};
+}
+
 void run_rollout(const RolloutCommand& options) {
     const StopSignal stop;
     const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
-    const auto print_event = [&](const RolloutEvent& event) {
-        nlohmann::ordered_json out{
-            {"event", event.name}, {"channel", publisher.root().name}, {"release", options.release}};
-        for (const auto& [name, count] : event.counts) out[name] = count;
-        fmt::print("{}\n", options.json ? dump_json(out) : event.text);
-        std::fflush(stdout);
-    };
-    roll_out(publisher, options, print_event, print_warning, stop);
+    roll_out(publisher, options, printing_calls(publisher.root().name, options.release, options.json, stop),
+             stop);
 }
 
 struct RollbackOptions {
     PublisherOptions publisher;
     std::optional<std::int64_t> release;
+    bool wait = false;
+    WaitLimits limits;
     bool json = false;
 };
 
+void print_rollback(const RolledBack& back, bool json) {
+    if (json) {
+        using Json = nlohmann::ordered_json;
+        return print_json(Json{{"channel", back.head.channel},
+                               {"release", back.head.release},
+                               {"before", back.after ? Json(*back.after) : Json()},
+                               {"sequence", back.head.sequence},
+                               {"already", back.already}});
+    }
+    fmt::print("{}rolled back: {} to release {} from {}\n", back.already ? "already " : "", back.head.channel,
+               back.head.release,
+               back.after ? std::to_string(*back.after) : "a release revoked by a new root");
+    if (back.already)
+        fmt::print("the interrupted rollback had already completed; repeat it to go back further\n");
+}
+
 void run_rollback(const RollbackOptions& options) {
-    const auto print_result = [&](const RolledBack& back) {
-        if (options.json) {
-            using Json = nlohmann::ordered_json;
-            return print_json(Json{{"channel", back.head.channel},
-                                   {"release", back.head.release},
-                                   {"before", back.after ? Json(*back.after) : Json()},
-                                   {"sequence", back.head.sequence},
-                                   {"already", back.already}});
-        }
-        fmt::print("{}rolled back: {} to release {} from {}\n", back.already ? "already " : "",
-                   back.head.channel, back.head.release,
-                   back.after ? std::to_string(*back.after) : "a release revoked by a new root");
-        if (back.already)
-            fmt::print("the interrupted rollback had already completed; repeat it to go back further\n");
+    const StopSignal stop;
+    static_cast<void>(FailureLimit(options.limits.stop_at));  // fails before anything is changed
+    const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
+    const auto done = [&](const RolledBack& back) {
+        print_rollback(back, options.json);
+        std::fflush(stdout);
+        if (!options.wait) return;
+        WaitCalls calls = printing_calls(back.head.channel, back.head.release, false, stop);
+        if (options.json) calls.on_event = [](const RolloutEvent&) {};  // the output stays one document
+        FleetWait wait(publisher, options.limits, std::move(calls), "rollback");
+        wait.start(back.head.sequence, back.head.newest(), std::nullopt);
+        wait.until_ready();
     };
-    roll_back(Publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning), options.release,
-              print_result, print_warning);
+    roll_back(publisher, options.release, done, stop, print_warning);
+}
+
+/// @param wait  null: the command always waits
+void add_wait_options(CLI::App& command, WaitLimits& limits, bool* wait) {
+    CLI::Option* const stop_at =
+        add_value(command, "--stop-at", limits.stop_at, "HOSTS",
+                  "Stop with exit code 7 if more hosts fail; a number, or a percentage such as 1%")
+            ->capture_default_str();
+    CLI::Option* const deadline =
+        add_duration(command, "--deadline", limits.deadline,
+                     "Stop with exit code 8 after this long, and list the missing hosts");
+    if (wait == nullptr) return;
+    command.add_flag("--wait", *wait,
+                     "Wait until the hosts run the release; --stop-at and --deadline imply this");
+    for (CLI::Option* const option : {stop_at, deadline})
+        option->each([wait](const std::string&) { *wait = true; });
 }
 
 void add_publisher_options(CLI::App& command, PublisherOptions& options) {
@@ -150,9 +186,10 @@ void setup_publish(CLI::App& app) {
                      "Seed from this process even if a local daemon is running");
     add_duration(command, "--seed-for", options.seeding.seed_for,
                  "Seed from this process for this long; by default the local daemon seeds, or without one "
-                 "this process does until all followers have the release");
+                 "this process does, and waits as with --wait");
+    add_wait_options(command, options.limits, &options.wait);
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
-        ->excludes("--seed-for")
+        ->excludes("--seed-for", "--wait", "--stop-at", "--deadline")
         ->excludes("--from-list");
     add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
@@ -169,7 +206,8 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--watch", "--exclude", "--note", "--staged", "--seed-for", "--json"});
+    show_in_help(command,
+                 {"--key", "--watch", "--exclude", "--note", "--staged", "--wait", "--seed-for", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");
@@ -190,10 +228,7 @@ void setup_rollout(CLI::App& app) {
                   "Only wait until all followers have downloaded it; none switches yet")
         ->excludes("--waves");
     add_duration(command, "--soak", options.soak, "Time to watch for failures after each wave");
-    add_value(command, "--stop-at", options.stop_at, "HOSTS",
-              "Roll back if more hosts of a wave fail; a number, or a percentage such as 1%")
-        ->capture_default_str();
-    add_duration(command, "--deadline", options.deadline, "Fail after this long and list missing hosts");
+    add_wait_options(command, options, nullptr);
     command.add_flag("--json", options.json, "Print events as JSON, one per line");
     show_in_help(command, {"--key", "--waves", "--staged", "--soak", "--stop-at", "--deadline", "--json"});
     command.footer(
@@ -209,9 +244,10 @@ void setup_rollback(CLI::App& app) {
     add_fleet_option(command, options.publisher.fleet);
     add_publisher_options(command, options.publisher);
     add_value(command, "--release", options.release, "NUMBER",
-              "Release to return to; default: the previous one");
+              "Release to return to; default: the last one that the fleet used successfully");
+    add_wait_options(command, options.limits, &options.wait);
     command.add_flag("--json", options.json, "Print the result as JSON");
-    show_in_help(command, {"--key", "--release", "--json"});
+    show_in_help(command, {"--key", "--release", "--wait", "--json"});
     command.footer(
         "Followers that still have the release switch without a download.\n"
         "Examples:\n"

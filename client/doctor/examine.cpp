@@ -6,6 +6,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "client/doctor/channel_checks.hpp"
 #include "client/doctor/machine_checks.hpp"
 #include "client/doctor/mirror_checks.hpp"
 #include "client/doctor/network_checks.hpp"
@@ -53,14 +54,14 @@ Subject subject_of(const DoctorOptions& options) {
     return subject;
 }
 
-/// A session field of this machine's daemon; nothing where none answers.
+/// A field of an answer of this machine's daemon; nothing where none answers.
 template <typename Value>
-std::optional<Value> daemons_setting(const remote::RpcTargets& options, const char* field) {
+std::optional<Value> ask_daemon(const remote::RpcTargets& options, const char* method, const char* field) {
     try {
         const remote::RpcAddress daemon = daemons_of(options).front();
         if (!is_on_this_host(daemon)) return std::nullopt;
         remote::RpcClient client(daemon);
-        return client.call("session-get", {{"fields", {field}}}).at(field).get<Value>();
+        return client.call(method, {{"fields", {field}}}).at(field).get<Value>();
     } catch (const Error&) {
         return std::nullopt;  // no daemon, or one that does not talk to us
     } catch (const nlohmann::json::exception&) {
@@ -72,12 +73,12 @@ std::optional<Value> daemons_setting(const remote::RpcTargets& options, const ch
 std::filesystem::path directory_to_check(const DoctorOptions& options) {
     if (!options.target.empty()) return options.target;
     if (struct statvfs mount{}; ::statvfs(".", &mount) != 0 || (mount.f_flag & ST_RDONLY) == 0) return ".";
-    return daemons_setting<std::string>(options.rpc, "download-dir").value_or(".");
+    return ask_daemon<std::string>(options.rpc, "session-get", "download-dir").value_or(".");
 }
 
 std::vector<Check> check_ports(const DoctorOptions& options) {
     std::vector<Check> checks;
-    const auto own = daemons_setting<std::uint16_t>(options.rpc, "peer-port");
+    const auto own = ask_daemon<std::uint16_t>(options.rpc, "session-get", "peer-port");
     for (const Endpoint& endpoint : options.listen)
         checks.push_back(own == endpoint.port && endpoint.port != 0 ? check_daemons_port(*own)
                                                                     : check_port(endpoint, true));
@@ -127,6 +128,9 @@ std::vector<Check> examine(const DoctorOptions& options) {
                                        "not checked: a closed fleet does not use the DHT", ""}
                                : check_dht_node(node));
     for (Check& check : check_mirror(options.rpc)) checks.push_back(std::move(check));
+    const auto followed = ask_daemon<nlohmann::json::array_t>(options.rpc, "channel-get", "channels");
+    for (Check& check : check_channels(followed.value_or(nlohmann::json::array_t()), options.fleet))
+        checks.push_back(std::move(check));
     return checks;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "client/channels/tracker_api/channel_trackers.hpp"
 #include "client/channels/tracker_api/rollout_waves.hpp"
 #include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
@@ -130,6 +131,9 @@ void print_channel_status(const std::string& name, const json& status, json host
     if (release.is_null()) {
         fmt::print("{} has no current release; {} it\n", name,
                    count_of(hosts.size(), "host") + (hosts.size() == 1 ? " follows" : " follow"));
+        if (std::ranges::any_of(hosts,
+                                [](const json& host) { return host.value("current", std::int64_t{0}) != 0; }))
+            fmt::print("hosts keep their release, but new hosts get none: publish again\n");
         if (!status.value("releases", json::array()).empty())
             fmt::print("'shoal rollout' makes one of these the current one:\n{}",
                        release_table(status).text(terminal_width()));
@@ -139,6 +143,8 @@ void print_channel_status(const std::string& name, const json& status, json host
         if (const json wave = status.value("wave", json()); wave.is_object()) print_wave(wave);
         print_table(release_table(status));
     }
+    if (const auto notice = expiry_of(status, now))
+        fmt::print("{}: run 'shoal channel renew {}'\n", notice->text, name);
     if (const json watcher = status.value("watcher", json()); watcher.is_object()) print_watcher(watcher);
     if (std::any_of(hosts.begin(), hosts.end(),
                     [](const json& host) { return host.at("attention") == true; }))

@@ -293,6 +293,15 @@ void Report::published(const ContentFacts& content, const Published& result) {
                          result.release));
 }
 
+void Report::hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
+                            std::int64_t release, const std::string& text,
+                            const std::vector<std::pair<std::string, std::size_t>>& counts) {
+    if (!json_) return tell(text);
+    Json object = event(name.c_str(), content, {{"channel", channel}, {"release", release}});
+    for (const auto& [key, count] : counts) object[key] = count;
+    print(object);
+}
+
 void Report::stopped(const ContentFacts& content, std::uint64_t uploaded) {
     if (json_) return print(event("stopped", content, {{"uploaded", uploaded}}));
     tell(fmt::format("{}: stopped, {} sent", printable(content.name), format_size(uploaded)));

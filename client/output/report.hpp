@@ -72,6 +72,10 @@ class Report final : public GetListener {
     /// @param torrents  where the others find all of them
     void shared_folder(const std::filesystem::path& torrents, std::size_t count);
     void published(const ContentFacts& content, const Published& result);
+    /// The result of waiting for a channel's hosts.
+    void hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
+                        std::int64_t release, const std::string& text,
+                        const std::vector<std::pair<std::string, std::size_t>>& counts);
     /// A line for people, which --json and --quiet leave out.
     void tell(const std::string& text);
     /// The session ends well.

@@ -3,6 +3,7 @@
 #include "client/output/report.hpp"
 #include "client/receive/download/tracker_health.hpp"
 #include "client/send/seeder.hpp"
+#include "common/base/rate_meter.hpp"
 
 namespace shoal::client {
 
@@ -14,9 +15,12 @@ class SeedingReport : public SeedListener {
         : options_(options), job_(job), seeder_(options, *this) {}
 
     Seeder& seeder() { return seeder_; }
-    /// Seeds until a stop is requested, the time is over, no torrent is left or `enough` returns true.
+    /// Seeds until a stop is requested, the time is over or no torrent is left, and calls finish().
     /// @param as_sum  report the number of torrents too
-    void run(bool as_sum = false, const std::function<bool()>& enough = nullptr);
+    void run(bool as_sum = false);
+    /// Seeds for this long, and reports the progress. Returns false if a stop is requested.
+    bool step(std::chrono::milliseconds time);
+    void finish() { job_.report.stopped(job_.facts, seeder_.status().uploaded); }
 
     void on_event(const Event& event) override;
     void on_rechecked(const Seed& seed, const std::string& change) override;
@@ -24,7 +28,12 @@ class SeedingReport : public SeedListener {
     void on_failed(const Seed&, const Error& error) override { throw error; }
 
   private:
+    void report_progress(bool as_sum);
+
     SeedingOptions options_;
+    std::optional<std::chrono::steady_clock::time_point> started_;
+    std::chrono::steady_clock::time_point reported_at_;
+    RateMeter up_;
     const Job& job_;
     TrackerHealth trackers_;  ///< all torrents have the same trackers, so one warning is enough
     Seeder seeder_;

@@ -98,7 +98,9 @@ shoal_unit_test(follow_tests
     channels/tracker_api/host_reports_test.cpp
     channels/tracker_api/rollout_waves_test.cpp
     channels/tracker_api/root_feed_test.cpp
+    channels/follow/follow_plan_test.cpp
     channels/follow/follow_store_test.cpp
+    channels/follow/follower_health_test.cpp
     channels/follow/follower_repair_test.cpp
     channels/follow/follower_test.cpp
     channels/follow/kept_releases_test.cpp
@@ -138,6 +140,7 @@ shoal_unit_test(command_logic_tests
     output/report_test.cpp
     output/table_test.cpp
     output/top_screen_test.cpp
+    channels/publish/channel_state_test.cpp
     channels/publish/rollout_test.cpp
     remote/add_request_test.cpp
     remote/remote_test.cpp)

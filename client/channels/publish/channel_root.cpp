@@ -105,7 +105,7 @@ class Registration {
 
   private:
     void name_trackers(const SignedRoot& root) {
-        for (const std::string& url : root.root.trackers) {
+        for (const std::string& url : fleet_.channel_trackers(root.root.trackers)) {
             ChannelTracker tracker(url, fleet_, token_);
             const bool known =
                 std::any_of(trackers_.begin(), trackers_.end(),
@@ -209,12 +209,15 @@ DraftFile create_root(const RootOptions& options) {
 
 DraftFile change_root_settings(const SignedRoot& current, const fs::path& output,
                                const RootOptions& options) {
-    require(options.keep || options.expires, "--keep or --expires", "pass the setting to change");
+    require(options.keep || options.expires || options.renews, "--keep or --expires",
+            "pass the setting to change");
     require(!options.roots.empty(), "--root", "pass the secret root key to sign with");
     Root root = current.root;
     root.keep = options.keep.value_or(root.keep);
     if (options.expires) root.lifetime = whole_seconds(*options.expires, "--expires");
-    if (root.keep == current.root.keep && root.lifetime == current.root.lifetime)
+    if (options.renews)
+        root.expires = std::time(nullptr) + whole_seconds(options.root_expires, "--root-expires");
+    if (!options.renews && root.keep == current.root.keep && root.lifetime == current.root.lifetime)
         return {output, RootDraft(channel::write_signed_root(current), output.string())};
     ++root.version;
     RootDraft draft(std::move(root), current);

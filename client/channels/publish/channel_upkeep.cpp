@@ -59,7 +59,7 @@ bool ChannelUpkeep::register_again() {
         return ChannelTracker(url, channel_.fleet).root(root.name).empty();
     };
     if (channel_.token.empty() || !std::filesystem::exists(file) ||
-        std::ranges::none_of(root.trackers, lacks))
+        std::ranges::none_of(publisher_->trackers().announce_urls(), lacks))
         return false;
     const auto registered = [this](const std::string& url) {
         warnings_("registered the channel again at " + url);

@@ -61,7 +61,7 @@ struct Heard {
 
 Heard ask_trackers(const channel::Root& root, const FleetAccess& fleet) {
     Heard heard;
-    for (const std::string& url : root.trackers) {
+    for (const std::string& url : fleet.channel_trackers(root.trackers)) {
         try {
             const ChannelTracker tracker(url, fleet);
             const std::string bytes = tracker.publication(root.name);

@@ -82,19 +82,19 @@ std::optional<channel::SignedRoot> root_from_fleet_trackers(const std::string& n
     return std::nullopt;
 }
 
+}  // namespace
+
 /// An unreachable tracker does not count: publishing reports it.
 bool a_tracker_lacks(const channel::Root& root, const FleetAccess& fleet) {
-    return std::ranges::any_of(root.trackers, [&](const std::string& url) {
+    return std::ranges::any_of(fleet.channel_trackers(root.trackers), [&](const std::string& url) {
         try {
-            return ChannelTracker(url, fleet).root(root.name).empty();
+            return ChannelTracker(url, fleet).root(root.name, root.version).empty();
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
             return false;
         }
     });
 }
-
-}  // namespace
 
 std::optional<ChannelFile> find_fleet_channel(const std::string& name, const FleetAccess& fleet) {
     if (!names_fleet_channel(name, fleet)) return std::nullopt;
@@ -136,6 +136,10 @@ RootOptions with_fleet_root(RootOptions options) {
     if (options.publishers.empty() && !options.after && is_readable_file(files.publisher_public_key))
         options.publishers = {files.publisher_public_key};
     return options;
+}
+
+bool has_operator_key(const FleetAccess& fleet) {
+    return fleet.current() && is_readable_file(OperatorFiles(fleet.path()).publisher_key);
 }
 
 PublisherOptions with_operator_keys(PublisherOptions options) {

@@ -28,11 +28,15 @@ std::optional<ChannelFile> find_fleet_channel(const std::string& name, const Fle
 /// among the operator's files, and any other file is replaced where it is.
 DraftFile change_channel_settings(const RootOptions& options, const Warn& warn);
 
+/// Whether a tracker that answers lacks this root or the whole channel.
+bool a_tracker_lacks(const channel::Root& root, const FleetAccess& fleet);
+
 /// Returns `named`, or else the operator's token file if this user can read it.
 std::filesystem::path token_file_or_default(const std::filesystem::path& named, const FleetAccess& fleet);
 
 /// Adds the fleet's trackers and the operator's keys where the options name none.
 RootOptions with_fleet_root(RootOptions options);
+bool has_operator_key(const FleetAccess& fleet);
 /// Adds the operator's key and token where the options name none. Throws Error (kUsage) if no key results.
 PublisherOptions with_operator_keys(PublisherOptions options);
 /// The same, and creates and registers the channel with the operator's keys if a tracker does not have it.

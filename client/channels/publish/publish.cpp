@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "channel/release_manifest.hpp"
+#include "client/channels/publish/channel_state.hpp"
 #include "client/receive/reuse/chunk_reuse.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "common/text/hex.hpp"
@@ -21,44 +22,15 @@ namespace {
 
 using Outcome = Published::Outcome;
 
-/// What comes after the current release.
-struct Next {
+channel::Release next_release(const PublishOptions& options, const Publisher& publisher,
+                              const ChannelState& state, const std::string& manifest) {
     channel::Release release;
-    std::int64_t sequence = 1;
-    std::optional<channel::ReleaseName> everybodys;  ///< what followers have; none: nothing yet
-    std::optional<channel::InfoHash> torrent;        ///< of that
-};
-
-Next next_release(const PublishOptions& options, const Publisher& publisher,
-                  const std::optional<CurrentHead>& current, const std::string& manifest) {
-    Next next;
-    channel::Release& release = next.release;
     release.channel = publisher.root().name;
+    release.number = state.next_release();
     release.note = options.note;
-    std::optional<channel::ReleaseName> before;
-    if (current) {
-        next.sequence = current->said.head.head.sequence + 1;
-        release.number = current->said.head.head.release + 1;
-        before = next.everybodys = current->everybodys();
-        next.torrent = current->said.head.head.info_hash;
-    }
-    try {
-        const ChannelTrackers::History history = publisher.history();
-        // After a rollback the current one is not the newest.
-        for (const channel::ReleaseName& kept : history.releases)
-            release.number = std::max(release.number, kept.number + 1);
-        if (!current) {
-            next.sequence = history.sequence + 1;
-            before = history.last;
-            if (history.sequence > 0) next.everybodys = before;
-            if (next.everybodys && options.staged) next.torrent = publisher.torrent_of(*next.everybodys);
-        }
-    } catch (const Error& failure) {
-        if (!current || current->at_trackers || failure.code() != ExitCode::kNoPeer) throw;
-    }
-    if (before) release.previous = before->digest;
+    if (const auto previous = state.release_in_use()) release.previous = previous->digest;
     channel::describe(manifest, release);
-    return next;
+    return release;
 }
 
 Published result_of(Outcome outcome, const channel::Release& release, std::optional<std::int64_t> sequence,
@@ -146,67 +118,78 @@ void refresh_head(const Publisher& publisher, CurrentHead& current, bool switche
     said.head = again;
 }
 
-/// @param said  is set to the current release afterwards
-Published make_current(const PublishOptions& options, const Publisher& publisher, const std::string& manifest,
-                       const std::string& last_manifest, ReleaseContent& content, SaidHead& said) {
+/// @param announced  gets the head that is current afterwards, and the release to return to
+Published make_current(const PublishOptions& options, const Publisher& publisher, ChannelState state,
+                       const std::string& last_manifest, ReleaseContent& content, Announced& announced) {
+    const std::string& manifest = content.seed().manifest;
     // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
     const bool others = options.seeding.profile.dht;
-    auto current = publisher.current();
+    auto& current = state.current;
     // Where an earlier run was killed after it had published: the same command only seeds.
-    if (is_current(current, manifest)) {
-        const bool switches = current->said.head.head.staged() && !options.staged;
+    if (is_current(current, manifest) && !state.is_superseded()) {
+        const channel::Head& head = current->said.head.head;
+        const bool switches = head.staged() && !options.staged;
+        if (switches) announced.previous = head.wave->others;
         refresh_head(publisher, *current, switches, manifest, others);
-        said = std::move(current->said);
+        const SaidHead& said = announced.said.emplace(std::move(current->said));
         return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
     }
     const auto removed = check_removals(options, current, manifest, last_manifest);
     const auto to_fetch = to_fetch_after(current, manifest);
-    const Next next = next_release(options, publisher, current, manifest);
-    const channel::SignedRelease made = publisher.sign(next.release);
+    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
+    announced.previous = state.release_in_use();
     std::optional<channel::Wave> wave;
-    if (options.staged) wave = channel::Wave{0, {}, next.everybodys};
-    const auto& torrent = options.staged ? next.torrent : next.release.info_hash_v1;
-    said = {publisher.sign(next.sequence, made.name(), std::move(wave), torrent), made};
+    std::optional<channel::InfoHash> torrent = made.release.info_hash_v1;
+    if (options.staged && current && !state.is_superseded()) {
+        // Staging assigns no host another release, not even one that is still downloading its own.
+        announced.previous = current->everybodys();
+        torrent = current->said.head.head.info_hash;
+    } else if (options.staged) {
+        torrent = announced.previous ? publisher.torrent_of(*announced.previous) : std::nullopt;
+    }
+    if (options.staged) wave = channel::Wave{0, {}, announced.previous};
+    const std::int64_t sequence = std::max(state.next_sequence(), made.release.number);
+    announced.said = {publisher.sign(sequence, made.name(), std::move(wave), torrent), made};
     content.require_unchanged();
-    publisher.publish({said.head, made, manifest}, others);
-    return result_of(Outcome::kNew, made.release, next.sequence, to_fetch, removed);
+    publisher.publish({announced.said->head, made, manifest}, others);
+    return result_of(Outcome::kNew, made.release, sequence, to_fetch, removed);
 }
 
 /// The same without a head, which others sign: the trackers keep the release until then.
-Published offer(const PublishOptions& options, const Publisher& publisher, const std::string& manifest,
+Published offer(const PublishOptions& options, const Publisher& publisher, const ChannelState& state,
                 ReleaseContent& content) {
-    const auto current = publisher.current();
+    const std::string& manifest = content.seed().manifest;
+    const auto& current = state.current;
     if (is_current(current, manifest))
         return result_of(Outcome::kThere, current->said.release->release, current->said.head.head.sequence);
     // Where an earlier run was killed after it.
-    const std::vector<channel::ReleaseName> kept = publisher.history().releases;
+    const std::vector<channel::ReleaseName>& kept = state.history.releases;
     if (!kept.empty()) {
         const channel::Package newest = publisher.trackers().package(kept.back());
         if (channel::manifest_problem(newest.release.release, manifest).empty())
             return result_of(Outcome::kThere, newest.release.release, std::nullopt);
     }
     const auto removed = check_removals(options, current, manifest, {});
-    const channel::SignedRelease made =
-        publisher.sign(next_release(options, publisher, current, manifest).release);
+    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
     content.require_unchanged();
     publisher.trackers().offer(made, manifest);
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
 }
 
-/// Says when all known followers have the release, but not within the first ten seconds.
-std::function<bool()> until_all_have(const Publisher& publisher, const channel::Head& head) {
-    // A tracker that is away for a while is not worth a warning each second.
-    const auto trackers = std::make_shared<const ChannelTrackers>(publisher.trackers().without_warnings());
-    return [trackers, head, earliest = std::chrono::steady_clock::now() + std::chrono::seconds(10)] {
-        if (std::chrono::steady_clock::now() < earliest) return false;
-        try {
-            const std::int64_t now = std::time(nullptr);
-            return all_have(read_hosts(trackers->ask("hosts"), now), head.release, head.sequence, now);
-        } catch (const Error&) {
-            return false;
-        }
+FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& options,
+                         const Announced& announced, Job& job, WaitCalls::Pause pause) {
+    const channel::Head& head = announced.said.value().head.head;
+    const auto on_event = [&job, head](const RolloutEvent& event) {
+        // In a job's report, "stopped" is the end of seeding.
+        job.report.hosts_reported(job.facts, event.name == "stopped" ? "rolled_back" : event.name,
+                                  head.channel, head.release, event.text, event.counts);
     };
+    const auto progress = [&job](const std::string& text) { job.report.tell(text); };
+    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
+    wait.start(head.sequence, head.newest(), announced.previous);
+    if (head.staged()) wait.expect(fmt::format("release {}", head.release), {});
+    return wait;
 }
 
 bool has_padding(const std::string& manifest) {
@@ -235,7 +218,7 @@ std::string manifest_if_same(const channel::Release& release, const std::string&
 
 manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
     manifest::CreateOptions create = options.create;
-    create.trackers = {publisher.root().trackers};
+    create.trackers = {publisher.trackers().announce_urls()};
     create.chunk_index = true;
     // Publishing changes these, so content that included them would never be the same twice.
     for (const char* ending : {".said", ".seen", ".back", ".hashes", ".mounts"})
@@ -266,15 +249,15 @@ Seed seed_to_publish(const Publisher& publisher, const PrepareOptions& options, 
 
 Announced announce_release(const Publisher& publisher, const PublishOptions& options, ReleaseContent& content,
                            Job& job, const std::string& last_manifest) {
-    const std::string& manifest = content.seed().manifest;
     job.facts = content.seed().facts;
     Announced announced;
     // Before anybody hears of it, so that who follows here too finds it.
     announced.by_daemon =
         !options.seeding.seed_for && !options.no_daemon && content.hand_over(publisher.root().name, job.stop);
-    Published result = publisher.signs_heads() ? make_current(options, publisher, manifest, last_manifest,
-                                                              content, announced.said.emplace())
-                                               : offer(options, publisher, manifest, content);
+    ChannelState state = read_state(publisher, job.stop, job.warn());
+    Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
+                                                              last_manifest, content, announced)
+                                               : offer(options, publisher, state, content);
     result.snapshot = content.source_is_free();
     job.report.published(job.facts, result);
     return announced;
@@ -290,6 +273,10 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishO
 
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy) {
+    if (options.wait && !publisher.signs_heads())
+        throw Error(ExitCode::kUsage, "--wait", "this key may only sign releases, so no host will switch",
+                    "add --key with a head key, or run 'shoal rollout' afterwards");
+    static_cast<void>(FailureLimit(options.limits.stop_at));  // fails before anything is published
     if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
     const channel::Root& root = publisher.root();
     const manifest::CreateOptions create = release_options(publisher, options);
@@ -322,15 +309,26 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
             job.report.tell(
                 fmt::format("the daemon serves {}: leave it unchanged until the followers have it",
                             printable(create.content.string())));
-        return content.published(root.name, static_cast<std::size_t>(root.keep));
+        content.published(root.name, static_cast<std::size_t>(root.keep));
+        if (options.wait)
+            wait_for_hosts(publisher, options, announced, job, [&](auto time) {
+                return job.stop.wait_for(time);
+            }).until_ready();
+        return;
     }
     const std::optional<SaidHead>& said = announced.said;
     copy.reset();  // the next command need not wait until the snapshot has been served
     SeedingReport seeding(options.seeding, job);
     seeding.seeder().add(content.seed());
     if (said) seeding.seeder().set_items(job.facts.info_hash, publisher.items_of(*said));
-    seeding.run(false,
-                said && !options.seeding.seed_for ? until_all_have(publisher, said->head.head) : nullptr);
+    if (!said) return seeding.run();
+    FleetWait wait =
+        wait_for_hosts(publisher, options, announced, job, [&](auto time) { return !seeding.step(time); });
+    const bool timed = options.seeding.seed_for.has_value();
+    if (options.wait || !timed) wait.until_ready();
+    if (!timed) return seeding.finish();
+    seeding.run();
+    if (!options.wait && !job.stop.requested()) wait.require_no_failure();
 }
 
 }  // namespace shoal::client

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "client/channels/publish/fleet_wait.hpp"
 #include "client/channels/publish/publisher.hpp"
 #include "client/channels/publish/release_content.hpp"
 #include "client/output/seeding_report.hpp"
@@ -20,12 +21,13 @@ struct PublishOptions {
     bool staged = false;                    ///< followers fetch it, and wait for a rollout
     bool no_daemon =
         false;  ///< serves it from this process although this machine has a daemon, as `seed_for` does
-    SeedingOptions
-        seeding;  ///< for serving it from this process; without `seed_for`, until all followers have it
+    SeedingOptions seeding;  ///< for serving it from this process; without `seed_for`, until the wait ends
+    bool wait = false;       ///< for the hosts, also with a daemon or with `seed_for`
+    WaitLimits limits;
 };
 
 /// Makes content the channel's next release, unless it is the current one already, and has it served. Sets
-/// the job's facts. Throws Error.
+/// the job's facts. Throws Error, also as FleetWait does.
 /// @param copy  holds the content, which is downloaded first; null for a local source
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy = nullptr);
@@ -44,6 +46,8 @@ Seed seed_to_publish(const Publisher& publisher, const PrepareOptions& options, 
 struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it
+    /// To which hosts return if the release fails. None also if this call has assigned them nothing new.
+    std::optional<channel::ReleaseName> previous{};
 };
 
 /// Gives watched content to the local daemon if there is one, signs and sends the release, and reports it.

@@ -46,7 +46,7 @@ Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
     if (root().expires <= std::time(nullptr))
         throw Error(ExitCode::kRefused, file_->path.string(),
                     "the channel's root has expired according to this host's clock",
-                    "create the next root with 'shoal channel create --after'");
+                    "check the clock, or run 'shoal channel renew' with the root key");
 }
 
 std::optional<LocalDaemon> Publisher::local_daemon() const {
@@ -76,13 +76,13 @@ std::optional<CurrentHead> Publisher::current() const {
 }
 
 std::int64_t Publisher::current_sequence() const {
-    const std::string status = trackers_.ask("status");
+    const std::string status = trackers_.without_warnings().ask("status");
     return read_tracker_json("the tracker",
                              [&] { return parse_json(status).value("sequence", std::int64_t{0}); });
 }
 
 std::vector<HostStatus> Publisher::hosts() const {
-    return read_hosts(trackers_.ask("hosts"), std::time(nullptr));
+    return read_hosts(trackers_.without_warnings().ask("hosts"), std::time(nullptr));
 }
 
 bool Publisher::publish(const channel::Publication& publication, bool others) const {

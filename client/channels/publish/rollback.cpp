@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
+#include "client/channels/publish/channel_state.hpp"
+#include "client/channels/publish/fleet_wait.hpp"
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -17,23 +19,27 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// What everybody had before the current release; none: nothing. Where a new root has taken the current one
+/// What the fleet used before the current release; none: nothing. Where a new root has taken the current one
 /// away it is the newest one that is left.
-std::optional<channel::Sha256> digest_before(const std::optional<CurrentHead>& current,
-                                             const ChannelTrackers::History& history) {
-    if (!current) return history.last ? std::optional(history.last->digest) : std::nullopt;
-    if (const auto& wave = current->said.head.head.wave)
-        return wave->others ? std::optional(wave->others->digest) : std::nullopt;
-    return current->said.release ? current->said.release->release.previous : std::nullopt;
+std::optional<channel::Sha256> digest_before(const ChannelState& state) {
+    const auto digest = [](const std::optional<channel::ReleaseName>& name) {
+        return name ? std::optional(name->digest) : std::nullopt;
+    };
+    if (!state.current) return digest(state.history.last);
+    const SaidHead& said = state.current->said;
+    const auto& wave = said.head.head.wave;
+    if (wave && channel::is_for_nobody(*wave)) return digest(state.release_in_use());
+    if (wave) return digest(wave->others);
+    return said.release ? said.release->release.previous : std::nullopt;
 }
 
 /// The one with this number; without a number the one before.
-channel::ReleaseName choose(std::optional<std::int64_t> number, const std::optional<CurrentHead>& current,
-                            const ChannelTrackers::History& history) {
-    const auto digest = digest_before(current, history);
+channel::ReleaseName choose(std::optional<std::int64_t> number, const ChannelState& state) {
+    const auto& [current, history, hosts] = state;
+    const auto digest = digest_before(state);
     const std::string newest = current ? std::to_string(current->said.head.head.release) : "the current one";
     if (!number && !digest)
-        throw Error(ExitCode::kUsage, "release " + newest, "is the first release",
+        throw Error(ExitCode::kUsage, "release " + newest, "is the first release that the fleet has used",
                     "name another one with --release");
     std::string there;
     for (const channel::ReleaseName& kept : history.releases) {
@@ -80,39 +86,47 @@ std::optional<Begun> find_begun(const fs::path& path, const std::optional<Curren
 }  // namespace
 
 void roll_back(const Publisher& publisher, std::optional<std::int64_t> release,
-               const std::function<void(const RolledBack&)>& done, const Warn& warn) {
+               const std::function<void(const RolledBack&)>& done, const StopSignal& stop, const Warn& warn) {
     const std::string& name = publisher.root().name;
-    const auto current = publisher.current();
+    const ChannelState state = read_state(publisher, stop, warn);
+    const auto& current = state.current;
     const fs::path note = publisher.beside(".back");
-    std::error_code ignored;
+    const auto finish = [&](const RolledBack& back) {
+        std::error_code ignored;
+        try {
+            done(back);
+        } catch (const Error& failure) {
+            // Hosts have rejected the release, so the next rollback is a new one.
+            if (failure.code() == kRolloutStopped) fs::remove(note, ignored);
+            throw;
+        }
+        fs::remove(note, ignored);
+    };
     if (const auto begun = find_begun(note, current)) {
         const channel::SignedHead& head = current->said.head;
         if (release.value_or(head.head.release) == head.head.release) {
             publisher.point(head);  // some may not have heard of it yet
-            done({head.head, begun->after, true});
-            fs::remove(note, ignored);
-            return;
+            return finish({head.head, begun->after, true});
         }
     }
-    const ChannelTrackers::History history = publisher.history();
-    if (!current && history.releases.empty())
+    // The state has no history if the trackers are down, and asking again reports that.
+    if (state.history.releases.empty() && publisher.history().releases.empty() && !current)
         throw Error(ExitCode::kUsage, name, "has no release yet", "publish one with 'shoal publish'");
-    const channel::ReleaseName back = choose(release, current, history);
-    const std::int64_t sequence = 1 + (current ? current->said.head.head.sequence : history.sequence);
+    const channel::ReleaseName back = choose(release, state);
     const channel::Release chosen = publisher.trackers().package(back).release.release;
-    const channel::SignedHead head = publisher.sign(sequence, back, std::nullopt, chosen.info_hash_v1);
+    const channel::SignedHead head =
+        publisher.sign(state.next_sequence(), back, std::nullopt, chosen.info_hash_v1);
     Begun begun{channel::write_head(head), {}};
     if (current) begun.after = current->said.head.head.release;
     note_begun(note, begun, warn);
     publisher.point(head);
-    done({head.head, begun.after, false});
-    fs::remove(note, ignored);
     // No refusal: a tracker that has just lost its swarms knows no seed either.
     if (publisher.trackers().has_no_seed(chosen))
         warn(
             fmt::format("release {}: the trackers know no host that has it, and hosts without it keep their "
                         "current release: publish its content again, or name another one with --release",
                         back.number));
+    finish({head.head, begun.after, false});
 }
 
 }  // namespace shoal::client

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "client/channels/publish/publisher.hpp"
+#include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
 
@@ -16,10 +17,10 @@ struct RolledBack {
 };
 
 /// Makes an older release the current one. Throws Error.
-/// @param release  its number; none: the one before the current one
+/// @param release  its number; none: the last one that the fleet used before the current one
 /// @param done  is called before the rollback counts as complete, so that a repeated call after a crash does
-/// not go back further
+/// not go back further. It may wait for the hosts.
 void roll_back(const Publisher& publisher, std::optional<std::int64_t> release,
-               const std::function<void(const RolledBack&)>& done, const Warn& warn);
+               const std::function<void(const RolledBack&)>& done, const StopSignal& stop, const Warn& warn);
 
 }  // namespace shoal::client

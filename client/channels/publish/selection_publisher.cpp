@@ -46,7 +46,7 @@ void SelectionPublisher::publish_selection(const SettledSelection& selection) {
     const std::filesystem::path& directory = scanner_.create_options().content;
     std::set<std::string> copied = files_to_copy(directory, selection);
     PrepareOptions prepare{scanner_.create_options(), std::ref(warnings_), job_.on_hashed(), {}, &record_};
-    prepare.create.trackers = {signer.root().trackers};  // a new root may name others
+    prepare.create.trackers = {signer.trackers().announce_urls()};  // a new root may name others
     prepare.snapshot = [&](const manifest::Walk&) {
         auto snapshot = snapshot_selection(directory, selection, record_, copied, copied_);
         require_unwritten(selection, *snapshot);

@@ -82,7 +82,8 @@ void ChannelTracker::refuse(const Answer& answer) const {
         case 409:
             throw Error(ExitCode::kRefused, url_, words, "'shoal channel latest' shows the current release");
         case 404:
-            throw Error(ExitCode::kFailed, url_, words, "register it with 'shoal channel register FILE'");
+            throw NotAtTracker(ExitCode::kFailed, url_, words,
+                               "register it with 'shoal channel register FILE'");
         default:
             throw Error(ExitCode::kFailed, url_, words, "check the tracker's log");
     }

@@ -9,6 +9,7 @@
 
 #include "channel/publication.hpp"
 #include "client/fleet/fleet_access.hpp"
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 
@@ -17,6 +18,11 @@ std::string channels_url(std::string_view announce_url);
 
 /// A GET of a tracker's API. It follows no redirect and uses only the proxy that may see a token.
 fetch::HttpRequest tracker_request(std::string url);
+
+/// The tracker has answered, and does not have what was asked for (kFailed).
+struct NotAtTracker : Error {
+    using Error::Error;
+};
 
 /// The channels' part of a tracker's API. What it answers is signed, and for the caller to verify.
 class ChannelTracker {

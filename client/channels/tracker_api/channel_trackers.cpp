@@ -17,10 +17,22 @@
 
 namespace shoal::client {
 
+std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std::int64_t now) {
+    return read_tracker_json("the tracker", [&] {
+        const auto seconds = [](const nlohmann::json& from, const char* name) {
+            return from.is_object() ? std::max<std::int64_t>(0, from.value(name, std::int64_t{0})) : 0;
+        };
+        if (!status.contains("root_expires")) return std::optional<channel::ExpiryNotice>();
+        return channel::expiry_notice(seconds(status, "root_expires"),
+                                      seconds(status.value("release", nlohmann::json()), "expires"),
+                                      seconds(status, "head_lifetime"), now);
+    });
+}
+
 ChannelTrackers::ChannelTrackers(const channel::Root& root, const FleetAccess& fleet,
                                  const std::string& token, std::function<void(const std::string&)> warn)
-    : root_(root), warn_(std::move(warn)) {
-    for (const std::string& url : root.trackers) trackers_.emplace_back(url, fleet, token);
+    : root_(root), announce_urls_(fleet.channel_trackers(root.trackers)), warn_(std::move(warn)) {
+    for (const std::string& url : announce_urls_) trackers_.emplace_back(url, fleet, token);
 }
 
 void ChannelTrackers::each(const std::function<void(const ChannelTracker&)>& ask) const {
@@ -28,6 +40,9 @@ void ChannelTrackers::each(const std::function<void(const ChannelTracker&)>& ask
     for (const ChannelTracker& tracker : trackers_) {
         try {
             ask(tracker);
+        } catch (const NotAtTracker& failure) {
+            if (std::ranges::count(root_.trackers, tracker.url(), channels_url) > 0) throw;
+            away.push_back(failure);
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
             away.push_back(failure);
@@ -80,6 +95,9 @@ ChannelTrackers::History ChannelTrackers::history() const {
     const auto take = [&](const nlohmann::json& status) {
         const std::int64_t sequence = status.value("sequence", std::int64_t{0});
         history.sequence = std::max(history.sequence, sequence);
+        history.used.add(status.value("highest_release", std::int64_t{0}),
+                         status.value("highest_sequence", sequence));
+        history.awaits_reports |= status.value("awaits_reports", false);
         std::optional<channel::ReleaseName> last;
         for (const auto& one : status.at("releases")) {
             channel::ReleaseName name{one.value("number", std::int64_t{0})};

@@ -9,13 +9,18 @@
 #include <string_view>
 #include <vector>
 
+#include "channel/expiry.hpp"
 #include "channel/publication.hpp"
+#include "channel/used_numbers.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 
 namespace shoal::client {
 
 /// The time between two heartbeats of a watcher whose state does not change.
 inline constexpr std::chrono::seconds kWatcherInterval{15};
+
+/// Returns what is due for renewal according to a channel's status, as a tracker sends it.
+std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std::int64_t now);
 
 /// All trackers of one channel, for who publishes. A head is said to each of them. One that cannot be reached
 /// is told of and left out: followers hear of the head from the others, and it takes the next one again.
@@ -27,11 +32,16 @@ class ChannelTrackers {
         std::int64_t sequence = 0;                   ///< the highest that was seen
         std::optional<channel::ReleaseName> last;    ///< the one that was named last
         std::vector<channel::ReleaseName> releases;  ///< that they keep, by number
+        channel::UsedNumbers used{};
+        bool awaits_reports = false;  ///< a tracker has just started, and followers may know later heads
     };
 
     /// @param warn  gets a line for people
     ChannelTrackers(const channel::Root& root, const FleetAccess& fleet, const std::string& token,
                     std::function<void(const std::string&)> warn);
+
+    /// See FleetAccess::channel_trackers().
+    [[nodiscard]] const std::vector<std::string>& announce_urls() const { return announce_urls_; }
 
     /// The same, for who asks again and again.
     [[nodiscard]] ChannelTrackers without_warnings() const {
@@ -78,10 +88,12 @@ class ChannelTrackers {
     void point(const channel::SignedHead& head) const;
 
   private:
-    /// Calls `ask` for each; what only concerns one tracker's being away is a warning.
+    /// Calls `ask` for each; what only concerns one tracker's being away is a warning. So is a tracker of the
+    /// fleet that the root does not name, and that lacks the channel.
     void each(const std::function<void(const ChannelTracker&)>& ask) const;
 
     const channel::Root& root_;
+    std::vector<std::string> announce_urls_;
     std::vector<ChannelTracker> trackers_;
     std::function<void(const std::string&)> warn_;
 };

@@ -16,7 +16,7 @@ channel::SignedRoot newest_root(channel::SignedRoot root, const FleetAccess& fle
     std::int64_t before = 0;
     while (std::exchange(before, root.root.version) != root.root.version) {
         // A new root may name trackers that have more.
-        for (const std::string& url : std::vector(root.root.trackers)) {
+        for (const std::string& url : fleet.channel_trackers(root.root.trackers)) {
             try {
                 const ChannelTracker tracker(url, fleet);
                 for (; taken < channel::kMostEarlierRoots; ++taken) {

@@ -11,6 +11,7 @@
 
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "common/base/error.hpp"
+#include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 
 namespace shoal::client {
@@ -58,6 +59,8 @@ std::int64_t seconds_of(const nlohmann::json& from, const char* name, std::int64
 
 /// The release that its state is about, whether it uses that or not.
 bool has_fetched(const HostStatus& host) {
+    // Followers without a digest fail only if they reject a release, which is not the staged one.
+    if (host.state == "failed") return !host.digest;
     return host.state != "waiting" && host.state != "fetching" && host.state != "silent";
 }
 
@@ -80,6 +83,8 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) 
             host.seen_at = seconds_of(one, "seen_at", 0) + behind;
             host.current = one.value("current", std::int64_t{0});
             host.interval = one.value("interval", std::int64_t{0});
+            host.digest = from_hex<std::tuple_size_v<channel::Sha256>>(one.value("digest", ""));
+            if (one.contains("checked_at")) host.checked_at = seconds_of(one, "checked_at", 0) + behind;
             hosts.push_back(std::move(host));
         }
         return hosts;
@@ -112,8 +117,15 @@ std::vector<channel::Wave> parse_waves(const std::string& text) {
     return waves;
 }
 
+void widen_to_a_host(channel::Wave& wave, const std::vector<HostStatus>& hosts, std::string_view channel) {
+    std::int64_t first = channel::kBuckets;
+    for (const HostStatus& host : hosts)
+        if (!host.is_silent()) first = std::min(first, channel::bucket_of(channel, host.id));
+    if (wave.share != 0 && first != channel::kBuckets) wave.share = std::max(wave.share, first + 1);
+}
+
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
-                         std::string_view channel, std::int64_t release, std::int64_t sequence,
+                         std::string_view channel, const channel::ReleaseName& release, std::int64_t sequence,
                          std::int64_t since) {
     WaveProgress progress;
     const bool staged = channel::is_for_nobody(wave);
@@ -125,9 +137,10 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
             labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);
             unused.erase(label);
         }
-        if (host.seen_at < since && !labelled && (release == 0 || host.current != release)) continue;
+        if (host.seen_at < since && !labelled && (release.number == 0 || host.current != release.number))
+            continue;
         ++progress.hosts;
-        const bool of_it = host.sequence >= sequence && host.newest == release;
+        const bool of_it = host.sequence >= sequence && host.reports_on(release);
         if (of_it && (staged ? has_fetched(host) : host.state == "healthy"))
             progress.healthy.push_back(host);
         else if (of_it && host.state == "failed")
@@ -147,27 +160,17 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
 }
 
 void require_reports_since(WaveProgress& progress, std::int64_t at) {
-    const auto unconfirmed = std::stable_partition(
-        progress.healthy.begin(), progress.healthy.end(),
-        [&](const HostStatus& host) { return host.interval == 0 || host.seen_at >= at; });
+    const auto unconfirmed =
+        std::stable_partition(progress.healthy.begin(), progress.healthy.end(), [&](const HostStatus& host) {
+            return host.interval == 0 ||
+                   (host.seen_at >= at && (host.checked_at == 0 || host.checked_at >= at));
+        });
     for (auto host = unconfirmed; host != progress.healthy.end(); ++host) {
-        host->why = "no report since the end of the soak";
+        host->why = host->seen_at < at ? "no report since the end of the soak"
+                                       : "no health check since the end of the soak";
         progress.missing.push_back(std::move(*host));
     }
     progress.healthy.erase(unconfirmed, progress.healthy.end());
-}
-
-bool all_have(const std::vector<HostStatus>& hosts, std::int64_t release, std::int64_t sequence,
-              std::int64_t now) {
-    bool any = false;
-    for (const HostStatus& host : hosts) {
-        if (host.state == "silent" || host.seen_at + kSilentHost < now) continue;
-        any = true;
-        if (host.sequence < sequence ||
-            (host.newest == release ? !has_fetched(host) : host.sequence == sequence))
-            return false;
-    }
-    return any;
 }
 
 FailureLimit::FailureLimit(const std::string& text) {

@@ -21,6 +21,14 @@ struct HostStatus {
     std::int64_t seen_at = 0;   ///< seconds since 1970, by the clock of who reads it
     std::int64_t current = 0;   ///< the release that it uses
     std::int64_t interval = 0;  ///< between its reports, in seconds; 0: an older follower or tracker
+    std::optional<channel::Sha256> digest{};  ///< of `newest`; none: an older follower or tracker
+    std::int64_t checked_at = 0;  ///< when its health program last passed, as `seen_at`; 0: it has none
+
+    [[nodiscard]] bool is_silent() const { return state == "silent"; }
+    /// Whether its state is about this release. Without a digest, the number has to suffice.
+    [[nodiscard]] bool reports_on(const channel::ReleaseName& release) const {
+        return newest == release.number && digest.value_or(release.digest) == release.digest;
+    }
 };
 
 /// A host that was last heard this many seconds ago counts as switched off.
@@ -33,6 +41,9 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now);
 /// "label=canary,10%,100%": each wave holds those before it, and the last one is everybody. `others` is not
 /// set. Throws Error (kUsage).
 std::vector<channel::Wave> parse_waves(const std::string& text);
+
+/// Raises the wave's share, if it has one, until that includes a host that is not silent.
+void widen_to_a_host(channel::Wave& wave, const std::vector<HostStatus>& hosts, std::string_view channel);
 
 /// How the hosts of a wave are doing with its release. Before the first wave nobody switches to it: then all
 /// hosts count, and those that have fetched it are healthy.
@@ -48,17 +59,12 @@ struct WaveProgress {
 /// @param since     hosts that were last heard before then are left out, unless they have a label of the wave
 ///                  or use its release
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
-                         std::string_view channel, std::int64_t release, std::int64_t sequence,
+                         std::string_view channel, const channel::ReleaseName& release, std::int64_t sequence,
                          std::int64_t since);
 
-/// Moves healthy hosts that have not reported since `at` to the missing ones: they may have died too recently
-/// to be silent. Older followers report too rarely for this.
+/// Moves healthy hosts that have not reported, or not passed their health program, since `at` to the missing
+/// ones: they may have died too recently to be silent. Older followers report too rarely for this.
 void require_reports_since(WaveProgress& progress, std::int64_t at);
-
-/// Have all hosts that are there this release, whether they use it or not? Who was told of another one since
-/// needs it no more. False where there are no hosts.
-bool all_have(const std::vector<HostStatus>& hosts, std::int64_t release, std::int64_t sequence,
-              std::int64_t now);
 
 /// "1%" of the hosts of a wave, or "3" of them: the most that may fail.
 class FailureLimit {

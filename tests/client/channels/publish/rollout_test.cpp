@@ -31,8 +31,9 @@ class RolloutTest : public testing::Test, public ChannelControl {
     ExitCode roll() {
         try {
             const auto note = [this](const RolloutEvent& event) { events_.push_back(event.name); };
-            roll_out(
-                *this, options_, note, [](const std::string&) {}, stop_);
+            const auto ignore = [](const std::string&) {};
+            roll_out(*this, options_,
+                     {note, ignore, ignore, [this](auto time) { return stop_.wait_for(time); }}, stop_);
             return ExitCode::kDone;
         } catch (const Error& error) {
             return error.code();
@@ -63,15 +64,16 @@ class RolloutTest : public testing::Test, public ChannelControl {
                            head_.release,
                            head_.sequence,
                            std::time(nullptr) - report_age_,
-                           head_.release,
-                           report_interval_});
+                           head_.release == 2 && !head_.staged() ? 2 : 1,
+                           report_interval_,
+                           digest_.value_or(head_.digest)});
         }
         return all;
     }
     void send_head(std::int64_t sequence, const channel::ReleaseName& release,
                    const std::optional<channel::Wave>& wave, const std::optional<channel::InfoHash>&,
                    bool urgent) const override {
-        head_ = {"cam", sequence, release.number, release.digest, 0, wave};
+        head_ = {"cam", sequence + renewals_, release.number, release.digest, 0, wave};
         const char* const hosts = !head_.staged() ? "all" : wave->labels.empty() ? "none" : "canary";
         sent_.push_back(std::to_string(release.number) + " to " + hosts + (urgent ? ", urgent" : ""));
     }
@@ -80,7 +82,9 @@ class RolloutTest : public testing::Test, public ChannelControl {
     mutable channel::Head head_;
     mutable std::vector<std::string> sent_;
     std::map<std::string, std::string> states_;  ///< on release 2, of the hosts that are not healthy
+    std::optional<channel::Sha256> digest_;      ///< that the hosts report instead of the head's
     std::int64_t foreign_heads_ = 0;
+    std::int64_t renewals_ = 0;  ///< that follow each head
     std::int64_t report_age_ = 0;
     std::int64_t report_interval_ = 15;
     RolloutOptions options_;
@@ -104,6 +108,25 @@ TEST_F(RolloutTest, ToleratesAsManyFailuresAsAllowed) {
     states_["other"] = "failed";
     options_.stop_at = "1";
     EXPECT_EQ(roll(), ExitCode::kDone);
+}
+
+TEST_F(RolloutTest, NoLimitToleratesAWaveWhoseHostsHaveAllFailed) {
+    states_["canary"] = "failed";
+    options_.stop_at = "1";
+    EXPECT_EQ(roll(), kRolloutStopped);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary", "1 to all, urgent"));
+}
+
+TEST_F(RolloutTest, ContinuesAfterARenewalOfItsHead) {
+    renewals_ = 1;
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary", "2 to all"));
+    EXPECT_EQ(head_.sequence, 5);
+}
+
+TEST_F(RolloutTest, EndsIfHostsHaveAnotherReleaseWithItsNumberAndSequence) {
+    digest_ = channel::Sha256{9};
+    EXPECT_EQ(roll(), ExitCode::kRefused);
 }
 
 TEST_F(RolloutTest, LeavesTheWaveAsItIsAtTheDeadlineOrASignal) {

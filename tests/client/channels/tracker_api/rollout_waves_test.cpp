@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "common/base/error.hpp"
 
 namespace shoal::client {
@@ -48,7 +50,7 @@ TEST(Waves, CountsWhatItsHostsSayOfItsRelease) {
     hosts[4].seen_at = 10;   // has long been silent, but has the label
     hosts[4].state = "silent";
     hosts[5].labels = {"b"};  // is in none of the waves yet
-    const WaveProgress progress = progress_of(hosts, {0, {"a"}, {}}, "c", 7, 20, 100);
+    const WaveProgress progress = progress_of(hosts, {0, {"a"}, {}}, "c", {7}, 20, 100);
     EXPECT_EQ(progress.hosts, 5u);
     EXPECT_EQ(progress.healthy.size(), 1u);
     ASSERT_EQ(progress.failed.size(), 1u);
@@ -61,7 +63,7 @@ TEST(Waves, AHostThatHasLongBeenSilentCountsOnlyIfItHasTheLabelOrUsesTheRelease)
     const channel::Wave all{channel::kBuckets, {"canary"}, {}};
     const HostStatus alive{"1", "alive", {"canary"}, "healthy", "", 7, 20, 1000};
     HostStatus dead{"2", "dead", {}, "silent", "", 7, 20, 10, 6};
-    const auto missing = [&] { return progress_of({alive, dead}, all, "c", 7, 20, 100).missing.size(); };
+    const auto missing = [&] { return progress_of({alive, dead}, all, "c", {7}, 20, 100).missing.size(); };
     EXPECT_EQ(missing(), 0U);
     dead.current = 7;
     EXPECT_EQ(missing(), 1U);
@@ -71,7 +73,7 @@ TEST(Waves, AHostThatHasLongBeenSilentCountsOnlyIfItHasTheLabelOrUsesTheRelease)
 }
 
 TEST(Waves, ALabelThatNoHostHasIsMissing) {
-    const WaveProgress progress = progress_of({}, {0, {"canary"}, {}}, "c", 7, 20, 100);
+    const WaveProgress progress = progress_of({}, {0, {"canary"}, {}}, "c", {7}, 20, 100);
     ASSERT_EQ(progress.missing.size(), 1U);
     EXPECT_EQ(progress.missing.front().name, "label canary");
 }
@@ -82,27 +84,57 @@ TEST(Waves, BeforeTheFirstOneAllHostsAreToFetch) {
     for (std::size_t i = 0; i < hosts.size(); ++i)
         hosts[i] = {std::to_string(i), "node" + std::to_string(i), {}, states[i], "", 7, 20, 1000};
     hosts[3].newest = 6;
-    const WaveProgress progress = progress_of(hosts, {}, "c", 7, 20, 100);
+    const WaveProgress progress = progress_of(hosts, {}, "c", {7}, 20, 100);
     EXPECT_EQ(progress.hosts, 4u);
     EXPECT_EQ(progress.healthy.size(), 2u);
     EXPECT_EQ(progress.missing.size(), 2u);
 }
 
-TEST(Waves, KnowsWhenAllHaveARelease) {
-    const HostStatus has{"1", "a", {}, "fetched", "", 7, 20, 1000};
-    HostStatus other{"2", "b", {}, "fetching", "", 7, 20, 1000};
-    EXPECT_FALSE(all_have({}, 7, 20, 1000)) << "nobody has it";
-    EXPECT_TRUE(all_have({has}, 7, 20, 1000));
-    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000));
-    other.sequence = 21;
-    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000)) << "a later head names the same release";
-    other.newest = 8;
-    EXPECT_TRUE(all_have({has, other}, 7, 20, 1000)) << "it is after a newer one";
-    other.newest = 7;
-    other.sequence = 19;
-    EXPECT_FALSE(all_have({has, other}, 7, 20, 1000)) << "it has not heard of it";
-    other.seen_at = 1000 - kSilentHost - 1;
-    EXPECT_TRUE(all_have({has, other}, 7, 20, 1000)) << "it is off";
+TEST(Waves, AHostCountsOnlyForTheReleaseWithItsDigest) {
+    HostStatus host{"1", "a", {}, "healthy", "", 7, 20, 1000};
+    const auto healthy = [&] {
+        return progress_of({host}, {channel::kBuckets, {}, {}}, "c", {7, {1}}, 20, 100).healthy.size();
+    };
+    EXPECT_EQ(healthy(), 1U) << "an older follower reports no digest";
+    host.digest = channel::Sha256{2};
+    EXPECT_EQ(healthy(), 0U);
+    host.digest = channel::Sha256{1};
+    EXPECT_EQ(healthy(), 1U);
+}
+
+TEST(Waves, AHostWithoutSpaceHasNotFetchedAStagedRelease) {
+    HostStatus host{"1", "a", {}, "failed", "", 7, 20, 1000};
+    EXPECT_EQ(progress_of({host}, {}, "c", {7}, 20, 100).healthy.size(), 1U)
+        << "an older follower has rejected the release before it";
+    host.digest = channel::Sha256{};
+    EXPECT_EQ(progress_of({host}, {}, "c", {7}, 20, 100).failed.size(), 1U);
+}
+
+TEST(Waves, AShareIsWidenedToExactlyOneHostThatReports) {
+    std::vector<HostStatus> hosts;
+    for (const char* const id : {"a", "b", "c", "d"})
+        hosts.push_back({id, id, {}, "healthy", "", 7, 20, 1000});
+    std::ranges::sort(hosts, {}, [](const HostStatus& host) { return channel::bucket_of("c", host.id); });
+    hosts.front().state = "silent";
+    channel::Wave wave{1, {}, {}};
+    widen_to_a_host(wave, hosts, "c");
+    EXPECT_EQ(wave.share, channel::bucket_of("c", hosts[1].id) + 1);
+    for (const channel::Wave& enough :
+         {channel::Wave{0, {"canary"}, {}}, channel::Wave{channel::kBuckets - 1, {}, {}}}) {
+        wave = enough;
+        widen_to_a_host(wave, hosts, "c");
+        EXPECT_EQ(wave, enough);
+    }
+}
+
+TEST(Waves, ASoakNeedsAHealthCheckFromAfterItsEnd) {
+    HostStatus host{"1", "a", {}, "healthy", "", 7, 20, 1000, 7, 15};
+    for (const auto& [checked_at, missing] : {std::pair(0, 0U), std::pair(989, 1U), std::pair(990, 0U)}) {
+        host.checked_at = checked_at;
+        WaveProgress progress{1, {host}, {}, {}};
+        require_reports_since(progress, 990);
+        EXPECT_EQ(progress.missing.size(), missing) << checked_at;
+    }
 }
 
 TEST(Waves, ALimitIsAShareOrANumber) {

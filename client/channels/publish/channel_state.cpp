@@ -1,0 +1,126 @@
+#include "client/channels/publish/channel_state.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include "common/base/error.hpp"
+
+namespace shoal::client {
+namespace {
+
+/// Reports are not signed, so they can only make a publisher skip numbers, and at most this many. They matter
+/// if the follower or the tracker is too old to recover a signed head.
+constexpr std::int64_t kMaxReportedLead = 1000;
+
+/// What the hosts that are not silent report.
+struct ReleaseUse {
+    std::map<std::int64_t, std::size_t> running;  ///< hosts that use a release successfully, by its number
+    std::map<std::int64_t, std::size_t> failed;
+    std::map<std::int64_t, std::size_t> unconfirmed;  ///< hosts whose switch to it has not ended
+
+    explicit ReleaseUse(const std::vector<HostStatus>& hosts) {
+        for (const HostStatus& host : hosts) {
+            if (host.is_silent()) continue;
+            const bool has_failed = host.state == "failed";
+            if (has_failed) ++failed[host.newest];
+            if (host.state == "switched")
+                ++unconfirmed[host.current];
+            else if (host.current != 0 && !(has_failed && host.current == host.newest))
+                ++running[host.current];
+        }
+    }
+};
+
+}  // namespace
+
+channel::UsedNumbers ChannelState::used_numbers() const {
+    channel::UsedNumbers used = history.used;
+    if (current) {
+        const channel::Head& head = current->said.head.head;
+        // A head that was signed here together with its release names the highest one.
+        if (current->at_trackers || current->said.release)
+            used.add(head.release, head.sequence);
+        else
+            used.add_after_gap(head.release, head.sequence);
+    }
+    const channel::UsedNumbers verified = used;
+    for (const HostStatus& host : hosts)
+        if (host.newest - kMaxReportedLead <= verified.release &&
+            host.sequence - kMaxReportedLead <= verified.sequence)
+            used.add_after_gap(host.newest, host.sequence);
+    // UsedNumbers does not remember very high values, but those of the present keys always count.
+    used.sequence = std::max(used.sequence, history.sequence);
+    for (const channel::ReleaseName& kept : history.releases)
+        used.release = std::max(used.release, kept.number);
+    if (!current) return used;
+    const channel::Head& head = current->said.head.head;
+    return {std::max(used.release, head.release), std::max(used.sequence, head.sequence)};
+}
+
+std::int64_t ChannelState::next_release() const {
+    return used_numbers().release + 1;
+}
+
+std::int64_t ChannelState::next_sequence() const {
+    const channel::UsedNumbers used = used_numbers();
+    return std::max(used.sequence + 1, used.release);
+}
+
+bool ChannelState::is_superseded() const {
+    if (!current) return false;
+    const channel::Head& head = current->said.head.head;
+    return std::ranges::any_of(hosts, [&](const HostStatus& host) {
+        return !host.is_silent() && host.sequence >= head.sequence && !host.reports_on(head.newest());
+    });
+}
+
+std::optional<channel::ReleaseName> ChannelState::release_in_use() const {
+    const auto kept = [&](const auto& member, const auto& value) -> std::optional<channel::ReleaseName> {
+        const auto found = std::ranges::find(history.releases, value, member);
+        return found == history.releases.end() ? std::nullopt : std::optional(*found);
+    };
+    const std::optional<channel::ReleaseName> assigned = current ? current->everybodys() : history.last;
+    const std::int64_t number = assigned ? assigned->number : 0;
+    ReleaseUse use(hosts);
+    if (use.running[number] > use.failed[number]) return assigned;
+    use.running.erase(number);
+    // A release that is being rolled out is not the fleet's yet.
+    if (current) use.running.erase(current->said.head.head.release);
+    const bool rejected = use.failed[number] > 0;
+    const auto most = std::ranges::max_element(
+        use.running, {}, [](const auto& entry) { return std::pair(entry.second, entry.first); });
+    if (most != use.running.end()) {
+        if (const auto name = kept(&channel::ReleaseName::number, most->first)) return name;
+        return rejected || most->first > number ? std::nullopt : assigned;
+    }
+    if (!rejected && use.unconfirmed[number] == 0) return assigned;
+    const auto& release = current ? current->said.release : std::nullopt;
+    if (!release || release->name() != assigned || !release->release.previous)
+        return rejected ? std::nullopt : assigned;
+    return kept(&channel::ReleaseName::digest, *release->release.previous);
+}
+
+ChannelState read_state(const ChannelControl& control, const StopSignal& stop, const Warn& warn) {
+    using Clock = std::chrono::steady_clock;
+    const Clock::time_point until = Clock::now() + std::chrono::seconds(30);
+    for (bool first = true;; first = false) {
+        ChannelState state{control.current(), {}, {}};
+        try {
+            state.history = control.history();
+            state.hosts = control.hosts();
+        } catch (const Error& failure) {
+            if (!state.current || state.current->at_trackers || failure.code() != ExitCode::kNoPeer) throw;
+        }
+        // A follower's report may have brought a later head while this was read.
+        const bool outdated = state.current && state.current->at_trackers &&
+                              state.history.sequence > state.current->said.head.head.sequence;
+        if (!state.history.awaits_reports && outdated) state.current = control.current();
+        if (!state.history.awaits_reports || Clock::now() >= until) return state;
+        if (first) warn("a tracker has just started: waiting up to 16 s for a follower to confirm its state");
+        if (stop.wait_for(std::chrono::milliseconds(500)))
+            throw Error(ExitCode::kInterrupted, control.root().name, "interrupted", "nothing was changed");
+    }
+}
+
+}  // namespace shoal::client

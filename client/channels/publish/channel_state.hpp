@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "client/channels/publish/publisher.hpp"
+#include "common/posix/stop_signal.hpp"
+
+namespace shoal::client {
+
+/// What a command knows about a channel before it signs anything, and the decisions that follow from that.
+struct ChannelState {
+    std::optional<CurrentHead> current;
+    ChannelTrackers::History history;  ///< empty, like `hosts`, if no tracker can be reached
+    std::vector<HostStatus> hosts;
+
+    /// These two are higher than any that the trackers, this host or the followers know.
+    [[nodiscard]] std::int64_t next_release() const;
+    [[nodiscard]] std::int64_t next_sequence() const;
+
+    /// Whether a host has a head that is not older than the current one, and names another release.
+    [[nodiscard]] bool is_superseded() const;
+
+    /// Returns the last release that the fleet has used successfully. That is the one that the head assigns
+    /// to all hosts, unless no host runs it yet or at least as many have rejected it. Returns nothing if
+    /// there is none, or if the trackers do not keep it.
+    [[nodiscard]] std::optional<channel::ReleaseName> release_in_use() const;
+
+  private:
+    [[nodiscard]] channel::UsedNumbers used_numbers() const;
+};
+
+/// Waits some seconds if a tracker has just started and has not heard from a follower yet. Throws Error.
+ChannelState read_state(const ChannelControl& control, const StopSignal& stop, const Warn& warn);
+
+}  // namespace shoal::client

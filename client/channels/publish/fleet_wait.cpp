@@ -1,0 +1,264 @@
+#include "client/channels/publish/fleet_wait.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
+
+namespace shoal::client {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kMinPollInterval{100};
+constexpr milliseconds kMaxPollInterval{1000};
+constexpr std::chrono::seconds kProgressInterval{15};
+constexpr std::chrono::seconds kBackWithin{60};  // after a stop
+
+std::string host_names(const std::vector<HostStatus>& hosts, bool why) {
+    constexpr std::size_t kShown = 10;
+    std::string names;
+    for (std::size_t i = 0; i < std::min(hosts.size(), kShown); ++i) {
+        names += (i == 0 ? "" : ", ") + printable(hosts[i].name);
+        if (why && !hosts[i].why.empty()) names += fmt::format(" ({})", printable(hosts[i].why));
+    }
+    if (hosts.size() > kShown) names += fmt::format(" and {} more", hosts.size() - kShown);
+    return names;
+}
+
+/// A wave without a host proves nothing.
+bool is_ready(const WaveProgress& progress) {
+    return progress.hosts > 0 && progress.missing.empty();
+}
+
+}  // namespace
+
+FleetWait::FleetWait(const ChannelControl& control, const WaitLimits& limits, WaitCalls calls,
+                     std::string command)
+    : control_(control),
+      calls_(std::move(calls)),
+      command_(std::move(command)),
+      limit_(limits.stop_at),
+      ends_at_(Clock::now() + limits.deadline) {}
+
+void FleetWait::start(std::int64_t sequence, const channel::ReleaseName& release,
+                      const std::optional<channel::ReleaseName>& previous) {
+    sequence_ = sequence;
+    release_ = release;
+    previous_ = previous;
+    expect(fmt::format("release {}", release.number), {channel::kBuckets, {}, {}});
+}
+
+void FleetWait::expect(std::string title, channel::Wave wave) {
+    title_ = std::move(title);
+    wave_ = std::move(wave);
+    // Also in the last wave: who continues or rolls back has to know what all hosts had.
+    wave_.others = previous_;
+    wave_began_ = shown_at_ = Clock::now();
+}
+
+std::optional<channel::InfoHash> FleetWait::torrent_of_previous() {
+    try {
+        if (previous_ && !previous_torrent_) previous_torrent_ = control_.torrent_of(*previous_);
+    } catch (const Error& failure) {
+        warn_once(tracker_warning_, failure.what());  // only BEP 46 clients need it
+    }
+    return previous_torrent_;
+}
+
+void FleetWait::send_head(const std::optional<channel::InfoHash>& torrent) {
+    const auto previous_torrent = torrent_of_previous();
+    send(release_, wave_, wave_.share == channel::kBuckets ? torrent : previous_torrent, ends_at_, false);
+}
+
+void FleetWait::send(const channel::ReleaseName& release, const std::optional<channel::Wave>& wave,
+                     const std::optional<channel::InfoHash>& torrent, Clock::time_point until, bool urgent) {
+    const std::string what = fmt::format("release {}", release.number);
+    while (true) {
+        try {
+            return control_.send_head(++sequence_, release, wave, torrent, urgent);
+        } catch (const Error& failure) {
+            if (failure.code() != ExitCode::kNoPeer) throw;
+            warn_once(tracker_warning_, failure.what());
+        }
+        if (Clock::now() >= until)
+            throw Error(kRolloutDeadline, what, "no tracker was reachable before the deadline",
+                        fmt::format("check that the trackers are running, then run {} again", command_));
+        if (calls_.pause(kMaxPollInterval))
+            throw Error(ExitCode::kInterrupted, what, "interrupted before a tracker was reached",
+                        fmt::format("run {} again", command_));
+    }
+}
+
+std::size_t FleetWait::until_ready() {
+    auto progress = poll();
+    for (; !progress || !is_ready(*progress); progress = poll()) pause(progress);
+    const std::size_t ready = progress->healthy.size();
+    if (!progress->failed.empty())
+        calls_.warn(fmt::format("{}: --stop-at tolerates the failure of {}", title_,
+                                host_names(progress->failed, true)));
+    if (channel::is_for_nobody(wave_))
+        calls_.on_event({"fetched",
+                         fmt::format("{} is on {}, and waits for 'shoal rollout' without --staged", title_,
+                                     count_of(ready, "host")),
+                         {{"hosts", progress->hosts}}});
+    else
+        calls_.on_event({"healthy",
+                         fmt::format("{}: {} of {} healthy", title_, ready, progress->hosts),
+                         {{"hosts", progress->hosts}, {"healthy", ready}}});
+    return progress->failed.size();
+}
+
+std::size_t FleetWait::soak(milliseconds time) {
+    Clock::time_point soaked = Clock::now() + time;
+    std::int64_t ended_at = 0;  // seconds since 1970; 0 until then
+    while (true) {
+        auto progress = poll();
+        if (progress) {
+            if (std::ranges::any_of(progress->missing, &HostStatus::is_silent)) {
+                soaked = Clock::now() + time;
+                ended_at = 0;
+            }
+            if (ended_at == 0 && Clock::now() >= soaked) ended_at = std::time(nullptr);
+            if (ended_at != 0 && time.count() > 0) require_reports_since(*progress, ended_at);
+            if (ended_at != 0 && is_ready(*progress)) return progress->failed.size();
+        }
+        pause(progress);
+    }
+}
+
+void FleetWait::require_no_failure() {
+    // Another release may have followed long ago, and the hosts' reports are then about that one.
+    try {
+        poll();
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kRefused) throw;
+    }
+}
+
+std::optional<WaveProgress> FleetWait::poll() {
+    std::vector<HostStatus> hosts;
+    try {
+        follow_later_head();
+        hosts = control_.hosts();
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kNoPeer) throw;
+        warn_once(tracker_warning_, failure.what());
+        return std::nullopt;
+    }
+    WaveProgress progress = progress_of(hosts, wave_, control_.root().name, release_, sequence_, since_);
+    std::erase_if(hosts, [&](const HostStatus& host) {
+        return host.is_silent() || host.sequence != sequence_ || host.reports_on(release_);
+    });
+    if (!hosts.empty())
+        throw Error(ExitCode::kRefused, title_,
+                    fmt::format("hosts have another head with sequence {}, which the trackers have lost: {}",
+                                sequence_, host_names(hosts, false)),
+                    "publish again");
+    const bool all_failed = progress.hosts > 0 && progress.failed.size() == progress.hosts;
+    if (all_failed || limit_.exceeded(progress.failed.size(), progress.hosts)) stop(progress);
+    return progress;
+}
+
+void FleetWait::follow_later_head() {
+    const std::int64_t there = control_.current_sequence();
+    if (there <= sequence_) return;
+    if (const auto current = control_.current()) {
+        // A renewal changes nothing for the hosts, and a rollout of a staged release does not stop its
+        // download.
+        const channel::Head& head = current->said.head.head;
+        const bool same_hosts = head.staged() ? head.wave == wave_ : wave_.share == channel::kBuckets;
+        if (head.sequence >= there && head.newest() == release_ &&
+            (same_hosts || channel::is_for_nobody(wave_))) {
+            if (!same_hosts) previous_.reset();  // that rollout decides about going back
+            sequence_ = head.sequence;
+            return;
+        }
+    }
+    throw Error(
+        ExitCode::kRefused, control_.root().name,
+        fmt::format("another publisher has changed the channel: the channel is at sequence {}, this {} at {}",
+                    there, command_, sequence_),
+        "see 'shoal channel log'");
+}
+
+void FleetWait::pause(const std::optional<WaveProgress>& progress) {
+    if (progress) show(*progress);
+    if (Clock::now() >= ends_at_) {
+        if (!progress)
+            throw Error(kRolloutDeadline, title_, "no tracker answered before the deadline",
+                        fmt::format("check that the trackers are running, then run {} again", command_));
+        if (progress->hosts == 0)
+            throw Error(kRolloutDeadline, title_, "no host was there to take it before the deadline",
+                        "run 'shoal follow' on the hosts");
+        if (progress->missing.empty())
+            throw Error(kRolloutDeadline, title_, "the deadline passed during the soak",
+                        "run rollout again with a longer --deadline");
+        throw Error(kRolloutDeadline, title_,
+                    fmt::format("{} of {} not ready at the deadline", progress->missing.size(),
+                                count_of(progress->hosts, "host")),
+                    host_names(progress->missing, true));
+    }
+    // The pauses grow with the time that the wave has taken, so that they add little to it.
+    const auto waited = std::chrono::duration_cast<milliseconds>(Clock::now() - wave_began_);
+    if (calls_.pause(std::clamp(waited / 10, kMinPollInterval, kMaxPollInterval)))
+        throw Error(ExitCode::kInterrupted, title_, "interrupted; the channel stays as it is",
+                    fmt::format("run {} again to continue", command_));
+}
+
+void FleetWait::show(const WaveProgress& progress) {
+    std::vector<HostStatus> silent = progress.missing;
+    std::erase_if(silent, [](const HostStatus& host) { return !host.is_silent(); });
+    if (silent.empty())
+        host_warning_.clear();
+    else
+        warn_once(
+            host_warning_,
+            fmt::format("{}: waiting for {}; 'shoal channel forget' removes a host that is gone for good",
+                        title_, host_names(silent, true)));
+    if (Clock::now() < shown_at_ + kProgressInterval) return;
+    shown_at_ = Clock::now();
+    if (progress.hosts == 0) return calls_.progress(title_ + ": waiting for a host that follows the channel");
+    calls_.progress(fmt::format(
+        "{}: {} of {} ready; {}", title_, progress.healthy.size(), progress.hosts,
+        progress.missing.empty() ? "soaking" : "waiting for " + host_names(progress.missing, true)));
+}
+
+void FleetWait::stop(const WaveProgress& bad) {
+    const std::string what = fmt::format("release {}", release_.number);
+    const std::string why = "stopped, because hosts have failed: " + host_names(bad.failed, true);
+    if (!previous_)
+        throw Error(
+            kRolloutStopped, what, why,
+            "there is no earlier release to go back to automatically; publish a corrected one, or run "
+            "'shoal rollback'");
+    // Also after the deadline: a bad release must not stay because no tracker answers.
+    send(*previous_, std::nullopt, torrent_of_previous(), std::max(ends_at_, Clock::now() + kBackWithin),
+         true);
+    calls_.on_event({"stopped",
+                     fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", title_,
+                                 bad.failed.size(), bad.hosts, previous_->number),
+                     {{"failed", bad.failed.size()}, {"hosts", bad.hosts}}});
+    WaveProgress back = bad;
+    const Clock::time_point until = Clock::now() + kBackWithin;
+    do {
+        try {
+            back = progress_of(control_.hosts(), wave_, control_.root().name, *previous_, sequence_, since_);
+        } catch (const Error&) {  // a tracker that went away: the error below names the hosts
+            back.missing = bad.failed;
+            back.failed.clear();
+        }
+    } while (!back.missing.empty() && Clock::now() < until && !calls_.pause(kMaxPollInterval));
+    back.missing.insert(back.missing.end(), back.failed.begin(), back.failed.end());
+    throw Error(kRolloutStopped, what, why,
+                back.missing.empty() ? "all hosts are rolled back"
+                                     : "not rolled back yet: " + host_names(back.missing, true));
+}
+
+void FleetWait::warn_once(std::string& last, const std::string& text) const {
+    if (std::exchange(last, text) != text) calls_.warn(text);
+}
+
+}  // namespace shoal::client

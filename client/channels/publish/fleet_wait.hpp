@@ -1,0 +1,109 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <ctime>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/channels/publish/publisher.hpp"
+#include "common/base/error.hpp"
+
+namespace shoal::client {
+
+// The exit codes of a wait for the fleet, beside those of common/base/error.hpp.
+inline constexpr auto kRolloutStopped = static_cast<ExitCode>(7);
+inline constexpr auto kRolloutDeadline = static_cast<ExitCode>(8);
+
+struct WaitLimits {
+    std::chrono::milliseconds deadline = std::chrono::hours(1);
+    std::string stop_at = "0";  ///< see FailureLimit
+};
+
+struct RolloutEvent {
+    std::string name;  ///< "wave", "healthy", "fetched", "stopped" or "done"
+    std::string text;  ///< the same for people
+    std::vector<std::pair<std::string, std::size_t>> counts;
+};
+
+struct WaitCalls {
+    /// Lets this much time pass, and returns true if a stop is requested.
+    using Pause = std::function<bool(std::chrono::milliseconds)>;
+
+    std::function<void(const RolloutEvent&)> on_event;
+    Warn warn;
+    std::function<void(const std::string&)> progress;  ///< gets a line now and then during a long wait
+    Pause pause;
+};
+
+/// Waits until a channel's hosts run a release, for `publish`, `rollout` and `rollback`. If too many fail, it
+/// returns all hosts to the previous release. Its functions throw Error: kRolloutStopped, kRolloutDeadline,
+/// kInterrupted, and kRefused if another head has replaced the one that it waits for.
+class FleetWait {
+  public:
+    /// The deadline runs from here. Throws Error (kUsage) for an invalid limit.
+    /// @param command  its name, for advice
+    FleetWait(const ChannelControl& control, const WaitLimits& limits, WaitCalls calls, std::string command);
+
+    /// Expects all hosts to switch to the release.
+    /// @param sequence  of the channel's newest head
+    /// @param previous  none: the head stays as it is after a failure
+    void start(std::int64_t sequence, const channel::ReleaseName& release,
+               const std::optional<channel::ReleaseName>& previous);
+    /// Expects only the hosts of a wave to switch. With a wave for nobody, all hosts only download the
+    /// release.
+    void expect(std::string title, channel::Wave wave);
+    /// Sends the head for the expected wave, and tries again while no tracker can be reached.
+    /// @param torrent  of the release
+    void send_head(const std::optional<channel::InfoHash>& torrent);
+
+    /// @return the number of hosts that have failed, within the limit
+    std::size_t until_ready();
+    /// The hosts must stay ready for this long. A silent host starts the soak again, and it ends only when
+    /// every host has confirmed its health after the last second.
+    /// @return as until_ready()
+    std::size_t soak(std::chrono::milliseconds time);
+    /// Checks once, and does not wait for hosts that are not ready.
+    void require_no_failure();
+
+    /// Hosts that were last heard before this time are taken to be switched off. It is fixed, so that a host
+    /// that dies during the wait still counts.
+    [[nodiscard]] std::int64_t since() const { return since_; }
+
+  private:
+    using Clock = std::chrono::steady_clock;
+
+    /// Returns nothing if no tracker answers. Stops if too many hosts have failed.
+    std::optional<WaveProgress> poll();
+    void follow_later_head();
+    /// Shows the progress, and throws at the deadline and for a signal.
+    void pause(const std::optional<WaveProgress>& progress);
+    void show(const WaveProgress& progress);
+    void send(const channel::ReleaseName& release, const std::optional<channel::Wave>& wave,
+              const std::optional<channel::InfoHash>& torrent, Clock::time_point until, bool urgent);
+    [[noreturn]] void stop(const WaveProgress& bad);
+    [[nodiscard]] std::optional<channel::InfoHash> torrent_of_previous();
+    void warn_once(std::string& last, const std::string& text) const;
+
+    const ChannelControl& control_;
+    WaitCalls calls_;
+    std::string command_;
+    FailureLimit limit_;
+    Clock::time_point ends_at_;
+    Clock::time_point wave_began_ = Clock::now();
+    Clock::time_point shown_at_ = Clock::now();
+    std::int64_t since_ = std::time(nullptr) - kSilentHost;
+    std::int64_t sequence_ = 0;
+    channel::ReleaseName release_;
+    std::optional<channel::ReleaseName> previous_;
+    std::optional<channel::InfoHash> previous_torrent_;  ///< read early, while a tracker answers
+    channel::Wave wave_;
+    std::string title_;
+    std::string tracker_warning_;  ///< the last one
+    std::string host_warning_;     ///< the same
+};
+
+}  // namespace shoal::client

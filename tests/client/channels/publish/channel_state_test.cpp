@@ -1,0 +1,85 @@
+#include "client/channels/publish/channel_state.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::client {
+namespace {
+
+/// The trackers keep releases 1 and 2, and the head names 2 with sequence 2.
+class ChannelStateTest : public testing::Test {
+  protected:
+    ChannelStateTest() {
+        state_.current = CurrentHead{{{{"cam", 2, 2, named(2).digest}}, std::nullopt}};
+        state_.history = {2, named(2), {named(1), named(2)}, {2, 2}};
+    }
+
+    static channel::ReleaseName named(std::uint8_t number) { return {number, {number}}; }
+    HostStatus& add_host(const char* state, std::int64_t current, std::int64_t newest = 2,
+                         std::int64_t sequence = 2) {
+        return state_.hosts.emplace_back(
+            HostStatus{"id", "name", {}, state, "", newest, sequence, 0, current});
+    }
+
+    ChannelState state_;
+};
+
+TEST_F(ChannelStateTest, WithoutReportsTheHeadsReleaseIsInUse) {
+    EXPECT_EQ(state_.release_in_use(), named(2));
+    add_host("silent", 1);
+    EXPECT_EQ(state_.release_in_use(), named(2));
+}
+
+TEST_F(ChannelStateTest, AReleaseIsInUseOnceMoreHostsRunItThanHaveRejectedIt) {
+    add_host("fetching", 1);
+    EXPECT_EQ(state_.release_in_use(), named(1));
+    add_host("healthy", 2);
+    EXPECT_EQ(state_.release_in_use(), named(2));
+    add_host("failed", 1);
+    EXPECT_EQ(state_.release_in_use(), named(1));
+}
+
+TEST_F(ChannelStateTest, AReleaseThatFailsItsHealthCheckLeadsToItsSignedPredecessor) {
+    channel::SignedRelease release;
+    release.release.number = 2;
+    release.release.previous = named(1).digest;
+    state_.current->said.head.head.digest = release.name().digest;
+    state_.current->said.release = release;
+    add_host("failed", 2);
+    EXPECT_EQ(state_.release_in_use(), named(1));
+}
+
+TEST_F(ChannelStateTest, HostsAreNeverReturnedToAReleaseOlderThanOneThatTheTrackersLack) {
+    add_host("behind", 4, 4, 4);
+    EXPECT_TRUE(state_.is_superseded());
+    EXPECT_EQ(state_.release_in_use(), std::nullopt);
+    EXPECT_EQ(state_.next_release(), 5);
+    EXPECT_EQ(state_.next_sequence(), 5);
+}
+
+TEST_F(ChannelStateTest, AnotherReleaseWithTheSameNumberSupersedesTheHead) {
+    add_host("healthy", 2).digest = named(2).digest;
+    EXPECT_FALSE(state_.is_superseded());
+    add_host("behind", 2).digest = named(9).digest;
+    EXPECT_TRUE(state_.is_superseded());
+}
+
+TEST_F(ChannelStateTest, AnUnsignedReportCannotUseUpTheNumbers) {
+    add_host("behind", 1, INT64_MAX, 2);
+    add_host("behind", 1, 2, 1'000'000);
+    EXPECT_EQ(state_.next_release(), 3);
+    EXPECT_EQ(state_.next_sequence(), 3);
+}
+
+TEST_F(ChannelStateTest, NumbersContinueAfterAKeyIsReplaced) {
+    state_ = {std::nullopt, {0, std::nullopt, {}, {7, 12}}, {}};
+    EXPECT_EQ(state_.next_release(), 8);
+    EXPECT_EQ(state_.next_sequence(), 13);
+}
+
+TEST_F(ChannelStateTest, ARollbackThatWasSignedHereCoversTheReleasesThatTheTrackersLost) {
+    state_ = {CurrentHead{{{{"cam", 4, 1, named(1).digest}}, std::nullopt}, false}, {}, {}};
+    EXPECT_EQ(state_.next_release(), 4);
+}
+
+}  // namespace
+}  // namespace shoal::client
