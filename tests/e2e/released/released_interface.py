@@ -182,7 +182,7 @@ class Observer:
             self.document("shoal", "fleet", action, "--rpc", "127.0.0.1", title=f"shoal fleet {action}")
         self.document("shoal", "doctor", "--tracker", ANNOUNCE, "--to", ROOT)
         self.facts = {fact for fact in self.facts if not fact.startswith("shoal doctor --json | exit code")}  # it judges the machine
-        for path in ("/metrics", "/healthz"):
+        for path in ("/metrics", "/healthz", "/livez"):
             self.route(RPC_PORT, "GET", path)
         self.route(RPC_PORT, "POST", "/transmission/rpc", b"{}")
 
