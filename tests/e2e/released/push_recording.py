@@ -3,8 +3,8 @@
 import json
 import pathlib
 
-# The commits of 0.2.0 and 0.3.0, whose agents have these revisions.
-REVISION_1, REVISION_2 = "df1f779", "ee33dae"
+# The commits of 0.2.0, 0.3.0 and 0.4.0, whose agents have these revisions.
+REVISION_1, REVISION_2, REVISION_3 = "df1f779", "ee33dae", "9eb86eb"
 MARKER = "@shoal "
 
 

@@ -4,12 +4,15 @@ import json
 import os
 import signal
 
-from released_support import PIECE, RELEASED, ROOT, content, events, write
+from released_support import BOOT_ID, PIECE, RELEASED, ROOT, content, events, read, write
+from shoal_testing.processes import run
+from shoal_testing.tools import tool
 
 MODEL = {"weights": content("weights", 20 * PIECE), "sub/config": b"first"}
 NEXT_MODEL = {**MODEL, "sub/config": b"second"}
 PUSH_PIECE = 8 * PIECE
 LARGE_MODEL = {"weights": content("weights", 24 * PUSH_PIECE)}
+SAMPLED_SIZE = 32 << 20  # from this size on, a host with an older version asks for a sample
 PUSH = ("--to", "out", "--launcher", RELEASED / "push_launcher.py", "--json")
 
 
@@ -26,6 +29,23 @@ def add_host(box, name, **settings):
     write(f"hosts/{name}.json", json.dumps({"programs": os.path.dirname(box.path("shoal")), **settings}).encode())
     (ROOT / "hosts" / name).mkdir(exist_ok=True)
     return ROOT / "hosts" / name / "out"
+
+
+def share_source(box, *hosts):
+    """Gives the hosts the source itself, as a network file system would: it is not of a local type, and they have another boot than the origin."""
+    origin = ROOT / "origin"
+    origin.mkdir(exist_ok=True)
+    run([tool("mount"), "-t", "ramfs", "shared", origin], check=True)
+    box.callback(run, [tool("umount"), "--lazy", origin], check=True)
+    write_source(MODEL)
+    boot = write("other-boot", b"11111111-1111-4111-8111-111111111111\n")
+    for host in hosts:
+        settings = json.loads(read(f"hosts/{host}.json"))
+        wrapper = write(f"wrappers/{host}/shoal", f"""#!/bin/sh
+exec {tool("unshare")} --mount sh -c '{tool("mount")} --bind {boot} {BOOT_ID} && exec "$@"' sh {settings["programs"]}/shoal "$@"
+""".encode())
+        wrapper.chmod(0o755)
+        add_host(box, host, **{**settings, "programs": str(wrapper.parent)}).symlink_to(origin)
 
 
 def start_push(box, hosts, *words, sources=("origin/model",)):

@@ -1,6 +1,7 @@
 """Pushes between the current programs and the recording of 0.3.0, whose agent has revision 2.
 
-real_pushes_revision_2.py repeats the class `Transfers` with the release's own programs.
+real_pushes_revision_2.py repeats the class `Transfers` with the release's own programs, and test_push_revision_3.py all classes with the
+recording of 0.4.0.
 """
 
 import os
@@ -33,6 +34,8 @@ def below(directory, files):
 class RecordedOrigin(unittest.TestCase):
     """The current agent receives the recorded command and lines, unchanged."""
 
+    release = REVISION_2
+
     def result(self, replies, ends):
         """Returns the first reply of these types, without the fields that depend on the machine, the moment or the wording."""
         reply = next(reply for reply in replies if reply and reply["type"] in ends)
@@ -42,7 +45,7 @@ class RecordedOrigin(unittest.TestCase):
     def replay(self, box, name):
         """No origin serves data here, so a host that needs some only becomes ready. Returns the host's directory."""
         out = write(add_host(box, "a"), ALL_SCENARIOS[name][0])
-        (_, command), *lines = recording(name, REVISION_2)
+        (_, command), *lines = recording(name, self.release)
         environment = {**box.environment, "PATH": f"{os.path.dirname(box.path('shoal'))}:{os.environ['PATH']}"}
         agent = box.enter_context(subprocess.Popen(["sh", "-c", f"exec {command}"], cwd=out.parent, env=environment, text=True,
                                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE))
@@ -52,7 +55,7 @@ class RecordedOrigin(unittest.TestCase):
         print(*(line for sender, line in lines if sender == "origin"), sep="\n", file=agent.stdin, flush=True)
         needs_data = any(done["downloaded"] for done in messages(lines, "agent", "done"))
         ends = ("ready", "done", "failed") if needs_data else ("done", "failed")
-        self.assertEqual(self.result((as_released("agent", decode(line), REVISION_2) for line in agent.stdout), ends),
+        self.assertEqual(self.result((as_released("agent", decode(line), self.release) for line in agent.stdout), ends),
                          self.result(messages(lines, "agent"), ends))
         agent.communicate()  # it cleans up when its input ends
         return out
@@ -84,15 +87,19 @@ class RecordedOrigin(unittest.TestCase):
 class RecordedAgent(test_released_push.PushCase):
     """The current origin receives the recorded replies, unchanged."""
 
+    release = REVISION_2
+    # A word of each warning that a scenario causes.
+    warnings = {"created": [], "unchanged": [], "replaced": ["owners"], "source": ["prove"]}
+
     def replay(self, name, *words, code=0):
-        add_host(self.box, "a", release=REVISION_2, replay=[name])
+        add_host(self.box, "a", release=self.release, replay=[name])
         return push(self.box, "a", *(word for word in words if word != "--install"), code=code)
 
     def test_the_origin_reports_each_recorded_result(self):
         for name, (_, words, code) in {**ALL_SCENARIOS, "source": (None, (), 0)}.items():
             with self.subTest(name):
                 process = self.replay(name, *words, code=code)
-                last = messages(recording(name, REVISION_2), "agent")[-1]
+                last = messages(recording(name, self.release), "agent")[-1]
                 if code:
                     self.assertEqual(by_host(process, "message", "host_failed"), {"a": last["message"]})
                     continue
@@ -102,7 +109,7 @@ class RecordedAgent(test_released_push.PushCase):
                                   *(last["changes"][key] for key in ("moved", "deleted", "attributes"))])
 
     def test_the_origin_warns_where_the_release_is_unsafe(self):
-        for name, words in (("created", []), ("unchanged", []), ("replaced", ["owners"]), ("source", ["prove"])):
+        for name, words in self.warnings.items():
             with self.subTest(name):
                 warnings = [event["message"] for event in events(self.replay(name), "warning")]
                 self.assertEqual(len(warnings), len(words), warnings)
@@ -115,9 +122,9 @@ class RecordedAgent(test_released_push.PushCase):
             with self.subTest(name):
                 words = ALL_SCENARIOS[name][1]
                 self.replay(name, *words)
-                [lines], recorded = launches("a"), recording(name, REVISION_2)
+                [lines], recorded = launches("a"), recording(name, self.release)
                 [sent], [expected] = messages(lines, "origin", "setup"), messages(recorded, "origin", "setup")
-                self.assertEqual(as_released("origin", sent, REVISION_2) | varying, expected | varying)
+                self.assertEqual(as_released("origin", sent, self.release) | varying, expected | varying)
                 if "--install" not in words:
                     self.assertEqual(lines[0], recorded[0])
 
@@ -126,12 +133,13 @@ class RecordedAgent(test_released_push.PushCase):
 
 
 class Transfers(test_released_push.PushCase):
-    """Each push has two hosts. Here, the messages from and to `old` are reduced to those of 0.3.0, so both ends stand in for the release."""
+    """Each push has two hosts. Here, the messages from and to `old` are reduced to those of the release, so both ends stand in for it."""
 
-    hosts = ("old", "new")
+    release, hosts = REVISION_2, ("old", "new")
+    setups_of_three_sources = [1, 1, 1]  # in each launch of the release's agent
 
     def add_host(self, name):
-        return add_host(self.box, name, **({"imitate": "agent", "release": REVISION_2} if name == "old" else {}))
+        return add_host(self.box, name, **({"imitate": "agent", "release": self.release} if name == "old" else {}))
 
     def setUp(self):
         super().setUp()
@@ -209,7 +217,7 @@ class Transfers(test_released_push.PushCase):
             for host in self.hosts:
                 self.assertEqual(sorted(event["outcome"] for event in events(done, "host_done") if event["host"] == host), outcomes)
                 if host.startswith("old"):
-                    self.assertEqual([len(messages(lines, "origin", "setup")) for lines in launches(host)], [1, 1, 1])
+                    self.assertEqual([len(messages(lines, "origin", "setup")) for lines in launches(host)], self.setups_of_three_sources)
 
     def test_private_modes_and_times_arrive(self):
         for name, mode in (("sub/config", 0o600), ("sub", 0o750)):
