@@ -32,6 +32,7 @@ def clock(ahead):
 
 class ChannelCase(unittest.TestCase):
     tracker_options = ()
+    publisher_bin = tracker_bin = None  # the directories of their programs; None: SHOAL_BIN
 
     def setUp(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-e2e-"))
@@ -42,13 +43,13 @@ class ChannelCase(unittest.TestCase):
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, listen=(f"127.0.0.1:{self.port}",),
-                                                 db=str(self.folder / "db")))
+                                                 db=str(self.folder / "db"), path=program("shoal-tracker", self.tracker_bin)))
         for name in ("root", "camera", "other"):
             self.shoal("key", "new", name)
         self.content = random_file(self.folder / "today", 300_000)
 
-    def shoal(self, *words, code=0):
-        done = run([program("shoal"), *map(str, words)], cwd=self.folder)
+    def shoal(self, *words, code=0, programs=None):
+        done = run([program("shoal", programs or self.publisher_bin), *map(str, words)], cwd=self.folder)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr if code else done.stdout
 
@@ -105,8 +106,8 @@ def enter_own_network():
 
 def start_local_daemon(case):
     """That daemon."""
-    daemon = Background([program("shoal"), "daemon", "--state-dir", case.folder / "state", "--download-dir", case.folder / "downloads",
-                         "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], case.folder / "daemon")
+    daemon = Background([program("shoal", case.publisher_bin), "daemon", "--state-dir", case.folder / "state",
+                         "--download-dir", case.folder / "downloads", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], case.folder / "daemon")
     case.addCleanup(daemon.stop)
     daemon.wait_for("control port")
     return daemon
@@ -125,8 +126,8 @@ class FollowingCase(ChannelCase):
         """Publishes other content, and goes on serving it. The content."""
         self.publishers += 1
         kept = random_file(self.folder / f"content{self.publishers}" / "today", size, seed=seed)
-        publisher = Background([program("shoal"), "publish", "camera-latest.channel", kept, "--key", f"{key}.key", "--seed-for", "1h",
-                                "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words],
+        publisher = Background([program("shoal", self.publisher_bin), "publish", "camera-latest.channel", kept, "--key", f"{key}.key",
+                                "--seed-for", "1h", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words],
                                self.folder / f"publisher{self.publishers}", cwd=self.folder)
         self.addCleanup(publisher.stop)
         self.running.append(publisher)
@@ -143,11 +144,13 @@ class FollowingCase(ChannelCase):
 class Machine:
     """A daemon of its own that may follow channels; `to` is the folder for their releases.
 
-    @param options  of the daemon; with one for the DHT it uses that
+    @param options   of the daemon; with one for the DHT it uses that
+    @param programs  the directory of its `shoal`; None: SHOAL_BIN
     """
 
-    def __init__(self, case, name, *options, environment=None):
+    def __init__(self, case, name, *options, environment=None, programs=None):
         self.case = case
+        self.programs = programs
         self.options = options if "--dht-bootstrap" in options else ("--no-dht", *options)
         self.folder = self.home = case.folder / name
         self.folder.mkdir()
@@ -168,7 +171,7 @@ class Machine:
 
     def start(self, environment=None):
         self.daemon = Background(
-            [*self.box, program("shoal"), "daemon", "--state-dir", self.home / "state", "--download-dir", self.home / "downloads",
+            [*self.box, program("shoal", self.programs), "daemon", "--state-dir", self.home / "state", "--download-dir", self.home / "downloads",
              "--listen", "127.0.0.1:0", "--no-lsd", "--rpc-listen", "127.0.0.1:0", *self.options],
             self.folder / "log", env={**os.environ, **(environment or {})})
         self.case.addCleanup(self.daemon.stop)
@@ -176,10 +179,10 @@ class Machine:
         self.rpc = f"127.0.0.1:{port}"
 
     def follow(self, *words, code=0):
-        return self.case.shoal("follow", "camera/latest", "--to", self.to, "--rpc", self.rpc, *words, code=code)
+        return self.case.shoal("follow", "camera/latest", "--to", self.to, "--rpc", self.rpc, *words, code=code, programs=self.programs)
 
     def view(self):
-        return json.loads(self.case.shoal("follow", "--rpc", self.rpc, "--json"))[0]
+        return json.loads(self.case.shoal("follow", "--rpc", self.rpc, "--json", programs=self.programs))[0]
 
     def wait(self, state, release):
         """Until the daemon says that it is in this state with this release as the newest."""

@@ -67,7 +67,8 @@ def peers(answer):
 class Tracker:
     """Runs from `with` to its end. Listens on 127.0.0.1 unless told, on a port of the kernel's choice. `db`: None for the program's own choice."""
 
-    def __init__(self, *options, listen=("127.0.0.1:0",), db=":memory:", env=None):
+    def __init__(self, *options, listen=("127.0.0.1:0",), db=":memory:", env=None, path=PROGRAM):
+        self.path = path
         self.options = [*options] if db is None else [*options, "--db", db]
         for address in listen:
             self.options += ["--listen", address]
@@ -86,7 +87,7 @@ class Tracker:
             self.process.stderr.close()
 
     def start(self):
-        self.process = subprocess.Popen([PROGRAM, *self.options], stdout=subprocess.DEVNULL,
+        self.process = subprocess.Popen([self.path, *self.options], stdout=subprocess.DEVNULL,
                                         stderr=subprocess.PIPE, text=True, env=self.env)
         wanted = self.options.count("--listen")
         self.addresses = []

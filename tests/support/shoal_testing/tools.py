@@ -41,9 +41,9 @@ _DEBIAN_PACKAGES = {
 }
 
 
-def program(name):
-    """The path of one of our programs, from the build that the tests were configured in."""
-    folder = os.environ.get("SHOAL_BIN")
+def program(name, folder=None):
+    """The path of one of our programs, from `folder` or else from the build that the tests were configured in."""
+    folder = folder or os.environ.get("SHOAL_BIN")
     if not folder:
         raise AssertionError("SHOAL_BIN is not set: run the tests with ctest")
     path = pathlib.Path(folder) / name
