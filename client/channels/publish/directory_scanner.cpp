@@ -17,7 +17,7 @@ DirectoryScanner::DirectoryScanner(std::filesystem::path path, const Publisher& 
       job_(job),
       warn_(std::move(warn)),
       create_(release_options(publisher, options)),
-      mounts_(publisher.beside(".mounts"), warn_),
+      mounts_(create_, {publisher.beside(".mounts"), true, last_release_, warn_}),
       files_(settle, SourceCheck(options.secrets), warn_) {
     create_.exclude.emplace_back(".shoal-snapshot-*");
 }
@@ -41,7 +41,8 @@ bool DirectoryScanner::observe(Clock::time_point now) {
     options.warn_unmatched = false;  // the files may not exist yet
     const manifest::Walk walk = manifest::walk_content(create_.content, options);
     if (walk.single_file) throw file_error(printable(create_.content.string()), ENOTDIR);
-    mounts_.require_present(create_.content, last_release_);
+    mounts_.require_present();
+    mounts_.save();
     for (const std::string& warning : walk.warnings) warn_(warning);
     walk_is_partial_ = !walk.warnings.empty();
     return files_.observe(create_.content, walk, now);

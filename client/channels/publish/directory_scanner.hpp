@@ -5,7 +5,7 @@
 
 #include "client/channels/publish/publish.hpp"
 #include "client/channels/publish/settled_files.hpp"
-#include "client/channels/publish/source_mounts.hpp"
+#include "client/send/source_mounts.hpp"
 
 namespace shoal::client {
 

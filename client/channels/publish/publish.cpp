@@ -11,6 +11,7 @@
 #include "channel/release_manifest.hpp"
 #include "client/receive/reuse/chunk_reuse.hpp"
 #include "client/send/range_fetcher.hpp"
+#include "client/send/source_mounts.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -297,6 +298,15 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     job.facts.name = source.name();
     SourceRecord record(publisher.beside(".hashes"));
     PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets, &record};
+    auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
+        const auto current = publisher.current();
+        if (!current || current->manifest.empty()) return nullptr;
+        return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
+    };
+    SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
+    prepare.on_listed = [&](const manifest::Walk& walk) {
+        if (!copy && !walk.single_file) mounts.require_present();
+    };
     prepare.snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
         if (copy)
@@ -317,6 +327,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     ReleaseContent content(create.content, seed_to_publish(publisher, prepare, std::move(prepared), true),
                            job.warn(), [&] { return publisher.local_daemon(); });
     const Announced announced = announce_release(publisher, options, content, job);
+    mounts.save();
     if (announced.by_daemon) {
         if (!content.source_is_free())
             job.report.tell(

@@ -4,10 +4,10 @@
 #include <bit>
 #include <utility>
 
-#include "client/push/source/mount_record.hpp"
 #include "client/push/source/source_tree.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
+#include "client/send/source_mounts.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client::push {
@@ -75,7 +75,7 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
 
 void SourceContent::check_mounts(const manifest::Walk& walk) const {
     if (options_.create.only) return;
-    const MountRecord mounts(options_.create.content, manifest::walk_options(options_.create).filter);
+    SourceMounts mounts(options_.create);
     if (replacement_rules(options_).extra != ExtraFiles::kDelete) mounts.require_present();
     if (!options_.dry_run) mounts.save(walk);
 }

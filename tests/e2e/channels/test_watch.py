@@ -185,6 +185,42 @@ class WithoutADaemon(WatchCase):
         record.unlink()
         self.watcher.wait_for('"release":2')
 
+    def publish_with_a_disk(self):
+        self.content = self.clips
+        self.mount(self.clips / "disk")
+        self.record("a", "disk/b", size=SMALL)
+        self.publish()
+
+    def test_a_single_publish_stops_for_a_lost_disk_until_the_record_is_deleted(self):
+        self.publish_with_a_disk()
+        subprocess.run(["umount", "--lazy", self.clips / "disk"], check=True)
+        record = self.folder / "camera-latest.channel.mounts"
+        for _ in range(2):
+            self.assertRegex(self.publish(code=5), f"{self.clips}/disk/: its file system was unmounted.*delete {record}")
+        self.watch()
+        self.watcher.wait_for("unmounted or replaced")
+        self.watcher.stop()
+        self.assertEqual(self.latest()["release"], 1)
+        record.unlink()
+        self.assertIn("disk/b", self.publish())
+        self.assertEqual(self.latest()["release"], 2)
+
+    def test_a_single_publish_accepts_a_new_volume_an_exclusion_and_another_source(self):
+        self.publish_with_a_disk()
+        subprocess.run(["umount", "--lazy", self.clips / "disk"], check=True)
+        self.mount(self.clips / "disk")
+        self.record("disk/c", size=SMALL)
+        self.publish()
+        self.content = self.folder / "other"
+        self.content.mkdir()
+        (self.content / "d").write_text("d")
+        self.publish()
+        self.content = self.clips
+        self.publish()
+        subprocess.run(["umount", "--lazy", self.clips / "disk"], check=True)
+        self.publish("--exclude", "disk")
+        self.assertEqual(self.latest()["release"], 5)
+
     def test_it_follows_a_link_that_moves(self):
         self.record("a", size=SMALL)
         self.clips.symlink_to(self.clips.rename(self.folder / "first"))
