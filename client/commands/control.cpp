@@ -7,6 +7,16 @@
 namespace shoal::client {
 namespace {
 
+void warn_about_replaced_files(const remote::TorrentRow& row) {
+    for (const std::string& path : row.replacing)
+        print_warning(
+            fmt::format("{}{} will be replaced if it differs", host_prefix(row.host), printable(path)));
+    if (row.replacing_count > row.replacing.size())
+        print_warning(
+            fmt::format("{}{} more may be replaced; the daemon's log names each file that it replaces",
+                        host_prefix(row.host), row.replacing_count - row.replacing.size()));
+}
+
 /// Applies the change on each daemon, and prints the result.
 void act_on_torrents(const TorrentOptions& options, const remote::TorrentChange& change) {
     const auto replies = ask_daemons(
@@ -16,6 +26,7 @@ void act_on_torrents(const TorrentOptions& options, const remote::TorrentChange&
         list.push_back(with_host({{"id", row.id}, {"name", row.name}, {"info_hash", row.hash}}, row.host));
         if (!options.json)
             fmt::print("{}{} {} {}\n", host_prefix(row.host), change.result, row.id, printable(row.name));
+        warn_about_replaced_files(row);
     }
     if (options.json) {
         print_json(change.is_for_daemon() ? change.arguments : list);

@@ -12,6 +12,7 @@ add_library(shoal_staging STATIC
   update/access.cpp
   update/directories.cpp
   update/renames.cpp
+  update/repair.cpp
   update/stand_in.cpp
   update/tree_comparison.cpp
   update/tree_update.cpp

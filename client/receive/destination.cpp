@@ -37,7 +37,7 @@ void Destination::start_over(bool read_only) {
 void Destination::stage() {
     record_.state_ = State::kStaged;
     record_.placed_.clear();
-    if (record_.may_replace_ && record_.reuse.empty() && is_there(path())) record_.reuse = path();
+    if (record_.may_replace() && record_.reuse.empty() && is_there(path())) record_.reuse = path();
 }
 
 void Destination::distrust() {
@@ -47,7 +47,7 @@ void Destination::distrust() {
 void Destination::accept(bool complete) {
     record_.state_ = record_.is_staged() ? State::kStaged : State::kOwned;
     if (!complete) return;
-    record_.may_replace_ = false;
+    record_.permission_ = Permission::kNone;
     record_.reuse.clear();
 }
 
@@ -93,7 +93,7 @@ std::optional<fs::path> Destination::find_link(const Manifest& manifest) const {
 }
 
 std::optional<fs::path> Destination::find_obstacle(const Manifest& manifest) const {
-    if (record_.may_replace_ || !is_there(path())) return std::nullopt;
+    if (record_.may_replace() || !is_there(path())) return std::nullopt;
     if (record_.is_staged()) return path();
     for (const std::string& file : paths_of(incoming_files(manifest, record_)))
         if (is_there(path() / file)) return path() / file;
@@ -189,9 +189,10 @@ bool Destination::resume_delivery(const Manifest& manifest) {
 }
 
 void Destination::commit() {
+    if (record_.is_repair()) staging_layout().keep_stray_files(record_.name);
     // Content that is being checked stays so.
     record_.state_ = record_.is_unverified() ? State::kUnverified : State::kOwned;
-    record_.may_replace_ = false;
+    record_.permission_ = Permission::kNone;
     record_.reuse.clear();
     set_placed(std::exchange(delivered_, {}));
     linked_ = std::vector<StampedFile>();
@@ -206,7 +207,7 @@ bool Destination::recover(const Manifest& manifest, const std::function<void()>&
     // A delivery that replaces nothing leaves no note.
     std::error_code error;
     const bool moved =
-        staged && !record_.may_replace_ && !fs::exists(content_path(), error) && fs::exists(path(), error);
+        staged && !record_.may_replace() && !fs::exists(content_path(), error) && fs::exists(path(), error);
     if (delivery == kOver || moved) {
         delivered_.clear();
         if (staged) staging.deliver_rest(record_.name);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -49,7 +50,9 @@ class Destination {
     void start_over(bool read_only);
     /// Stages a new version. If it may replace existing content, it also reuses that.
     void stage();
-    void allow_replacing() { record_.may_replace_ = true; }
+    void allow_replacing() { record_.permission_ = Permission::kReplace; }
+    /// Permits replacing only the files that a torrent lists, unless more is permitted already.
+    void allow_repair() { record_.permission_ = std::max(record_.permission_, Permission::kRepair); }
     /// Forbids writes until the content has been checked.
     void distrust();
     /// Ends that. If the content is `complete`, nothing remains to be replaced or reused.
@@ -132,6 +135,7 @@ class Destination {
                    const std::function<bool()>& is_shared);
 
   private:
+    using Permission = DestinationRecord::Permission;
     using State = DestinationRecord::State;
 
     /// @param files  that a delivery moved one by one

@@ -27,15 +27,18 @@ class DestinationRecord {
         bool foreign = false;
         bool displaced = false;
         std::vector<bool> placed{};
+        bool repairs = false;  ///< never together with `replaces`, which makes older programs delete files
     };
     [[nodiscard]] Stored stored() const {
-        return {is_staged(), may_replace_, is_unverified(), is_displaced(), placed_};
+        return {is_staged(), permission_ == Permission::kReplace, is_unverified(), is_displaced(), placed_,
+                is_repair()};
     }
     void restore(const Stored& stored) {
         state_ = stored.foreign ? State::kUnverified : State::kOwned;
         if (stored.staged) state_ = stored.foreign ? State::kStagedUnverified : State::kStaged;
         if (stored.displaced) state_ = State::kDisplaced;
-        may_replace_ = stored.replaces;
+        permission_ = stored.repairs ? Permission::kRepair : Permission::kNone;
+        if (stored.replaces) permission_ = Permission::kReplace;
         placed_ = stored.placed;
     }
 
@@ -48,7 +51,9 @@ class DestinationRecord {
     [[nodiscard]] bool is_owned() const { return state_ == State::kOwned; }
     [[nodiscard]] bool is_displaced() const { return state_ == State::kDisplaced; }
     /// The user has permitted the next delivery to replace other content.
-    [[nodiscard]] bool may_replace() const { return may_replace_; }
+    [[nodiscard]] bool may_replace() const { return permission_ != Permission::kNone; }
+    /// That permission covers only the files that a torrent lists.
+    [[nodiscard]] bool is_repair() const { return permission_ == Permission::kRepair; }
 
     // Files are numbered without padding.
     [[nodiscard]] bool wants(std::size_t file) const {
@@ -78,8 +83,10 @@ class DestinationRecord {
         kDisplaced,         ///< another torrent has replaced the content
     };
 
+    enum class Permission : std::uint8_t { kNone, kRepair, kReplace };
+
     State state_ = State::kOwned;
-    bool may_replace_ = false;
+    Permission permission_ = Permission::kNone;
     std::vector<bool> placed_;  ///< the files at the final path; empty: all
 };
 

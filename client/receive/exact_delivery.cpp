@@ -11,6 +11,7 @@
 #include "client/receive/staging/mount_points.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
+#include "client/receive/update/repair.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {
@@ -133,8 +134,12 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
                         ? *options.unchanged
                         : find_unchanged_files(files, staged, path(), options.progress);
     UpdatePlan plan = plan_update({""}, {});
+    std::optional<RepairPlan> repair;
+    if (record_.is_repair() && is_there(path()))
+        repair = whole ? plan_repair(staged, path(), unchanged, options.superseded)
+                       : plan_file_repair(staged, path(), unchanged, paths_of(files));
     if (whole && old != OldContent::kRefuse && is_there(path())) {
-        plan = plan_exact_update(staged, path(), unchanged);
+        plan = repair ? repair->update : plan_exact_update(staged, path(), unchanged);
         plan.keeps_old = old == OldContent::kKeep;
         for (const std::string& file : adopt_access(staged, path(), plan.incoming))
             log::warning("cannot give a file its group, so its permissions are reduced",
@@ -143,6 +148,10 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
     // The copies in NAME.old must be as safe as the files that they stand for.
     if (options.sync || (plan.keeps_old && !unchanged.empty())) staging.sync();
     if (options.before_rename) options.before_rename();
+    if (repair) {
+        staging.keep_stray_files(record_.name);
+        begin_repair(*repair, path(), staging.next_extra());
+    }
     if (!whole)
         staging.deliver_files(record_.name, paths_of(files), old, unchanged);
     else if (plan.replaces(""))

@@ -6,7 +6,7 @@
 namespace shoal::client {
 
 /// Stages all wanted files. If the record permits a replacement, the final path then gets exactly the
-/// manifest's tree, or the selected files of it.
+/// manifest's tree, or the selected files of it. A repair also keeps the files that no torrent lists.
 class ExactDelivery final : public DeliveryMethod {
   public:
     /// @param record  outlives this object

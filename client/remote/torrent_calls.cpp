@@ -103,11 +103,18 @@ json daemon_state(Rpc& client) {
             {"seconds_up", stats.at("current-stats").at("secondsActive")}};
 }
 
-void change_torrents(Rpc& client, const Rows& rows, const TorrentChange& change) {
+void change_torrents(Rpc& client, Rows& rows, const TorrentChange& change) {
     if (rows.empty()) return;
     json arguments = change.arguments;
     arguments["ids"] = ids_of(rows);
-    client.call(change.method, arguments);
+    const json answer = client.call(change.method, arguments);
+    if (!answer.contains("replacing")) return;
+    for (const json& entry : answer.at("replacing")) {
+        const auto row = std::ranges::find(rows, entry.at("id").get<std::int64_t>(), &TorrentRow::id);
+        if (row == rows.end()) continue;
+        entry.at("paths").get_to(row->replacing);
+        entry.at("count").get_to(row->replacing_count);
+    }
 }
 
 Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const TorrentChange& change) {

@@ -38,6 +38,9 @@ struct TorrentRow {
     std::string slow_why;
     /// Its web seeds with why they fail, empty where they do not; only where it was asked for.
     std::vector<std::pair<std::string, std::string>> web_seeds;
+    /// After a start: the first of the existing files that it replaces if they differ, and their number.
+    std::vector<std::string> replacing;
+    std::size_t replacing_count = 0;
 };
 
 using Rows = std::vector<TorrentRow>;

@@ -98,7 +98,8 @@ class Engine {
     /// end.
     /// @return those that could not be saved, and why: they are not there any more
     virtual std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) = 0;
-    virtual void start(TorrentNumber torrent) = 0;
+    /// @return the existing files that this call has permitted the torrent to replace if they differ
+    virtual std::vector<std::string> start(TorrentNumber torrent) = 0;
     virtual void stop(TorrentNumber torrent) = 0;
     virtual void verify(TorrentNumber torrent) = 0;
     virtual void reannounce(TorrentNumber torrent) = 0;

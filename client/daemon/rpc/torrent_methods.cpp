@@ -245,6 +245,18 @@ json plain_method(Engine& engine, const json& arguments) {
     return for_each_selected(engine, arguments, [&](TorrentNumber torrent) { (engine.*kAction)(torrent); });
 }
 
+json torrent_start(Engine& engine, const json& arguments) {
+    constexpr std::size_t kMaxPaths = 10;
+    json result;
+    for_each_selected(engine, arguments, [&](TorrentNumber torrent) {
+        std::vector<std::string> paths = engine.start(torrent);
+        const std::size_t count = paths.size();
+        paths.resize(std::min(count, kMaxPaths));
+        if (count > 0) result["replacing"].push_back({{"id", torrent}, {"count", count}, {"paths", paths}});
+    });
+    return result;
+}
+
 json torrent_remove(Engine& engine, const json& arguments) {
     const bool with_content = flag_argument(arguments, "delete-local-data").value_or(false);
     return for_each_selected(engine, arguments,
@@ -287,8 +299,8 @@ void add_torrent_methods(MethodTable& table) {
                   {"torrent-set", torrent_set},
                   {"torrent-add", torrent_add},
                   {"torrents-add", torrents_add},
-                  {"torrent-start", plain_method<&Engine::start>},
-                  {"torrent-start-now", plain_method<&Engine::start>},
+                  {"torrent-start", torrent_start},
+                  {"torrent-start-now", torrent_start},
                   {"torrent-stop", plain_method<&Engine::stop>},
                   {"torrent-verify", plain_method<&Engine::verify>},
                   {"torrent-reannounce", plain_method<&Engine::reannounce>},

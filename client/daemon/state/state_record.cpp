@@ -66,6 +66,7 @@ void torrent_fields(Record& record, TorrentRecord::Stored& state, const Field& f
     field("started", record.started);
     field("staged", state.staged);
     field("replaces", state.replaces, kOptional);
+    field("repairs", state.repairs, kOptional);
     field("keep_old", record.keep_old, kOptional);
     field("removing", record.removing, kOptional);
     field("foreign", state.foreign, kOptional);

@@ -135,6 +135,7 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts,
     }
     if (awaits_comparison(torrent, facts, flushing)) return false;
     if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
+    if (torrent.record.is_repair()) options.superseded = places_.files_of_other_owners(torrent);
     return destination.deliver(facts, options);
 }
 

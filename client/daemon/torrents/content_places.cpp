@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <numeric>
 #include <system_error>
@@ -119,6 +120,52 @@ bool ContentPlaces::only_lacks_files(const Torrent& torrent) const {
             only = false;
     });
     return only;
+}
+
+bool ContentPlaces::has_wrong_type(const Torrent& torrent) const {
+    const auto facts = facts_of(store_, torrent);
+    const fs::path root = torrent.destination.path();
+    return facts && std::ranges::any_of(facts->files, [&](const manifest::FileEntry& file) {
+               std::error_code error;
+               return !file.pad &&
+                      (fs::is_directory(fs::symlink_status(client::file_path(*facts, file, root), error)) ||
+                       error == std::errc::not_a_directory);
+           });
+}
+
+std::vector<std::string> ContentPlaces::doubtful_files(const Torrent& torrent) const {
+    const auto facts = facts_of(store_, torrent);
+    if (!facts) return {};
+    const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.transfer.id());
+    const fs::path root = torrent.destination.path();
+    std::vector<std::string> paths;
+    for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        if (!torrent.record.wants(number)) return;
+        const std::string path = client::file_path_text(*facts, file, root);
+        std::error_code error;
+        const bool whole =
+            torrent.record.is_placed(number) && number < done.size() && done[number] == file.size;
+        if (fs::is_regular_file(fs::symlink_status(path, error)) &&
+            !(whole && fs::file_size(path, error) == file.size))
+            paths.push_back(path);
+    });
+    return paths;
+}
+
+client::UpdatePlan::Paths ContentPlaces::files_of_other_owners(const Torrent& torrent) const {
+    client::UpdatePlan::Paths paths;
+    for (const Torrent* const other : torrents_.near(torrent)) {
+        if (!other->owns_place() || other->destination.path() != torrent.destination.path()) continue;
+        const auto facts = facts_of(store_, *other);
+        if (!facts) continue;
+        for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+            if (other->record.wants(number) && other->record.is_placed(number))
+                paths.insert(facts->single_file ? "" : file.path);
+        });
+        for (const manifest::TreeEntry& entry : facts->tree_entries)
+            if (!entry.link.empty()) paths.insert(entry.path);
+    }
+    return paths;
 }
 
 bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec) {

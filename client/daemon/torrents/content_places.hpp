@@ -42,6 +42,12 @@ class ContentPlaces {
     [[nodiscard]] bool has_all_wanted(const Torrent& torrent) const;
     /// Was some of its files there before, whole, and were others chosen since?
     [[nodiscard]] bool only_lacks_files(const Torrent& torrent) const;
+    /// Returns whether the destination has a directory where the torrent has a file, or the reverse.
+    [[nodiscard]] bool has_wrong_type(const Torrent& torrent) const;
+    /// Returns the paths of the wanted files that exist at the destination and are not known to be right.
+    [[nodiscard]] std::vector<std::string> doubtful_files(const Torrent& torrent) const;
+    /// Returns the files and links that other torrents own at the same destination, relative to that.
+    [[nodiscard]] client::UpdatePlan::Paths files_of_other_owners(const Torrent& torrent) const;
 
     /// Corrects the record of a joining torrent by what is on the disk, and sets what the swarm keeps and
     /// checks. Returns whether any content exists.

@@ -28,8 +28,11 @@ ContentVerifier::ContentVerifier(client::Swarm& swarm, StateSaver& saver, Conten
 
 void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
-    if (torrent.preparing()) return;                                    // all of it is looked at after that
-    if (torrent.record.is_displaced()) return starter_.start(torrent);  // which looks at all of it first
+    if (torrent.preparing()) return;  // all of it is looked at after that
+    if (torrent.record.is_displaced()) {
+        starter_.start(torrent);  // which checks all of it first
+        return;
+    }
     if (torrent.is<Delivering>()) {
         // The content has its final name already, but the record and the swarm still have the staged one.
         torrent.verify_after_delivery = true;
@@ -133,7 +136,7 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     // Somebody else's file under our name: only the user can say that it may be overwritten.
     outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
                    fmt::format("{} already exists with different content{}: move it away, or resume the "
-                               "torrent to replace it once the download is complete",
+                               "torrent to replace the files that differ once the download is complete",
                                torrent.destination.content_path().string(),
                                differs.empty() ? "" : " (" + differs + ")"));
 }

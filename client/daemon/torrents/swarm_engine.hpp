@@ -89,7 +89,9 @@ class SwarmEngine : public Engine {
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
         return registry_.add_together(adds);
     }
-    void start(TorrentNumber number) override { starter_.start(torrents_.at(number)); }
+    std::vector<std::string> start(TorrentNumber number) override {
+        return starter_.start(torrents_.at(number));
+    }
     void stop(TorrentNumber number) override;
     void verify(TorrentNumber number) override { verifier_.verify(torrents_.at(number)); }
     void reannounce(TorrentNumber number) override;

@@ -32,7 +32,7 @@ void Torrent::reset_activity() {
 manifest::Match Torrent::match() const {
     using manifest::Match;
     if (is_source() || record.is_staged()) return Match::kBytes;
-    if (record.role == TorrentRole::kRelease || record.may_replace())
+    if (record.role == TorrentRole::kRelease || (record.may_replace() && !record.is_repair()))
         return record.wants_all() ? Match::kExact : Match::kTree;
     // A user who changes a mode or a link after the download does not stop the seeding by that.
     const bool asked = is_verified_for_user() ||

@@ -41,6 +41,14 @@ bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) 
             client::has_hard_links(facts, torrent.destination.content_path()));
 }
 
+/// Only a release's directory belongs to the daemon. Any other may also hold files of the user.
+void permit_repair(Torrent& torrent) {
+    if (torrent.record.role == TorrentRole::kRelease)
+        torrent.destination.allow_replacing();
+    else
+        torrent.destination.allow_repair();
+}
+
 }  // namespace
 
 TorrentStarter::TorrentStarter(TorrentTable& torrents, StateStore& store, client::Swarm& swarm,
@@ -60,7 +68,7 @@ TorrentStarter::TorrentStarter(TorrentTable& torrents, StateStore& store, client
       settings_(settings),
       clock_(std::move(clock)) {}
 
-void TorrentStarter::start(Torrent& torrent) {
+std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
     const TorrentNumber number = torrent.number();
     if (torrent.record.is_displaced()) {
         if (const Torrent* const owner = places_.other_owner(torrent))
@@ -89,7 +97,7 @@ void TorrentStarter::start(Torrent& torrent) {
             join_in_turn(torrent, manifest);
         else
             join(torrent, manifest);
-        if (is_out()) return;  // there is still no room
+        if (is_out()) return {};  // there is still no room
     }
     // Said again by the user, what lies in its place may be replaced, but never through a link, and not while
     // the check runs that tells whether there is something to say.
@@ -98,32 +106,43 @@ void TorrentStarter::start(Torrent& torrent) {
         torrent.clear_error();
         torrent.record.started = true;
         torrent.activity.paused = false;
-        return saver_.touch_soon(torrent);
+        saver_.touch_soon(torrent);
+        return {};
     }
     const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
     const auto link = in_doubt ? places_.find_link(torrent) : std::nullopt;
     if (link && !(torrent.checking() && torrent.record.is_unverified())) throw client::link_error(*link);
-    const bool updates =
-        !link && !torrent.checking() && torrent.record.is_unverified() && !torrent.is_source();
-    if (updates) places_.require_replaceable(torrent);
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
+    // A check fails at an entry of the wrong type, and would never end.
+    const bool updates = !link && torrent.record.is_unverified() && !torrent.is_source() &&
+                         (!torrent.checking() || (was_failed && places_.has_wrong_type(torrent)));
+    if (updates) places_.require_replaceable(torrent);
     torrent.clear_error();
     if (updates) {
         torrent.record.started = true;
         torrent.started_at = clock_();
-        return begin_update(torrent);
+        std::vector<std::string> replaced = places_.doubtful_files(torrent);
+        begin_update(torrent);
+        return replaced;
     }
     // Something has the name of what is complete, and it was said so.
     const bool undelivered =
         torrent.has_metadata && torrent.record.needs_delivery() && places_.has_all_wanted(torrent);
-    if (was_failed && undelivered) torrent.destination.allow_replacing();
+    std::vector<std::string> replaced;
+    if (was_failed && undelivered) {
+        replaced = places_.doubtful_files(torrent);
+        permit_repair(torrent);
+    }
     if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = clock_();
     torrent.record.started = true;
     torrent.record.goal_met = false;
     const bool grows = in_doubt && torrent.record.is_staged() && !undelivered;
     if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
         auto need = find_room(torrent, *facts, true);
-        if (!need) return saver_.touch_soon(torrent);
+        if (!need) {
+            saver_.touch_soon(torrent);
+            return {};
+        }
         space_.promise(number, std::move(*need));
     }
     torrent.activity.paused = false;
@@ -137,6 +156,7 @@ void TorrentStarter::start(Torrent& torrent) {
     web_seeds_.begin(torrent);
     if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
     saver_.touch_soon(torrent);
+    return replaced;
 }
 
 void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {
@@ -311,7 +331,7 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     leave(torrent);
     record.have = {};
     record.swarm_state = {};
-    torrent.destination.allow_replacing();
+    permit_repair(torrent);
     torrent.destination.stage();
     // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
     store_.save(record);

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/torrents/content_places.hpp"
@@ -21,8 +22,9 @@ class TorrentStarter {
                    TorrentOutcomes& outcomes, WebSeedRounds& web_seeds, const SessionSettings& settings,
                    Clock clock);
 
-    /// Carries out the user's request to start a torrent, which also permits it to replace other content.
-    void start(Torrent& torrent);
+    /// Carries out the user's request to start a torrent, which also permits it to repair its content.
+    /// @return the existing files that this request has newly permitted it to replace if they differ
+    std::vector<std::string> start(Torrent& torrent);
     /// A torrent that does not fit on its disk stays out of the swarm, with that as its error.
     void join(Torrent& torrent, const std::string& manifest_bytes);
     void join(Torrent& torrent) { join(torrent, store_.manifest(torrent.number()).value_or("")); }

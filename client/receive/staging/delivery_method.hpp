@@ -21,6 +21,7 @@ struct DeliveryOptions {
     std::string_view manifest_bytes{};
     /// The result of find_unchanged_files(), for a caller that must not wait for it; may be null.
     const UnchangedFiles* unchanged = nullptr;
+    UpdatePlan::Paths superseded{};  ///< for a repair; see plan_repair()
 };
 
 /// Decides how a Destination compares existing content with a new version, which files it stages, and how

@@ -22,6 +22,7 @@
 #include "client/content/private_directory.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
+#include "client/receive/update/repair.hpp"
 #include "client/receive/update/tree_update.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -193,6 +194,14 @@ void StagingFolder::update(const std::string& name, const UpdatePlan& plan) {
     for (const std::string& path : plan.merged) require_stored_renames(path_below(paths.live, path));
     require_stored_renames(target_);
     finish_update(name, old);
+}
+
+void StagingFolder::keep_stray_files(const std::string& name) const {
+    const UpdatePaths paths = update_paths(name);
+    for (const fs::path& left : {paths.stand_ins, paths.aside})
+        if (is_there(left))
+            log::warning("moved aside what was written during an update",
+                         {{"to", move_to_extra(left, paths.live).string()}});
 }
 
 void StagingFolder::finish_update(const std::string& name, OldContent old) {

@@ -38,6 +38,7 @@ enum class Durable {
 ///     lock           held by the process that downloads
 ///     delivery       written before anything can be replaced: which inodes are on their way
 ///     update/        the scratch directory and stand-ins of a TreeUpdate
+///     extra          the empty directories that are about to become NAME.extra
 ///     replaced       the old version, unless that was exchanged with content/NAME
 ///     at             a link to where NAME is: to content/, and after delivery to TARGET
 ///     at.next        what becomes that link next
@@ -71,6 +72,8 @@ class StagingFolder {
     [[nodiscard]] std::filesystem::path content_folder() const { return folder_.filename() / "content"; }
     [[nodiscard]] std::filesystem::path content(const std::string& name) const;
 
+    [[nodiscard]] std::filesystem::path next_extra() const { return folder_ / "extra"; }
+
     [[nodiscard]] ProgressMarker progress_marker() const { return ProgressMarker(folder_ / "progress"); }
 
     void save_manifest(std::string_view bytes);
@@ -85,6 +88,8 @@ class StagingFolder {
     /// The same for a directory NAME that stays; see TreeUpdate. With `plan.keeps_old`, its old version
     /// becomes NAME.old.
     void update(const std::string& name, const UpdatePlan& plan);
+    /// Moves what other programs wrote to a stand-in during an update() to NAME.extra.
+    void keep_stray_files(const std::string& name) const;
     /// How far a deliver(), update() or deliver_files() came whose process was killed. What is left to do of
     /// it is done where that can be (kOver).
     enum class Delivery { kNone, kBegun, kOver };

@@ -104,7 +104,10 @@ class FakeEngine : public Engine {
         if (request.choose) torrent.last_change = request.choose(torrent.view.files);
         return {number, false};
     }
-    void start(TorrentNumber torrent) override { note("start", torrent); }
+    std::vector<std::string> start(TorrentNumber torrent) override {
+        note("start", torrent);
+        return {};
+    }
     void stop(TorrentNumber torrent) override { note("stop", torrent); }
     void verify(TorrentNumber torrent) override { note("verify", torrent); }
     void reannounce(TorrentNumber torrent) override { note("reannounce", torrent); }

@@ -61,6 +61,24 @@ TEST_F(DestinationTest, ContinuesAnInterruptedCopyAndKeepsDownloadedPieces) {
     EXPECT_FALSE(fs::exists(staged("extra")));
 }
 
+TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
+    write(folder / "to/show/a", "x");
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    destination.allow_repair();
+    ASSERT_TRUE(destination.deliver(parsed, {}));
+    write(destination.staging().folder() / "update/stand-ins/result", "r");
+
+    // The process is killed here, and the next one has the stored record.
+    destination.exchange_staging();
+    DestinationRecord stored = record;
+    stored.restore(record.stored());
+    EXPECT_FALSE(stored.stored().replaces);
+    EXPECT_TRUE(Destination(stored).recover(parsed, [] {}));
+    EXPECT_EQ(fs::file_size(folder / "to/show/a"), 2 * kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "to/show.extra/result"), kPieceSize);
+}
+
 TEST_F(DestinationTest, NeverWritesThroughALinkInTheStagingDirectory) {
     write(folder / "mine", "1");
     write(folder / "other", "");
