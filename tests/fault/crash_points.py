@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 from crash.commands import JOBS, Command
-from crash.daemons import DaemonAdd, DaemonChoose, DaemonMove, DaemonMoveAcross, DaemonOver, DaemonRemove, DaemonWatch
+from crash.daemons import DaemonAdd, DaemonChoose, DaemonMove, DaemonMoveAcross, DaemonOver, DaemonRemove, DaemonRepair, DaemonWatch
 from crash.followers import DaemonExchange, DaemonFollow
 from crash.gets import Create, GetMore, GetNew, GetOver
 from crash.power_loss import LOSSES
@@ -22,7 +22,7 @@ from crash.trackers import TrackerChannels, TrackerDatabase
 SCENARIOS = {"get_new": GetNew, "get_over": GetOver, "get_more": GetMore, "create": Create, "daemon_add": DaemonAdd,
              "daemon_over": DaemonOver, "daemon_choose": DaemonChoose, "daemon_move": DaemonMove, "daemon_move_across": DaemonMoveAcross,
              "daemon_remove": DaemonRemove, "daemon_follow": DaemonFollow, "daemon_exchange": DaemonExchange, "publish": Publish, "tracker": TrackerDatabase,
-             "tracker_channels": TrackerChannels, "daemon_watch": DaemonWatch,
+             "tracker_channels": TrackerChannels, "daemon_watch": DaemonWatch, "daemon_repair": DaemonRepair,
              **{name: functools.partial(Command, job) for name, job in JOBS.items()}}
 
 

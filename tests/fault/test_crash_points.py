@@ -72,6 +72,9 @@ class CrashPoints(WithPrograms):
             with self.subTest(at=at, change=changes[at - 1]):
                 run.result()
 
+    def test_daemon_repair(self):
+        self.try_step("daemon_repair")
+
     def test_daemon_choose(self):
         self.try_step("daemon_choose")
 

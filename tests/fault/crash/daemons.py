@@ -214,6 +214,44 @@ class DaemonOver(Daemon):
             require(self.shared.old in kept, f"the old content is gone: {sorted(p.name for p in self.target.iterdir())}")
 
 
+class DaemonRepair(Daemon):
+    """A start that repairs an old version, beside one file of the user and in the place of another."""
+
+    MINE = ("results", "b.bin/notes")
+
+    def prepare(self):
+        super().prepare()
+        content = shutil.copytree(self.shared.old_content, self.target / "set")
+        (content / "b.bin").unlink()
+        (content / "b.bin").mkdir()
+        for name in self.MINE:
+            (content / name).write_text(name)
+        self.mine = {name: tree(content)[name] for name in self.MINE}
+
+    def steps(self, daemon):
+        self.add(daemon)
+        self.wait_alive(daemon, lambda: self.torrents(daemon)[0]["error"] == 3, "the refusal")
+        self.step_begins()
+        self.rpc(daemon, "torrent-start", ids=1)
+        self.wait_done(daemon)
+
+    def check_at_once(self):
+        require(set(self.mine.values()) <= set(tree(self.target).values()), "a file of the user is gone")
+
+    def is_whole(self, found):
+        return found == {**self.shared.new, "results": self.mine["results"]}
+
+    def check_again(self, daemon):
+        self.repair(daemon)
+        super().check_again(daemon)
+
+    def check_content(self, folder):
+        wait_until(lambda: not list(folder.glob(".shoal-*")), "the staging directory gone")
+        require(self.is_whole(tree(folder / "set")), f"content is {sorted(tree(folder / 'set'))}")
+        moved = [path.read_text() for path in folder.glob("set.extra*/b.bin/notes")]
+        require(moved == ["b.bin/notes"], f"the file that was in the way is gone: {sorted(tree(folder))}")
+
+
 class DaemonChoose(Daemon):
     """Files that are chosen when another is in its place."""
 
