@@ -22,7 +22,7 @@ struct Membership {
     std::function<std::string(const std::string& url)> announce_url;
     /// A torrent announces to these in place of the trackers that must not learn of it, so that it is still
     /// found after a tracker has moved.
-    std::vector<std::string> trackers;
+    std::vector<std::string> trackers{};
     /// All peer connections use TLS, with certificates that follow from `peer_keys`. When this changes, a
     /// session opens its ports again, and reports them with new Listening events.
     bool tls = false;

@@ -1,5 +1,6 @@
 """What can happen to a machine that follows a channel: its disk, its files, its time away, its twin."""
 
+import fcntl
 import os
 import pathlib
 import shutil
@@ -23,19 +24,48 @@ def mount(case, folder, size):
 
 
 class Disks(FollowingCase):
-    def test_where_no_room_can_be_made_the_current_release_stays_until_there_is_some(self):
+    def test_room_for_two_releases_is_enough(self):
+        machine = Machine(self, "one")
+        mount(self, machine.to, "700k")
+        machine.follow()
+        for number in (1, 2, 3):
+            content = self.release(number)
+            machine.wait("healthy", number)
+        self.assertEqual((machine.current(), machine.view()["kept"]), ({"today": content}, [2, 3]))
+
+    def test_where_no_room_can_be_made_it_fails_and_the_current_release_stays_until_there_is_some(self):
         machine = Machine(self, "one")
         mount(self, machine.to, "700k")
         machine.follow()
         for number in (1, 2):
             second = self.release(number)
             machine.wait("healthy", number)
+            if number == 1:
+                reader = os.open(machine.to / "current", os.O_RDONLY)
+                self.addCleanup(os.close, reader)
+                fcntl.flock(reader, fcntl.LOCK_SH)
+        free = shutil.disk_usage(machine.to).free
         third = self.release(3)
-        wait_until(lambda: "No space left" in machine.view()["why"], "the disk is full")
+        self.assertIn("No space left", machine.wait("failed", 3)["why"])
         self.assertEqual((machine.current(), machine.view()["kept"]), ({"today": second}, [1, 2]))
+        self.assertGreater(shutil.disk_usage(machine.to).free, free / 2)
         subprocess.run(["mount", "-o", "remount,size=2m", machine.to], check=True)
         machine.wait("healthy", 3)
         self.assertEqual(machine.current(), {"today": third})
+
+    def test_a_download_that_meets_a_full_disk_gives_its_space_back(self):
+        machine = Machine(self, "one")
+        mount(self, machine.to, "30m")
+        machine.follow()
+        content = self.release(1, "--limit-up", "2MB/s", size=20_000_000)
+        wait_until(lambda: shutil.disk_usage(machine.to).used > 2_000_000, "a part of the release")
+        others = machine.to / "others"
+        others.write_bytes(bytes(shutil.disk_usage(machine.to).free - 8_000_000))
+        self.assertIn("No space left", machine.wait("failed", 1)["why"])
+        wait_until(lambda: shutil.disk_usage(machine.to).free > 9_000_000, "the free space")
+        others.unlink()
+        machine.wait("healthy", 1)
+        self.assertEqual(machine.current(), {"today": content})
 
     def test_a_quota_is_a_full_disk(self):
         machine = Machine(self, "one")

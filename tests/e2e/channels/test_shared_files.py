@@ -54,6 +54,16 @@ class SharedFiles(ClipCase):
         self.assertNotIn("content changed", self.host.daemon.output())
         self.assertEqual((self.host.to / "current" / "e").stat().st_mode & 0o222, 0)
 
+    def test_with_place_copy_no_file_has_a_second_link_and_only_changes_are_downloaded(self):
+        self.first_release("--place", "copy")
+        self.host.daemon.stop()
+        self.host.start()
+        self.record("b")
+        self.next_release(2)
+        self.assertLess(self.downloaded(self.host), 1.1 * CLIP)
+        links = [path.stat().st_nlink for path in self.host.to.glob("[12]/*/*")]
+        self.assertEqual(links, [1] * 7)
+
     def test_small_files_share_pieces_and_most_of_them_are_linked(self):
         for name in "ace":
             (self.clips / name).unlink()

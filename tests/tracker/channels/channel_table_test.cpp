@@ -423,7 +423,7 @@ TEST(HostList, AHostIsHealthyOnlyOnTheCurrentReleaseAndWhileItReports) {
     view.release.number = view.sequence = 2;
     EXPECT_EQ(assess_host(host, view, 100).state, "behind");
     host.newest = host.sequence = 3;
-    EXPECT_EQ(assess_host(host, view, 100).state, "healthy") << "this tracker is the one that is behind";
+    EXPECT_EQ(assess_host(host, view, 100).state, "behind") << "its release is not the channel's";
 }
 
 TEST(HostList, AHostThatWaitsForItsWaveNeedsNoAttention) {
