@@ -49,6 +49,9 @@ class Transcripts(unittest.TestCase):
     def test_fleet(self):
         self.check("docs/fleet.md")
 
+    def test_ci(self):
+        self.check("docs/ci.md")
+
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}
         self.assertEqual({path.name.lower() for path in transcripts.documents()} - tested, set())
