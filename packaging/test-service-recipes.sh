@@ -136,7 +136,7 @@ for number in 1 2 3 4 5 6; do publish 0 "quick $number" >/dev/null; done
 check "reloads continue after a restart of the daemon, and in quick succession" serves "quick 6"
 
 step "Releases that the service cannot load"
-inside shoal follow llm/prod --hook-timeout 10s
+inside setpriv --regid content --keep-groups shoal follow llm/prod --hook-timeout 10s
 publish 7 unreadable
 check "the message names the host and what it has loaded" grep -q 'gpu1 (--health: .*the service has loaded /srv/shoal/llm-prod/8' "$work/publish.log"
 check "the service has kept its release" serves "quick 6"
@@ -160,10 +160,10 @@ systemctl reload llm && exit 1
 python3 -c 'import mmap; mmap.mmap(-1, 4096, prot=mmap.PROT_WRITE | mmap.PROT_EXEC)' 2>&1 | grep PermissionError
 touch /run/shoal/probed
 END
-inside shoal follow llm/prod --check /usr/local/bin/probe
+inside setpriv --regid content --keep-groups shoal follow llm/prod --check /usr/local/bin/probe
 publish 0 probed
 check "it has no privileges, no GPU device and no writable, executable memory" inside test -e /run/shoal/probed
-inside shoal follow llm/prod --check ''
+inside setpriv --regid content --keep-groups shoal follow llm/prod --check ''
 
 step "Hosts that an autoscaler removes"
 inside sh -ec "$(block docs/ci.md "Hosts that an autoscaler removes")"
