@@ -508,3 +508,62 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "t", channel: "app", state: "silent"}
             exp_annotations: {summary: '2 hosts of app are in the state silent'}
+  - name: of two heads that live for three hours, one is renewed after 130 minutes, and a third lives for a week
+    interval: 1m
+    input_series:
+      - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="app"}'
+        values: '10800x200'
+      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="app"}'
+        values: '10800x200'
+      - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="cam"}'
+        values: '10800x129 18600x70'
+      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="cam"}'
+        values: '10800x200'
+      - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="llm"}'
+        values: '604800x200'
+      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="llm"}'
+        values: '604800x200'
+    alert_rule_test:
+      - eval_time: 125m
+        alertname: ShoalChannelHeadExpires
+        exp_alerts: []
+      - eval_time: 126m
+        alertname: ShoalChannelHeadExpires
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "app"}
+            exp_annotations: {summary: "The head of app expires in 54m 0s: run 'shoal channel renew app'"}
+          - exp_labels: {severity: "warning", instance: "t", channel: "cam"}
+            exp_annotations: {summary: "The head of cam expires in 54m 0s: run 'shoal channel renew cam'"}
+      - eval_time: 190m
+        alertname: ShoalChannelHeadExpires
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "app"}
+            exp_annotations: {summary: "The head of app has expired: run 'shoal channel renew app'"}
+  - name: a root enters its last 30 days after ten minutes
+    interval: 1m
+    input_series:
+      - series: 'shoal_tracker_channel_root_expiry_timestamp_seconds{instance="t",channel="app"}'
+        values: '2592600x30'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ShoalChannelRootExpires
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: ShoalChannelRootExpires
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "app"}
+            exp_annotations: {summary: "The root of app expires in 29d 23h 54m 0s: run 'shoal channel renew app' with the root key"}
+  - name: a root has expired, and is renewed after twenty minutes
+    interval: 1m
+    input_series:
+      - series: 'shoal_tracker_channel_root_expiry_timestamp_seconds{instance="t",channel="app"}'
+        values: '60x19 31536000x10'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ShoalChannelRootExpires
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "app"}
+            exp_annotations: {summary: "The root of app has expired: run 'shoal channel renew app' with the root key"}
+      - eval_time: 21m
+        alertname: ShoalChannelRootExpires
+        exp_alerts: []

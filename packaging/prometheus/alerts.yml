@@ -170,6 +170,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The watcher of {{ $labels.channel }} is failing or silent"
+      # A watcher renews a head at half of its lifetime, so the last third means that nobody does. Both also fire after the expiry.
+      - alert: ShoalChannelHeadExpires
+        expr: shoal_tracker_channel_head_expiry_timestamp_seconds - time() < shoal_tracker_channel_head_lifetime_seconds / 3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The head of {{ $labels.channel }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}:
+            run 'shoal channel renew {{ $labels.channel }}'
+      - alert: ShoalChannelRootExpires
+        expr: shoal_tracker_channel_root_expiry_timestamp_seconds - time() < 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The root of {{ $labels.channel }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}:
+            run 'shoal channel renew {{ $labels.channel }}' with the root key
       - alert: ShoalPeersLost
         expr: >-
           shoal_tracker_torrent_peers{state="lost"}

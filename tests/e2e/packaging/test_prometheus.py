@@ -134,10 +134,14 @@ class Fleet(unittest.TestCase):
         url = f"http://127.0.0.1:{self.tracker}"
         shoal("key", "new", "root")
         shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", f"{url}/announce")
+        (self.folder / "token").touch(0o600)
+        (self.folder / "token").write_text(TOKEN)
+        shoal("channel", "register", "app", "--token-file", "token")
+        (self.folder / "release").write_text("a release, whose head has an expiry")
+        shoal("publish", "app", "release", "--key", "root.key", "--seed-for", "0s", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
         report = {"host": "1", "name": "node1", "labels": [], "state": "failed", "why": "", "current": 0, "newest": 1, "sequence": 1}
         heartbeat = {"name": "node1", "problem": "disk full", "stopped": False, "interval": 15}
-        for method, path, body in (("POST", "", (self.folder / "app.channel").read_bytes()), ("PUT", "/app?host", json.dumps(report).encode()),
-                                   ("POST", "/app?watcher", json.dumps(heartbeat).encode())):
+        for method, path, body in (("PUT", "/app?host", json.dumps(report).encode()), ("POST", "/app?watcher", json.dumps(heartbeat).encode())):
             request = urllib.request.Request(f"{url}/api/v1/channels{path}", body, {"Authorization": f"Bearer {TOKEN}"}, method=method)
             urllib.request.urlopen(request, timeout=PATIENCE).close()
 
