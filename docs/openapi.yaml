@@ -209,7 +209,7 @@ paths:
         - {name: release, in: query, description: "the digest of one that the tracker keeps", schema: {type: string, pattern: "^[0-9a-f]{64}$"}}
       description: >-
         With `?status` releases, and how many hosts are in which state; with `?hosts` each host that follows the channel; with `?log` what was
-        done to it. With `?events` server-sent events named `head` instead, whose data is JSON with `sequence`, `head` and `root_version`; with
+        done to it. With `?events` server-sent events named `head` instead, whose data is JSON with `sequence`, `head`, `root_version` and `now`; with
         `?events=once` one of them alone. Where the tracker has a token file, `?status`, `?hosts` and `?log` need the role `read`.
       responses:
         "200":
@@ -218,7 +218,11 @@ paths:
             application/octet-stream: {schema: {$ref: "#/components/schemas/Bencoded"}}
             text/plain: {schema: {type: string, description: "minisign's, of the release"}}
             application/json: {schema: {$ref: "#/components/schemas/ChannelFacts"}}
-            text/event-stream: {schema: {type: object, required: [sequence, head, root_version]}}
+            text/event-stream:
+              schema:
+                type: object
+                required: [sequence, head, root_version, now]
+                properties: {now: {type: integer, description: "the tracker's clock, in Unix seconds, by which a follower can notice that its own is wrong"}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -239,7 +243,15 @@ paths:
           application/octet-stream: {schema: {type: string, format: binary}}
           application/json: {schema: {$ref: "#/components/schemas/HostReport"}}
       responses:
-        "200": {description: "The same bytes were there already", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
+        "200":
+          description: The same bytes were there already, or the host's report was taken
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  send_release: {const: true, description: "The tracker lacks the release of the report's `head`, and asks this host for `POST ?recover`"}
         "201": {description: "It is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
@@ -251,26 +263,31 @@ paths:
     post:
       tags: [tracker]
       operationId: forgetHost
-      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`
+      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release
       description: >-
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
         `?watcher` needs the role `publish` where the tracker has a token file.
+        `?recover` answers `send_release`, and needs no role. Its body is the publication of the head that the tracker took from a report. The
+        status is 403 for any other publication, and 409 if the tracker lacks no release. The body may exceed 1 MiB for 16 s after `send_release`.
       security: [{}, {bearer: []}]
       requestBody:
         required: true
-        description: The host's name or id, or the heartbeat
+        description: The host's name or id, the heartbeat, or the publication
         content:
+          application/octet-stream: {schema: {type: string, format: binary}}
           text/plain: {schema: {type: string}}
           application/json: {schema: {$ref: "#/components/schemas/WatcherReport"}}
       responses:
         "200":
           description: The host as it was listed, or an empty object for a heartbeat
           content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Host"}, {type: object, maxProperties: 0}]}}}
+        "201": {description: "The recovered release is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
     delete:
       tags: [tracker]
@@ -434,12 +451,15 @@ components:
           type: array
           items:
             type: object
-            required: [name, root_version, root_expires, sequence, release]
+            required: [name, root_version, root_expires, sequence, highest_release, highest_sequence, head_lifetime, release]
             properties:
               name: {type: string}
               root_version: {type: integer}
               root_expires: {type: integer, description: Unix seconds}
               sequence: {type: integer, description: "0: nothing was published"}
+              highest_release: {$ref: "#/components/schemas/HighestRelease"}
+              highest_sequence: {$ref: "#/components/schemas/HighestSequence"}
+              head_lifetime: {$ref: "#/components/schemas/HeadLifetime"}
               release:
                 type: [object, "null"]
                 required: [number, size, note, info_hash, info_hash_v2, expires]
@@ -464,6 +484,9 @@ components:
                 description: The number of hosts that need attention, and the ten most urgent
                 required: [total, hosts]
                 properties: {total: {type: integer}, hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}}
+    HighestRelease: {type: integer, minimum: 0, description: "No new release may have this number or a lower one, even after a key was replaced"}
+    HighestSequence: {type: integer, minimum: 0, description: "The highest sequence that was used, also by keys that were replaced"}
+    HeadLifetime: {type: integer, minimum: 1, description: "How long a new head is valid, in seconds"}
     WatcherReport:
       type: object
       required: [name, problem, stopped, interval]
@@ -492,6 +515,9 @@ components:
         current: {type: integer, minimum: 0, description: "the release that it uses; 0: none"}
         newest: {type: integer, minimum: 0, description: the release that its state is about}
         sequence: {type: integer, minimum: 0, description: of the head that it knows}
+        digest: {type: string, pattern: "^[0-9a-f]{64}$", description: "of the release `newest`. Without it, the tracker compares only the number"}
+        checked_ago: {type: integer, minimum: 0, description: "seconds since the start of the last `--health` run that passed"}
+        head: {type: string, contentEncoding: base64, description: "the signed head that it knows. The tracker verifies it, and takes it if its own is older, as after a restore"}
         interval: {type: integer, minimum: 1, maximum: 300, default: 300, description: the maximum number of seconds until its next report}
         percent: {type: number, minimum: 0, maximum: 100, description: "of the release's bytes, while it is fetching"}
         bytes_per_second: {type: integer, minimum: 0, description: while it is fetching}
@@ -504,18 +530,30 @@ components:
           type: string
           enum: [failed, silent, behind, waiting, fetching, switched, fetched, healthy]
           description: >-
-            `silent`: no report for three of its intervals. `behind`: it has not reported on the current release. Otherwise the reported state.
+            `silent`: no report for three of its intervals. `behind`: it has not reported on the current release, or reports another digest
+            for its number. Otherwise the reported state.
         attention: {type: boolean, description: "false if it has no problem, and is healthy or waits for its wave or for a first release"}
         percent: {type: [number, "null"]}
         bytes_per_second: {type: [integer, "null"]}
         interval: {type: integer, description: absent if the host does not report it}
+        digest: {type: string, pattern: "^[0-9a-f]{64}$", description: absent if the host does not report it}
+        checked_at: {type: integer, description: "when the last `--health` run that passed began, in Unix seconds; absent if there was none"}
         since: {type: integer, description: "when it entered this state, in Unix seconds"}
         seen_at: {type: integer, description: "when it was last heard, in Unix seconds"}
     ChannelFacts:
       type: object
       anyOf:
-        - required: [name, sequence, release, wave, releases, hosts]
-          properties: {watcher: {$ref: "#/components/schemas/Watcher"}}
+        - required: [name, sequence, highest_release, highest_sequence, head_lifetime, release, wave, releases, hosts, awaits_reports]
+          properties:
+            highest_release: {$ref: "#/components/schemas/HighestRelease"}
+            highest_sequence: {$ref: "#/components/schemas/HighestSequence"}
+            head_lifetime: {$ref: "#/components/schemas/HeadLifetime"}
+            watcher: {$ref: "#/components/schemas/Watcher"}
+            awaits_reports:
+              type: boolean
+              description: >-
+                The tracker has just started or has just got the channel back, and none of its followers has reported yet. They may have a later
+                head, so a publisher should wait. This lasts at most 16 s.
         - required: [hosts]
           properties:
             now: {type: integer, description: "the tracker's clock, by which `seen_at` is to be read"}

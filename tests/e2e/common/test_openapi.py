@@ -107,6 +107,7 @@ class Answers(DaemonTest):
         self.tracker_pages()
         self.tracker_api()
         self.channels()
+        self.recovery()
         self.leases()
         self.answers()
         self.unwritable_database()
@@ -229,7 +230,7 @@ class Answers(DaemonTest):
     def channels(self):
         all_of, one = "/api/v1/channels", "/api/v1/channels/{channel}"
         (first, second), (old, new) = self.files_of_a_channel()
-        self.root, self.publication = first, new
+        self.root, self.older_publication, self.publication = first, old, new
         port = self.tracker_of("--admin-token", TOKEN).port
         name = {"channel": "camera/latest"}
         self.check(port, "PUT", all_of, 405)
@@ -262,6 +263,7 @@ class Answers(DaemonTest):
         self.check(port, "GET", one + "?part=odd", 400, **name)
         self.check(port, "GET", one + "?part=root&version=x", 400, **name)
         self.check(port, "GET", one + "?part=root&version=3", 404, **name)
+        self.digest, self.head = digest, self.check(port, "GET", one + "?part=head", 200, **name)[1].encode("latin-1")
         kept = self.check(port, "GET", f"{one}?release={digest}", 200, **name)[1].encode("latin-1")
         self.check(port, "PUT", one + "?release", 200, kept, **name)
         self.check(port, "PUT", one + "?release", 403, b"junk", **name)
@@ -283,6 +285,26 @@ class Answers(DaemonTest):
         self.check(port, "GET", all_of, 401)
         self.check(port, "GET", one + "?hosts", 401, **name)
         self.check(port, "PUT", one, 401, new, **name)
+
+    def recovery(self):
+        """A tracker that has lost release 2 gets it back from a follower."""
+        one, name = "/api/v1/channels/{channel}", {"channel": "camera/latest"}
+        port = self.tracker_of("--admin-token", TOKEN).port
+        self.check(port, "POST", "/api/v1/channels", 201, self.root, ADMIN)
+        self.check(port, "PUT", one, 201, self.older_publication, **name)
+        self.check(port, "POST", one + "?recover", 409, self.publication, **name)
+        self.check(port, "POST", one + "?recover", 413, headers={"Content-Length": "2000000"}, **name)
+        report = {"host": "1", "name": "node1", "labels": [], "state": "healthy", "why": "", "current": 2, "newest": 2, "sequence": 2,
+                  "digest": self.digest, "checked_ago": 5, "head": base64.b64encode(self.head).decode()}
+        self.validate({"$ref": "#/components/schemas/HostReport"}, report, "a report")
+        self.assertEqual(self.check(port, "PUT", one + "?host", 200, json.dumps(report), **name)[1], {"send_release": True})
+        self.check(port, "POST", one + "?recover", 403, self.older_publication, **name)
+        self.check(port, "POST", one + "?recover", 201, self.publication, **name)
+        status = self.check(port, "GET", one + "?status", 200, **name)[1]
+        self.assertEqual([status[key] for key in ("highest_release", "highest_sequence", "head_lifetime", "awaits_reports")],
+                         [2, 2, 7 * 86400, False])
+        host, = self.check(port, "GET", one + "?hosts", 200, **name)[1]["hosts"]
+        self.assertEqual((host["state"], host["digest"], host["checked_at"]), ("healthy", self.digest, host["seen_at"] - 5))
 
     def unwritable_database(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
