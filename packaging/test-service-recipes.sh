@@ -160,10 +160,10 @@ systemctl reload llm && exit 1
 python3 -c 'import mmap; mmap.mmap(-1, 4096, prot=mmap.PROT_WRITE | mmap.PROT_EXEC)' 2>&1 | grep PermissionError
 touch /run/shoal/probed
 END
-inside setpriv --regid content --keep-groups shoal follow llm/prod --check /usr/local/bin/probe
+inside shoal follow llm/prod --check /usr/local/bin/probe
 publish 0 probed
 check "it has no privileges, no GPU device and no writable, executable memory" inside test -e /run/shoal/probed
-inside setpriv --regid content --keep-groups shoal follow llm/prod --check ''
+inside shoal follow llm/prod --check ''
 
 step "Hosts that an autoscaler removes"
 inside sh -ec "$(block docs/ci.md "Hosts that an autoscaler removes")"
