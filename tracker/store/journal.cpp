@@ -41,8 +41,7 @@ void Journal::run() {
 }
 
 bool Journal::write_all() {
-    // Twice: a batch that failed before may still be there, with newer changes behind it.
-    if (!write_once() || !write_once()) return false;
+    if (!write_once()) return false;
     try {
         store_.sync();
     } catch (const StoreFailure& failure) {
@@ -53,7 +52,8 @@ bool Journal::write_all() {
 }
 
 bool Journal::write_once() {
-    if (batch_.empty()) source_.take_changes(batch_);
+    const bool is_retry = !batch_.empty();
+    if (!is_retry) source_.take_changes(batch_);
     const UnixSeconds at = now_();
     const bool in_place = store_.in_place();
     {
@@ -61,13 +61,20 @@ bool Journal::write_once() {
         state_.file_lost |= !in_place;
         if (batch_.empty() && in_place && at < state_.written_at + kHeartbeat && state_.healthy) return true;
     }
+    std::size_t retried = 0;
     try {
         store_.apply(batch_, at);
+        // The store is healthy again only when it also has what has changed since the failure.
+        if (is_retry) {
+            retried = std::exchange(batch_, {}).size();
+            source_.take_changes(batch_);
+            if (!batch_.empty()) store_.apply(batch_, at);
+        }
     } catch (const StoreFailure& failure) {
         failed(failure.what());
         return false;
     }
-    succeeded(batch_.size(), at);
+    succeeded(retried + batch_.size(), at);
     if (batch_.size() > kLargeBatch) {
         batch_ = {};  // a herd's batch would hold its memory for ever
     } else {
