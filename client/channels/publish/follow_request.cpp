@@ -1,6 +1,8 @@
 #include "client/channels/publish/follow_request.hpp"
 
-#include <sys/types.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cerrno>
 
@@ -12,6 +14,7 @@
 #include "client/channels/publish/fleet_channels.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
+#include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
@@ -65,12 +68,30 @@ json followed_view(remote::Rpc& client, const std::string& name) {
     return nullptr;
 }
 
+/// A daemon with a user of its own must be able to read what root writes, whatever root's group and umask
+/// are.
+void write_for_daemon(const fs::path& path, const std::string& text) {
+    constexpr mode_t kMode = 0640;
+    write_file_atomically(path, text, Overwrite::kYes, kMode);
+    struct stat directory {};
+    if (::stat(path.parent_path().c_str(), &directory) != 0)
+        throw file_error(path.parent_path().string(), errno);
+    if (directory.st_uid == ::geteuid()) return;
+    // The daemon's user may have replaced the name meanwhile.
+    const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+    struct stat info {};
+    if (file.get() < 0 || ::fstat(file.get(), &info) != 0) throw file_error(path.string(), errno);
+    if (!S_ISREG(info.st_mode) || info.st_nlink != 1 || info.st_uid != ::geteuid())
+        throw file_error(path.string(), EEXIST);
+    if (::fchown(file.get(), info.st_uid, directory.st_gid) != 0 || ::fchmod(file.get(), kMode) != 0)
+        throw file_error(path.string(), errno);
+}
+
 /// The daemon runs programs only for a caller who may write into its state directory; the random mark in the
 /// file and in the request proves that.
 void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, ChannelRequest request,
                        bool followed) {
     constexpr std::size_t kMaxHooksBytes = std::size_t{1} << 20;
-    constexpr mode_t kMode = 0640;
     const json session = client.call("session-get", json::object());
     const fs::path path = daemon::hooks_path(session.at("config-dir").get<std::string>(), request.name);
     std::optional<std::string> before;
@@ -87,7 +108,7 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
         channel::Sha256 random{};
         channel::fill_randomly(random.data(), random.size());
         request.arguments["hooks-mark"] = hooks.mark = hex(channel::view(random));
-        write_file_atomically(path, daemon::write_hooks(hooks), Overwrite::kYes, kMode);
+        write_for_daemon(path, daemon::write_hooks(hooks));
     } catch (const Error& failure) {
         throw Error(failure.code(), path.string(), failure.what(),
                     "hooks run with the daemon's rights: run follow on its host, as its user or as root");
@@ -97,7 +118,7 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
     } catch (const Error&) {
         // The next start of the daemon that owns the file must not load hooks that were refused.
         if (before)
-            write_file_atomically(path, *before, Overwrite::kYes, kMode);
+            write_for_daemon(path, *before);
         else
             fs::remove(path);
         throw;

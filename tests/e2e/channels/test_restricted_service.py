@@ -1,5 +1,6 @@
 """Following a channel with the restrictions of the packaged service."""
 
+import os
 import pathlib
 import sys
 import unittest
@@ -47,6 +48,17 @@ class BelowASetgidDirectory(FollowingCase):
 
     def test_the_same_below_an_ordinary_directory(self):
         self.follow_four_releases(self.restricted_machine())
+
+
+class WithAUserOfItsOwn(FollowingCase):
+    def test_the_daemons_group_can_read_the_hooks_that_root_sets(self):
+        machine = Machine(self, "one")
+        records = machine.folder / "state" / "channels"
+        os.chown(records, 4321, 8765)
+        self.addCleanup(os.umask, os.umask(0o077))
+        machine.follow("--check", "true")
+        hooks = (records / "camera+latest.hooks").stat()
+        self.assertEqual((hooks.st_gid, hooks.st_mode & 0o777), (8765, 0o640))
 
 
 if __name__ == "__main__":
