@@ -63,7 +63,11 @@ void explain(FollowView& view, const FollowProblems& problems) {
         view.unhealthy = true;
         view.why = "--health: " + std::string(problems.health_failure);
     } else if (view.state == FollowState::kHealthy && !view.health.empty() && !view.checked_ago) {
-        view.state = FollowState::kSwitched;  // the program has not run since the daemon's start
+        // The program has not run since the daemon's start. That it passed at some time tells a publisher
+        // that the release was used successfully.
+        constexpr std::int64_t kLongAgo = std::int64_t{1} << 30;
+        view.state = FollowState::kSwitched;
+        view.checked_ago = kLongAgo;
     }
     if (view.why.empty()) view.why = main_problem(view, problems);
 }

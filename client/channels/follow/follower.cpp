@@ -251,7 +251,7 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
     record_.failure.clear();
     kept_.forget_vanishing();
     repairs_ = {};
-    health_ = {};
+    if (hooks.health != hooks_.health) health_ = {};
     space_.end();
     begun_.reset();
     hooks_ = std::move(hooks);

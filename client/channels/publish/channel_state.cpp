@@ -24,7 +24,7 @@ struct ReleaseUse {
             if (host.is_silent()) continue;
             const bool has_failed = host.state == "failed";
             if (has_failed) ++failed[host.newest];
-            if (host.state == "switched")
+            if (host.state == "switched" && host.checked_at == 0)
                 ++unconfirmed[host.current];
             else if (host.current != 0 && !(has_failed && host.current == host.newest))
                 ++running[host.current];

@@ -22,9 +22,13 @@ constexpr seconds kAfterChange{2};
 constexpr seconds kWhileDownloading{5};
 constexpr seconds kUnreachable{5};  // it may be starting again, and a rollout waits for our word
 constexpr std::size_t kMostAnswer = 4096;
-constexpr std::size_t kMaxReason = 100;  // characters
 constexpr long kTaken = 200;
 constexpr long kServerError = 500;
+
+std::string reason_text(std::string_view why) {
+    constexpr std::size_t kMaxBytes = 400;  // Trackers take 500, and may add a note.
+    return printable(why).substr(0, kMaxBytes);
+}
 
 nlohmann::json without_download(const HostReport& report) {
     constexpr std::size_t kPlaceDigits = 16;
@@ -34,7 +38,7 @@ nlohmann::json without_download(const HostReport& report) {
         {"place", hex(channel::view(channel::sha256(report.directory))).substr(0, kPlaceDigits)},
         {"labels", report.labels},
         {"state", report.state},
-        {"why", printable(report.why, kMaxReason)},
+        {"why", reason_text(report.why)},
         {"current", report.current},
         {"newest", report.newest},
         {"sequence", report.sequence},
@@ -77,7 +81,7 @@ void HostReports::tell(const HostReport& report, Time now) {
     if (report.download) {
         body["percent"] = std::floor(1000 * std::clamp(report.download->progress, 0.0, 1.0)) / 10;
         body["bytes_per_second"] = report.download->rate;
-        if (report.why.empty()) body["why"] = printable(report.download->bottleneck, kMaxReason);
+        if (report.why.empty()) body["why"] = reason_text(report.download->bottleneck);
     }
     for (Tracker& tracker : trackers_) {
         const bool changed = tracker.sent != essentials;

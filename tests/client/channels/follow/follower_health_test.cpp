@@ -61,8 +61,11 @@ TEST_F(FollowerHealthTest, ALaterFailureIsReportedWhileItLastsAndChangesNoFile) 
 
 TEST_F(FollowerHealthTest, ARestartedDaemonClaimsNoHealthBeforeItHasChecked) {
     end_program(0);
+    follower->change(root_file(channel::test::plain_root()), {}, hooks, Placement::kLink);
+    EXPECT_EQ(state(), "healthy") << "repeating 'follow' keeps the result";
     start(hooks);
     EXPECT_EQ(state(), "switched");
+    EXPECT_GT(follower->view().checked_ago, 3600);
     ASSERT_EQ(pass_time(0), "probe");
     end_program(0);
     EXPECT_EQ(state(), "healthy");

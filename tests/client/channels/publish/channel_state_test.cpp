@@ -48,6 +48,14 @@ TEST_F(ChannelStateTest, AReleaseThatFailsItsHealthCheckLeadsToItsSignedPredeces
     EXPECT_EQ(state_.release_in_use(), named(1));
 }
 
+TEST_F(ChannelStateTest, AHostThatOnlyRepeatsItsHealthCheckUsesItsRelease) {
+    add_host("fetching", 1);
+    HostStatus& host = add_host("switched", 2);
+    EXPECT_EQ(state_.release_in_use(), named(1));
+    host.checked_at = 1;
+    EXPECT_EQ(state_.release_in_use(), named(2));
+}
+
 TEST_F(ChannelStateTest, HostsAreNeverReturnedToAReleaseOlderThanOneThatTheTrackersLack) {
     add_host("behind", 4, 4, 4);
     EXPECT_TRUE(state_.is_superseded());
