@@ -32,10 +32,12 @@ void ChannelRecovery::report_taken(std::string_view channel) {
     if (!heard_.contains(channel)) heard_.emplace(channel);
 }
 
-bool ChannelRecovery::awaits_reports(std::string_view channel, bool lists_hosts, std::int64_t now) const {
+bool ChannelRecovery::awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
+                                     std::int64_t now) const {
+    if (last_report > started_at_) return false;
     const Lock lock(mutex_);
     return !heard_.contains(channel) &&
-           ((lists_hosts && now >= started_at_ && now - started_at_ < kFollowerInterval) ||
+           ((last_report && now >= started_at_ && now - started_at_ < kFollowerInterval) ||
             is_recent(refused_at_, channel, now, kFollowerInterval));
 }
 

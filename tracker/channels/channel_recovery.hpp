@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,8 +22,9 @@ class ChannelRecovery {
     void report_refused(std::string_view channel, std::int64_t now);
     void report_taken(std::string_view channel);
     /// Whether the channel has followers, none of which has reported since the start, and one may soon.
-    /// @param lists_hosts  the database had some
-    [[nodiscard]] bool awaits_reports(std::string_view channel, bool lists_hosts, std::int64_t now) const;
+    /// @param last_report  of the listed hosts, also to trackers that share Redis; none: there are no hosts
+    [[nodiscard]] bool awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
+                                      std::int64_t now) const;
 
     /// True at most once in a few seconds, so that not every follower uploads the manifest.
     bool may_ask_for_release(std::string_view channel, std::int64_t now);

@@ -89,6 +89,12 @@ std::string event_data(const ChannelView& view, std::int64_t now) {
     return dump_json(data);
 }
 
+std::optional<std::int64_t> last_report(const std::vector<ListedHost>& hosts) {
+    std::optional<std::int64_t> last;
+    for (const ListedHost& host : hosts) last = std::max(last.value_or(0), host.report.seen_at);
+    return last;
+}
+
 void confirm(const ChannelAnswer& answer, bool persisted, http::Response& response) {
     if (!persisted) return answer_error(response, 503, kNotWritten);
     response.status = status_of(answer.outcome);
@@ -185,7 +191,7 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
         const std::int64_t now = calls_.now();
         const std::vector<ListedHost> hosts = list_hosts(channels_.hosts, *view, now);
         nlohmann::ordered_json out = channel_status(*view, hosts, channels_.hosts, now);
-        out["awaits_reports"] = recovery_.awaits_reports(name, !hosts.empty(), now);
+        out["awaits_reports"] = recovery_.awaits_reports(name, last_report(hosts), now);
         return answer_json(response, dump_json(out));
     }
     if (query == "hosts") {

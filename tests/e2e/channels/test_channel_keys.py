@@ -124,7 +124,7 @@ class Roots(FollowingCase):
         random_file(self.content, 300_000, seed=2)
         self.publish(key="other")
         machine.start()
-        machine.wait("fetching", 1)
+        machine.wait("fetching", 2)
         log = (machine.folder / "log").read_text()
         self.assertEqual([line.rsplit("version=", 1)[1] for line in log.splitlines() if "new root" in line], ["2", "3", "4"])
 

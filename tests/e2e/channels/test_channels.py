@@ -8,6 +8,7 @@ import signal
 import socket
 import sqlite3
 import unittest
+import unittest.mock
 import urllib.request
 
 from channel_support import REFUSED, TOKEN, ChannelCase, enter_own_network, start_local_daemon
@@ -187,7 +188,7 @@ class Following(ChannelCase):
         self.assertIn("has no release yet", self.latest(code=1))
         self.assertIn("may not publish", self.publish(key="other", code=REFUSED))
         self.publish()
-        self.assertEqual(self.latest()["release"], 1)
+        self.assertEqual(self.latest()["release"], 2)
 
     def test_without_a_stolen_key_the_others_go_on(self):
         self.shoal("key", "new", "second")
@@ -207,8 +208,8 @@ class Following(ChannelCase):
         self.tracker.start()
         random_file(self.content, 300_000, seed=5)
         self.publish()
-        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (3, 3))
-        self.assertIn("rolled back: camera/latest to release 2 from 3", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
+        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (4, 4))
+        self.assertIn("rolled back: camera/latest to release 2 from 4", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
 
     def test_after_a_key_was_revoked_the_others_releases_come_back(self):
         self.create("--publisher", "other.pub")
@@ -303,7 +304,7 @@ class AtTheTracker(ChannelCase):
             listener.sendall(b"GET /api/v1/channels/camera/latest?events HTTP/1.1\r\nHost: x\r\n\r\n")
             lines = listener.makefile("rb")
             events = (json.loads(line[6:]) for line in iter(lines.readline, b"") if line.startswith(b"data: "))
-            self.assertEqual(next(events), {"sequence": 0, "head": None, "root_version": 1})
+            self.assertEqual(next(events), {"sequence": 0, "head": None, "root_version": 1, "now": unittest.mock.ANY})
             self.publish()
             self.assertEqual(next(events)["sequence"], 1)
         self.assertEqual(bdecode(self.call("GET", "?part=head")[1])["seq"], 1)

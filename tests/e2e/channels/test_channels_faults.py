@@ -58,9 +58,11 @@ class TwoTrackers(ChannelCase):
         self.publish_next(2)
         self.wait_for(2)
         self.tracker.stop()
+        self.machine.daemon.stop()  # it would bring the second tracker up to date
         self.second.start()
         other = random_file(self.folder / "other", 300_000, seed=3)
         self.shoal("publish", elsewhere / "camera-latest.channel", other, "--key", "camera.key", *QUICK)
+        self.machine.start()
         wait_until(lambda: "a different head also has sequence 2" in self.machine.daemon.output(), "the machine hears of both")
         self.tracker.start()
         self.publish_next(4)

@@ -37,7 +37,7 @@ class Expiry(FollowingCase):
         self.assert_reason_everywhere(machine, "the head of release 1 has expired")
         self.assertIn("renewed: camera/latest release 1", self.renew())
         machine.wait("fetching", 1)
-        self.assertNotIn("expire", self.status())
+        wait_until(lambda: "expire" not in self.status(), "the host's next report")
 
     def test_a_clock_that_is_ahead(self):
         self.release(1)

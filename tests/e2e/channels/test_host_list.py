@@ -170,8 +170,10 @@ class Reports(HostListCase):
         before = self.hosts()
         self.tracker.stop()
         with contextlib.closing(sqlite3.connect(self.folder / "db")) as database:
-            for column in ("report_interval", "permille", "rate"):
+            for column in ("report_interval", "permille", "rate", "digest", "checked_at"):
                 database.execute(f"ALTER TABLE channel_host DROP COLUMN {column}")
+            for column in ("highest_release", "highest_sequence"):
+                database.execute(f"ALTER TABLE channel DROP COLUMN {column}")
             database.execute("PRAGMA user_version = 7")
             database.commit()
         self.tracker.start()

@@ -22,6 +22,7 @@ class Relay(http.server.ThreadingHTTPServer):
     def __init__(self, port, *methods):
         self.tracker_port, self.requests, self.disturb = port, 0, lambda number, answered: None
         self.methods = methods
+        self.last_put = 0
         super().__init__(("127.0.0.1", 0), Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -35,6 +36,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         step = self.path.startswith("/api/") and self.command in self.server.methods  # what is served is announced meanwhile
         self.server.requests += step
         number = self.server.requests
+        if step and self.command == "PUT":
+            self.server.last_put = number
         if step:
             self.server.disturb(number, False)
         tracker = http.client.HTTPConnection("127.0.0.1", self.server.tracker_port, timeout=PATIENCE)
@@ -84,10 +87,10 @@ class DisturbedCase(ChannelCase):
         random_file(self.content, 300_000, seed=2)
 
     def steps(self):
-        """How many requests a publication takes."""
+        """How many requests a publication takes until the tracker has it."""
         before = self.relay.requests
         self.publish()
-        return self.relay.requests - before
+        return self.relay.last_put - before
 
     def publish_and_kill(self, content, *words, step, answered):
         run_and_kill(self, self.relay, ["publish", "camera/latest", content, "--key", "camera.key", *words], step, answered)

@@ -80,7 +80,7 @@ class Publishing(WaitingCase):
                                self.folder / "publisher", cwd=self.folder)
         self.addCleanup(publisher.stop)
         publisher.wait_for("published: ")
-        self.publish()
+        self.release(2)
         publisher.wait_for("another publisher has changed the channel")
         self.assertEqual(publisher.stop(), REFUSED)
 

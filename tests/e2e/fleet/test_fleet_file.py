@@ -163,7 +163,7 @@ class FleetFile(unittest.TestCase):
 
         self.shoal("channel", "create", "c/d", "--root", "f/operator/root.key", "--publisher", "f/operator/publisher.pub",
                    "--tracker", other + "/announce", "--fleet", "none")
-        self.assertIn("is not in the fleet file", self.shoal("channel", "register", "c/d", *fleet, code=NO_PEER))
+        self.assertIn(own, self.shoal("channel", "register", "c/d", *fleet, code=1), "it asks only the fleet's tracker")
         self.shoal("create", "content", "-a", other + "/announce", "-o", "foreign.torrent", name="torrentgen")
         self.assertIn("outside the fleet", self.shoal("get", "foreign.torrent", "-o", "got", "--listen", "127.0.0.1:0", "--timeout", "1s", *fleet, code=NO_PEER))
         self.shoal("doctor", "foreign.torrent", "--listen", "127.0.0.1:0", "--rpc", own.removeprefix("http://"), *fleet)

@@ -44,8 +44,8 @@ class SharedChannels(FollowingCase):
             machine.wait("healthy", 1)
             heads = (json.loads(line[6:]) for line in listening if line.startswith(b"data: "))
             self.assertEqual(1, next(head["sequence"] for head in heads if head["head"]))
-        there = wait_until(lambda: self.told(self.other).get("hosts") == {"healthy": 1} and self.told(self.other), "the host")
-        self.assertEqual(self.told(self.tracker), there)
+        wait_until(lambda: self.told(self.other).get("hosts") == {"healthy": 1} and not self.told(self.other)["awaits_reports"], "the host")
+        self.assertEqual(self.told(self.tracker), self.told(self.other))
         wait_until(lambda: self.told(self.tracker, "log") == self.told(self.other, "log"), "the same log")
         wait_until(lambda: self.told(self.tracker, "hosts") == self.told(self.other, "hosts"), "the same hosts")
 

@@ -95,13 +95,14 @@ TEST_F(RestoredTracker, CountsAHostAsHealthyOnlyForTheReleaseThatItReports) {
 
 TEST(ChannelRecovery, AwaitsTheFirstReportOnlyOfAChannelWithFollowers) {
     ChannelRecovery recovery(100);
-    EXPECT_FALSE(recovery.awaits_reports("a", false, 100));
-    EXPECT_TRUE(recovery.awaits_reports("a", true, 115));
-    EXPECT_FALSE(recovery.awaits_reports("a", true, 116));
+    EXPECT_FALSE(recovery.awaits_reports("a", std::nullopt, 100));
+    EXPECT_TRUE(recovery.awaits_reports("a", 50, 115));
+    EXPECT_FALSE(recovery.awaits_reports("a", 101, 115)) << "a tracker that shares Redis has heard one";
+    EXPECT_FALSE(recovery.awaits_reports("a", 50, 116));
     recovery.report_refused("a", 500);
-    EXPECT_TRUE(recovery.awaits_reports("a", false, 510));
+    EXPECT_TRUE(recovery.awaits_reports("a", std::nullopt, 510));
     recovery.report_taken("a");
-    EXPECT_FALSE(recovery.awaits_reports("a", true, 510));
+    EXPECT_FALSE(recovery.awaits_reports("a", 50, 510));
 }
 
 TEST(ChannelRecovery, AsksOneFollowerAtATimeForARelease) {
