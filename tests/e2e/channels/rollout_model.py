@@ -22,7 +22,7 @@ class Model:
         self.staged = None  # the number of the release that waits for its rollout
         self.has_head = False
         self.expired = False
-        self.used = set()  # contents that were assigned to all hosts, and that some could run
+        self.used = set()  # contents that were assigned to all hosts, and that most running hosts accept
         self.kept = set()  # contents that were published since the tracker last lost or dropped releases
         self.previous = None  # the content that a failure or a rollback must lead to; None: the model does not know one
 
@@ -57,8 +57,27 @@ class Model:
         self.assigned = content
         self.staged = None
         self.expired = False
-        if self.rejecters(content, self.running) != self.running:
+        self.note_use(content)
+
+    def note_use(self, content):
+        if content is not None and 2 * len(self.rejecters(content, self.running)) < len(self.running):
             self.used.add(content)
+
+    def start(self, host):
+        self.stopped.discard(host)
+        self.running.add(host)
+        self.note_use(self.assigned)
+
+    def stop(self, host):
+        self.running.remove(host)
+        self.stopped.add(host)
+        self.note_use(self.assigned)
+
+    def stay_at_wave(self):
+        """A rollout has ended early without going back, so the hosts of some wave are to run the staged release."""
+        self.note_use(self.releases[self.staged])
+        self.forget_releases()
+        self.expired = False
 
     def stage(self, number):
         self.assigned = None

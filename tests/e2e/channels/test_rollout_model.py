@@ -231,13 +231,9 @@ class Fleet(ChannelCase):
         self.check_wait(content, code, output)
         require(" 0 of 0 " not in output, "a wave has a host", waves)
         if code == DEADLINE or (code == STOPPED and "all hosts return" not in output):
-            # The channel stays at some wave, whose hosts may have begun to use the release.
             if code == STOPPED:
                 self.model.require_no_way_back()
-            if content.rejecter != "all":
-                self.model.used.add(content)
-            self.model.forget_releases()
-            self.model.expired = False
+            self.model.stay_at_wave()
         else:
             self.follow_outcome(content, code, output)
         self.settle()
@@ -266,18 +262,16 @@ class Fleet(ChannelCase):
         switches.touch()
         hook = f"{self.hook} {host} {switches}"
         machine.follow("--label", host, "--check", hook, "--on-switch", hook, "--health", hook, "--hook-timeout", f"{HOOK_TIMEOUT}s")
-        self.model.running.add(host)
+        self.model.start(host)
         self.settle()
 
     def stop_host_step(self, host):
         self.assertEqual(self.hosts[host].daemon.stop(), 0)
-        self.model.running.remove(host)
-        self.model.stopped.add(host)
+        self.model.stop(host)
 
     def start_host_step(self, host):
         self.hosts[host].start()
-        self.model.stopped.remove(host)
-        self.model.running.add(host)
+        self.model.start(host)
         self.settle()
 
     def back_up_step(self):
