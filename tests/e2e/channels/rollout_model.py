@@ -24,6 +24,7 @@ class Model:
         self.expired = False
         self.used = set()  # contents that were assigned to all hosts, and that most running hosts accept
         self.kept = set()  # contents that were published since the tracker last lost or dropped releases
+        self.protected = set()  # the hosts that have run a release of the present key, to which they can return by themselves
         self.previous = None  # the content that a failure or a rollback must lead to; None: the model does not know one
 
     def rejecters(self, content, hosts):
@@ -106,6 +107,7 @@ class Model:
 
     def revoke_releases(self):
         self.forget_releases()
+        self.protected.clear()  # a host does not return to a release whose key was revoked
         self.assigned = self.staged = None
         self.has_head = self.expired = False
 
@@ -138,6 +140,8 @@ class Model:
 
     def has_arrived(self, host, found):
         """Whether a running host with `found` at `current` is where it must end up without any further command."""
+        if host in self.protected and (found is None or found.is_rejected_by(host)):
+            return False
         if self.expired or self.assigned is None:
             return True
         if not self.assigned.is_rejected_by(host):
@@ -145,3 +149,7 @@ class Model:
         if self.previous is None or self.previous.is_rejected_by(host):
             return True
         return found == self.previous
+
+    def note_arrival(self, host, found):
+        if found is not None and found == self.assigned and not found.is_rejected_by(host):
+            self.protected.add(host)

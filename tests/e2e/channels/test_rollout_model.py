@@ -23,8 +23,8 @@ from rollout_steps import ALL_KINDS, FIRST_HOSTS, Content, Generator, kinds_of
 from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.tools import program
 
-SEEDS = (1, 2, 3, 4)
-STEPS = 10
+SEEDS = (43, 46, 277, 369)
+STEPS = 14
 CHANNEL = "camera/latest"
 USAGE = 2
 # A release that --health rejects takes this long to fail, so the hooks cannot have the whole PATIENCE.
@@ -137,6 +137,7 @@ class Fleet(ChannelCase):
                 wait_until(lambda: self.is_settled(host), f"{host} has settled")
             except AssertionError as failure:
                 require(False, "no standstill", f"{failure}; {self.model.assigned} is assigned, and {describe(self.disks())}")
+            self.model.note_arrival(host, self.disk(host))
 
     # Commands
 
