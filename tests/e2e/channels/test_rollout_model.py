@@ -23,7 +23,7 @@ from rollout_steps import ALL_KINDS, FIRST_HOSTS, Content, Generator, kinds_of
 from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.tools import program
 
-SEEDS = (43, 46, 277, 369)
+SEEDS = (303, 308, 386, 795)
 STEPS = 14
 CHANNEL = "camera/latest"
 USAGE = 2
