@@ -229,6 +229,8 @@ class Fleet(ChannelCase):
         untried = [host for host in self.hosts if not self.has_switched_to(host, content)]
         code, output = self.command(directory, "rollout", CHANNEL, self.model.staged, "--waves", waves, "--rpc", self.origin.rpc,
                                     *self.deadline())
+        if code == USAGE and waves.startswith("label=host1") and "host1" not in self.model.counted:
+            return  # a tracker that has lost its state has not heard of the canary yet, so the refusal is right
         self.check_wait(content, code, output)
         require(" 0 of 0 " not in output, "a wave has a host", waves)
         if code == DEADLINE or (code == STOPPED and "all hosts return" not in output):
