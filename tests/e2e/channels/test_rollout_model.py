@@ -364,5 +364,34 @@ class RolloutModel(Fleet):
                 self.play_seed(seed, int(os.environ.get("SHOAL_ROLLOUT_STEPS", STEPS)))
 
 
+class ShortSequences(Fleet):
+    """Orders of steps that the fixed seeds do not reach."""
+
+    def play_after_first_release(self, *steps):
+        self.play("the sequence", ["publish v1 alone operator", *steps])
+
+    def test_a_host_without_a_head_does_not_confirm_a_lost_tracker(self):
+        self.play_after_first_release("expire", "add_host host3", "add_host host4", "lose_tracker", "publish v2 wait ci")
+
+    def test_numbers_that_one_recovery_has_skipped_count_in_the_next(self):
+        self.play_after_first_release("renew ci", "renew ci", "back_up", "lose_tracker", "publish v2 wait ci",
+                                      "publish v3/all/check wait ci", "restore", "publish v4 wait ci")
+
+    def test_a_rollout_goes_back_after_the_tracker_was_lost(self):
+        self.play_after_first_release("stage v2/all/check operator", "lose_tracker", "rollout label=host1,100% ci")
+
+    def test_a_new_host_gets_the_release_in_use_after_the_tracker_was_lost(self):
+        self.play_after_first_release("stage v2 operator", "lose_tracker", "add_host host3")
+
+    def test_staging_does_not_hide_that_hosts_have_rejected_a_release(self):
+        self.play_after_first_release("publish v2/host1/check nowait operator", "stage v3 ci", "rollback nowait ci")
+
+    def test_a_rejected_release_is_no_way_back_when_the_tracker_has_no_other(self):
+        self.play_after_first_release("publish v2/all/check nowait operator", "lose_tracker", "stage v3 operator", "rollback nowait ci")
+
+    def test_one_quick_host_does_not_make_a_release_the_previous_one(self):
+        self.play_after_first_release("publish_in_haste v2/host2/health operator", "publish v3/all/check wait ci")
+
+
 if __name__ == "__main__":
     unittest.main()
