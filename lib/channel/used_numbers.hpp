@@ -6,7 +6,7 @@
 namespace shoal::channel {
 
 /// The highest release number and the highest sequence that a channel has used, with any of its keys.
-/// Publishers continue above both, and keep the sequence at least as high as the release number.
+/// Publishers continue above both, and raise the sequence by at least as much as the release number.
 struct UsedNumbers {
     /// Higher values are not remembered, so that a stolen key cannot use up the numbers.
     static constexpr std::int64_t kMax = 1'000'000'000'000;

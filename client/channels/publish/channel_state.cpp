@@ -13,24 +13,18 @@ namespace {
 /// if the follower or the tracker is too old to recover a signed head.
 constexpr std::int64_t kMaxReportedLead = 1000;
 
-/// What the hosts that are not silent report.
-struct ReleaseUse {
-    std::map<std::int64_t, std::size_t> running;  ///< hosts that use a release successfully, by its number
-    std::map<std::int64_t, std::size_t> failed;
-    std::map<std::int64_t, std::size_t> unconfirmed;  ///< hosts whose switch to it has not ended
-
-    explicit ReleaseUse(const std::vector<HostStatus>& hosts) {
-        for (const HostStatus& host : hosts) {
-            if (host.is_silent()) continue;
-            const bool has_failed = host.state == "failed";
-            if (has_failed) ++failed[host.newest];
-            if (host.state == "switched" && host.checked_at == 0)
-                ++unconfirmed[host.current];
-            else if (host.current != 0 && !(has_failed && host.current == host.newest))
-                ++running[host.current];
-        }
+/// Counts the hosts that are not silent by the release that they use successfully. Number 0 has those that
+/// have failed, or whose switch has not ended. A host that has nothing yet says nothing.
+std::map<std::int64_t, std::size_t> count_users(const std::vector<HostStatus>& hosts) {
+    std::map<std::int64_t, std::size_t> users;
+    for (const HostStatus& host : hosts) {
+        const bool failed = host.state == "failed";
+        if (host.is_silent() || (host.current == 0 && !failed)) continue;
+        const bool unconfirmed = host.state == "switched" && host.checked_at == 0;
+        ++users[unconfirmed || (failed && host.current == host.newest) ? 0 : host.current];
     }
-};
+    return users;
+}
 
 }  // namespace
 
@@ -67,6 +61,13 @@ std::int64_t ChannelState::next_sequence() const {
     return std::max(used.sequence + 1, used.release);
 }
 
+std::int64_t ChannelState::sequence_for_next_release() const {
+    std::int64_t last = current ? current->said.head.head.release : 0;
+    for (const channel::ReleaseName& kept : history.releases) last = std::max(last, kept.number);
+    const channel::UsedNumbers used = used_numbers();
+    return std::max(used.sequence + (used.release - last), used.release) + 1;
+}
+
 bool ChannelState::is_superseded() const {
     if (!current) return false;
     const channel::Head& head = current->said.head.head;
@@ -82,22 +83,30 @@ std::optional<channel::ReleaseName> ChannelState::release_in_use() const {
     };
     const std::optional<channel::ReleaseName> assigned = current ? current->everybodys() : history.last;
     const std::int64_t number = assigned ? assigned->number : 0;
-    ReleaseUse use(hosts);
-    if (use.running[number] > use.failed[number]) return assigned;
-    use.running.erase(number);
-    // A release that is being rolled out is not the fleet's yet.
-    if (current) use.running.erase(current->said.head.head.release);
-    const bool rejected = use.failed[number] > 0;
+    std::map<std::int64_t, std::size_t> users = count_users(hosts);
+    // The hosts of a wave have left the fleet's release, but have not rejected it.
+    if (current && current->said.head.head.staged()) users.erase(current->said.head.head.release);
+    std::size_t all = 0;
+    for (const auto& [release, count] : users) all += count;
+    if (all == 0 || (assigned && 2 * users[number] > all)) return assigned;
+    // After a rollback, hosts that have not returned yet still run the release that was withdrawn.
+    const bool rolled_back = current && !current->said.head.head.wave && !history.releases.empty() &&
+                             number < history.releases.back().number;
+    const auto has_failed = [&](const HostStatus& host) {
+        return host.state == "failed" && host.newest == number;
+    };
+    if (rolled_back && 2 * static_cast<std::size_t>(std::ranges::count_if(hosts, has_failed)) < all)
+        return assigned;
+    users.erase(0);
+    users.erase(number);
     const auto most = std::ranges::max_element(
-        use.running, {}, [](const auto& entry) { return std::pair(entry.second, entry.first); });
-    if (most != use.running.end()) {
-        if (const auto name = kept(&channel::ReleaseName::number, most->first)) return name;
-        return rejected || most->first > number ? std::nullopt : assigned;
+        users, {}, [](const auto& entry) { return std::pair(entry.second, entry.first); });
+    if (most != users.end()) {
+        const auto name = kept(&channel::ReleaseName::number, most->first);
+        if (name || most->first > number) return name;
     }
-    if (!rejected && use.unconfirmed[number] == 0) return assigned;
     const auto& release = current ? current->said.release : std::nullopt;
-    if (!release || release->name() != assigned || !release->release.previous)
-        return rejected ? std::nullopt : assigned;
+    if (!release || !release->release.previous) return std::nullopt;
     return kept(&channel::ReleaseName::digest, *release->release.previous);
 }
 
@@ -117,7 +126,7 @@ ChannelState read_state(const ChannelControl& control, const StopSignal& stop, c
                               state.history.sequence > state.current->said.head.head.sequence;
         if (!state.history.awaits_reports && outdated) state.current = control.current();
         if (!state.history.awaits_reports || Clock::now() >= until) return state;
-        if (first) warn("a tracker has just started: waiting up to 16 s for a follower to confirm its state");
+        if (first) warn("a tracker has just started: waiting for the followers to confirm its state");
         if (stop.wait_for(std::chrono::milliseconds(500)))
             throw Error(ExitCode::kInterrupted, control.root().name, "interrupted", "nothing was changed");
     }

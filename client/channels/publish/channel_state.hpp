@@ -18,13 +18,15 @@ struct ChannelState {
     /// These two are higher than any that the trackers, this host or the followers know.
     [[nodiscard]] std::int64_t next_release() const;
     [[nodiscard]] std::int64_t next_sequence() const;
+    /// For the head of next_release(). It skips a sequence for each skipped number: see UsedNumbers.
+    [[nodiscard]] std::int64_t sequence_for_next_release() const;
 
     /// Whether a host has a head that is not older than the current one, and names another release.
     [[nodiscard]] bool is_superseded() const;
 
     /// Returns the last release that the fleet has used successfully. That is the one that the head assigns
-    /// to all hosts, unless no host runs it yet or at least as many have rejected it. Returns nothing if
-    /// there is none, or if the trackers do not keep it.
+    /// to all hosts if most of them run it, or if there are no reports. Returns nothing if there is none, or
+    /// if the trackers do not keep it.
     [[nodiscard]] std::optional<channel::ReleaseName> release_in_use() const;
 
   private:

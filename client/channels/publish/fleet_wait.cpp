@@ -235,8 +235,13 @@ void FleetWait::stop(const WaveProgress& bad) {
             "there is no earlier release to go back to automatically; publish a corrected one, or run "
             "'shoal rollback'");
     // Also after the deadline: a bad release must not stay because no tracker answers.
-    send(*previous_, std::nullopt, torrent_of_previous(), std::max(ends_at_, Clock::now() + kBackWithin),
-         true);
+    try {
+        send(*previous_, std::nullopt, torrent_of_previous(), std::max(ends_at_, Clock::now() + kBackWithin),
+             true);
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kRefused) throw;
+        throw Error(kRolloutStopped, what, why, fmt::format("the hosts cannot return: {}", failure.what()));
+    }
     calls_.on_event({"stopped",
                      fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", title_,
                                  bad.failed.size(), bad.hosts, previous_->number),

@@ -150,7 +150,7 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
         torrent = announced.previous ? publisher.torrent_of(*announced.previous) : std::nullopt;
     }
     if (options.staged) wave = channel::Wave{0, {}, announced.previous};
-    const std::int64_t sequence = std::max(state.next_sequence(), made.release.number);
+    const std::int64_t sequence = state.sequence_for_next_release();
     announced.said = {publisher.sign(sequence, made.name(), std::move(wave), torrent), made};
     content.require_unchanged();
     publisher.publish({announced.said->head, made, manifest}, others);

@@ -29,8 +29,10 @@ TEST_F(ChannelStateTest, WithoutReportsTheHeadsReleaseIsInUse) {
     EXPECT_EQ(state_.release_in_use(), named(2));
 }
 
-TEST_F(ChannelStateTest, AReleaseIsInUseOnceMoreHostsRunItThanHaveRejectedIt) {
+TEST_F(ChannelStateTest, AReleaseIsInUseOnceMostHostsRunIt) {
+    add_host("fetching", 0);
     add_host("fetching", 1);
+    add_host("healthy", 2);
     EXPECT_EQ(state_.release_in_use(), named(1));
     add_host("healthy", 2);
     EXPECT_EQ(state_.release_in_use(), named(2));
@@ -50,9 +52,19 @@ TEST_F(ChannelStateTest, AReleaseThatFailsItsHealthCheckLeadsToItsSignedPredeces
 
 TEST_F(ChannelStateTest, AHostThatOnlyRepeatsItsHealthCheckUsesItsRelease) {
     add_host("fetching", 1);
+    add_host("healthy", 2);
     HostStatus& host = add_host("switched", 2);
     EXPECT_EQ(state_.release_in_use(), named(1));
     host.checked_at = 1;
+    EXPECT_EQ(state_.release_in_use(), named(2));
+}
+
+TEST_F(ChannelStateTest, AWithdrawnReleaseIsNoWayBackUnlessTheRollbackHasFailed) {
+    state_.current->said.head.head = {"cam", 3, 1, named(1).digest};
+    HostStatus& host = add_host("behind", 2);
+    EXPECT_EQ(state_.release_in_use(), named(1));
+    host.state = "failed";
+    host.newest = 1;
     EXPECT_EQ(state_.release_in_use(), named(2));
 }
 
@@ -82,6 +94,7 @@ TEST_F(ChannelStateTest, NumbersContinueAfterAKeyIsReplaced) {
     state_ = {std::nullopt, {0, std::nullopt, {}, {7, 12}}, {}};
     EXPECT_EQ(state_.next_release(), 8);
     EXPECT_EQ(state_.next_sequence(), 13);
+    EXPECT_EQ(state_.sequence_for_next_release(), 20) << "as if it followed no release";
 }
 
 TEST_F(ChannelStateTest, ARollbackThatWasSignedHereCoversTheReleasesThatTheTrackersLost) {
