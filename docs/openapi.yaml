@@ -251,7 +251,7 @@ paths:
                 type: object
                 additionalProperties: false
                 properties:
-                  send_release: {const: true, description: "The tracker lacks the release of the report's `head`, and asks this host for `POST ?recover`"}
+                  send_release: {type: string, pattern: "^[0-9a-f]{64}$", description: "The digest of the current or previous release, which the tracker lacks; a host that has it sends `POST ?recover`"}
         "201": {description: "It is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
@@ -267,12 +267,12 @@ paths:
       description: >-
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
         `?watcher` needs the role `publish` where the tracker has a token file.
-        `?recover` answers `send_release`, and needs no role. Its body is the publication of the head that the tracker took from a report. The
-        status is 403 for any other publication, and 409 if the tracker lacks no release. The body may exceed 1 MiB for 16 s after `send_release`.
+        `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
+        status is 403 for any other release, and 409 if the tracker lacks no release. The body may exceed 1 MiB for 16 s after `send_release`.
       security: [{}, {bearer: []}]
       requestBody:
         required: true
-        description: The host's name or id, the heartbeat, or the publication
+        description: The host's name or id, the heartbeat, or the release
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
           text/plain: {schema: {type: string}}
@@ -552,8 +552,8 @@ components:
             awaits_reports:
               type: boolean
               description: >-
-                The tracker has just started or has just got the channel back, and none of its followers has reported yet. They may have a later
-                head, so a publisher should wait. This lasts at most 16 s.
+                The tracker has just started or has just got the channel back, and none of its followers has reported yet, or the first has just
+                brought a later head. A publisher should wait for the others. This lasts at most about 23 s.
         - required: [hosts]
           properties:
             now: {type: integer, description: "the tracker's clock, by which `seen_at` is to be read"}

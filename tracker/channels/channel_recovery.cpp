@@ -8,6 +8,7 @@ namespace shoal::tracker {
 namespace {
 
 constexpr std::int64_t kFollowerInterval = 16;  // seconds; every running follower reports within this time
+constexpr std::int64_t kFollowerRetry = 7;      // seconds; the same for a follower that has lost its tracker
 constexpr std::int64_t kAskInterval = 2;        // seconds
 constexpr std::size_t kMaxUnknownChannels = 1000;
 
@@ -27,18 +28,23 @@ void ChannelRecovery::report_refused(std::string_view channel, std::int64_t now)
     heard_.erase(std::string(channel));
 }
 
-void ChannelRecovery::report_taken(std::string_view channel) {
+void ChannelRecovery::report_taken(std::string_view channel, bool recovered, std::int64_t now) {
     const Lock lock(mutex_);
-    if (!heard_.contains(channel)) heard_.emplace(channel);
+    const bool is_first = !heard_.contains(channel);
+    if (is_first) heard_.emplace(channel);
+    if (recovered && (is_first || is_starting(now))) behind_at_.insert_or_assign(std::string(channel), now);
+}
+
+bool ChannelRecovery::is_starting(std::int64_t now) const {
+    return now >= started_at_ && now - started_at_ < kFollowerInterval;
 }
 
 bool ChannelRecovery::awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
                                      std::int64_t now) const {
-    if (last_report > started_at_) return false;
     const Lock lock(mutex_);
-    return !heard_.contains(channel) &&
-           ((last_report && now >= started_at_ && now - started_at_ < kFollowerInterval) ||
-            is_recent(refused_at_, channel, now, kFollowerInterval));
+    if (is_recent(behind_at_, channel, now, kFollowerRetry)) return true;
+    if (heard_.contains(channel) || last_report > started_at_) return false;
+    return (last_report && is_starting(now)) || is_recent(refused_at_, channel, now, kFollowerInterval);
 }
 
 bool ChannelRecovery::may_ask_for_release(std::string_view channel, std::int64_t now) {
@@ -46,6 +52,11 @@ bool ChannelRecovery::may_ask_for_release(std::string_view channel, std::int64_t
     if (is_recent(asked_at_, channel, now, kAskInterval)) return false;
     asked_at_.insert_or_assign(std::string(channel), now);
     return true;
+}
+
+void ChannelRecovery::release_taken(std::string_view channel, std::int64_t now) {
+    const Lock lock(mutex_);
+    asked_at_.insert_or_assign(std::string(channel), now - kAskInterval);
 }
 
 bool ChannelRecovery::has_asked_for_release(std::string_view channel, std::int64_t now) const {

@@ -18,25 +18,32 @@ class ChannelRecovery {
   public:
     explicit ChannelRecovery(std::int64_t started_at) : started_at_(started_at) {}
 
-    /// For a channel that is not registered. It has followers, so the tracker may have lost it.
+    // The first two are for reports of hosts that have a head.
+    /// The channel is not registered, so the tracker may have lost it.
     void report_refused(std::string_view channel, std::int64_t now);
-    void report_taken(std::string_view channel);
-    /// Whether the channel has followers, none of which has reported since the start, and one may soon.
-    /// @param last_report  of the listed hosts, also to trackers that share Redis; none: there are no hosts
+    /// @param recovered  it has brought a later head
+    void report_taken(std::string_view channel, bool recovered, std::int64_t now);
+    /// Whether followers may soon bring a later head or missing releases, or add themselves to the hosts.
+    /// @param last_report  also to trackers that share Redis; none: no host is listed
     [[nodiscard]] bool awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
                                       std::int64_t now) const;
 
     /// True at most once in a few seconds, so that not every follower uploads the manifest.
     bool may_ask_for_release(std::string_view channel, std::int64_t now);
     [[nodiscard]] bool has_asked_for_release(std::string_view channel, std::int64_t now) const;
+    /// The next missing release may be asked for at once.
+    void release_taken(std::string_view channel, std::int64_t now);
 
   private:
     using Times = std::map<std::string, std::int64_t, std::less<>>;
+
+    [[nodiscard]] bool is_starting(std::int64_t now) const;
 
     const std::int64_t started_at_;
     mutable Mutex mutex_;
     std::set<std::string, std::less<>> heard_ SHOAL_GUARDED_BY(mutex_);
     Times refused_at_ SHOAL_GUARDED_BY(mutex_);
+    Times behind_at_ SHOAL_GUARDED_BY(mutex_);  ///< when the first report showed that
     Times asked_at_ SHOAL_GUARDED_BY(mutex_);
 };
 

@@ -38,14 +38,6 @@ std::vector<std::shared_ptr<const std::string>> read_files(std::string_view byte
     return files;
 }
 
-/// What a rollback leads to, and what hosts that are new may have to fetch.
-std::vector<channel::Sha256> needed_beside(const channel::Head& head, const channel::Release& release) {
-    std::vector<channel::Sha256> needed;
-    if (head.wave && head.wave->others) needed.push_back(head.wave->others->digest);
-    if (release.previous) needed.push_back(*release.previous);
-    return needed;
-}
-
 channel::UnixSeconds signed_at(const channel::SignedHead& head, const channel::Root& root) {
     return std::max<channel::UnixSeconds>(1, head.head.expires - root.lifetime);
 }
@@ -106,6 +98,7 @@ ChannelAnswer ChannelTable::put_root(std::string_view file) {
     entry.view.name = root.root.name;
     entry.view.root = shared_bytes(std::string(file));
     entry.view.root_version = root.root.version;
+    entry.view.awaited.reset();  // its key may be revoked
     entry.view.root_expires = root.root.expires;
     entry.view.head_lifetime = root.root.lifetime;
     entry.ratchet = channel::Ratchet(root.root, entry.ratchet, "its ratchet").write();
@@ -170,12 +163,16 @@ ChannelAnswer ChannelTable::recover(std::string_view name, std::string_view head
         channel::Ratchet ratchet(entry.root.root, entry.ratchet, "its ratchet");
         // An expired head still shows which numbers were used, and followers check the expiry themselves.
         const channel::Decision decision = ratchet.offer(signed_head, 0);
-        if (decision.verdict == channel::Verdict::kKnown) return {Outcome::kKnown, {}};
+        if (decision.verdict == channel::Verdict::kKnown) {
+            if (!entry.view.publication) entry.view.awaited = signed_head;
+            return {Outcome::kKnown, {}};
+        }
         if (decision.verdict != channel::Verdict::kNew) return {Outcome::kRefused, decision.why};
         entry.view.used.add_after_gap(signed_head.head.release, signed_head.head.sequence);
         entry.view.sequence = signed_head.head.sequence;
         entry.ratchet = ratchet.write();
         entry.view.withdraw_publication();
+        entry.view.awaited = signed_head;
         changed_.insert(entry.view.name);
         return point_to_kept(entry, signed_head, signed_at(signed_head, entry.root.root))
             .value_or(ChannelAnswer{});
@@ -184,23 +181,27 @@ ChannelAnswer ChannelTable::recover(std::string_view name, std::string_view head
     }
 }
 
-ChannelAnswer ChannelTable::complete(std::string_view name, std::string_view publication) {
-    const Lock lock(mutex_);
-    const auto found = entries_.find(name);
-    if (found == entries_.end()) return unknown(name);
-    Entry& entry = found->second;
-    if (entry.view.publication) return {Outcome::kBehind, "the tracker lacks no release"};
+ChannelAnswer ChannelTable::complete(std::string_view name, std::string_view package,
+                                     channel::UnixSeconds now) {
     try {
-        const channel::Root& root = entry.root.root;
-        const auto whole =
-            channel::read_publication(publication, root, kMaxReleaseManifestBytes, "the publication");
-        if (channel::Ratchet(root, entry.ratchet, "its ratchet").judge(whole.head, 0).verdict !=
-            channel::Verdict::kKnown)
+        const Lock lock(mutex_);
+        const auto found = entries_.find(name);
+        if (found == entries_.end()) return unknown(name);
+        Entry& entry = found->second;
+        const auto missing = entry.view.missing_release();
+        if (!missing) return {Outcome::kBehind, "the tracker lacks no release"};
+        channel::Package sent =
+            channel::read_package(package, entry.root.root, kMaxReleaseManifestBytes, "the release");
+        const auto head = entry.view.awaited;
+        if (sent.release.name().digest != missing || (head && head->head.newest() != sent.release.name()))
             return {Outcome::kRefused, "the tracker has not asked for this release"};
-        return take_publication(entry, whole, signed_at(whole.head, root));
+        if (head)
+            return take_publication(entry, {*head, std::move(sent.release), std::move(sent.manifest)},
+                                    signed_at(*head, entry.root.root));
     } catch (const Error& failure) {
         return {Outcome::kRefused, failure.what()};
     }
+    return offer(name, package, now);
 }
 
 std::optional<ChannelAnswer> ChannelTable::point_to_kept(Entry& entry, const channel::SignedHead& head,
@@ -256,7 +257,7 @@ void ChannelTable::keep(Entry& entry, const channel::Publication& publication, c
     }
     releases.push_back(kept_release(publication.release, publication.manifest, now));
     changed_releases_.emplace(entry.view.name, name.digest);
-    drop_old_releases(entry, needed_beside(publication.head.head, publication.release.release));
+    drop_old_releases(entry, entry.view.needed_beside());
 }
 
 void ChannelTable::drop_old_releases(Entry& entry, const std::vector<channel::Sha256>& needed) {
@@ -300,8 +301,7 @@ ChannelAnswer ChannelTable::offer(std::string_view name, std::string_view packag
         changed_releases_.emplace(view.name, one.digest);
         view.used.add(one.number, 0);
         changed_.insert(view.name);
-        std::vector<channel::Sha256> needed;
-        if (view.head) needed = needed_beside(channel::read_head(*view.head, "the head").head, view.release);
+        std::vector<channel::Sha256> needed = view.needed_beside();
         needed.push_back(one.digest);
         drop_old_releases(entry, needed);
         return {};

@@ -61,8 +61,8 @@ class ChannelTable final : public ChangeSource {
     /// Takes a head that a follower has, for a tracker that was restored or has lost its database. If its
     /// release is not here, the older publication is withdrawn until complete() gets that release.
     ChannelAnswer recover(std::string_view name, std::string_view head);
-    /// Takes a publication only if recover() has taken its head.
-    ChannelAnswer complete(std::string_view name, std::string_view publication);
+    /// Takes the channel::Package of ChannelView::missing_release(), and no other.
+    ChannelAnswer complete(std::string_view name, std::string_view package, channel::UnixSeconds now);
     /// False where there is none.
     bool remove(std::string_view name);
 

@@ -1,5 +1,7 @@
 #include "tracker/channels/channel_view.hpp"
 
+#include <algorithm>
+
 namespace shoal::tracker {
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at) {
@@ -41,6 +43,8 @@ void ChannelView::show(const channel::Publication& next, std::string_view bytes)
     digest = next.head.head.digest;
     used.add(release.number, sequence);
     wave = next.head.head.wave;
+    others = wave ? wave->others : std::nullopt;
+    awaited.reset();
     if (wave && wave->share == channel::kBuckets) wave.reset();
 }
 
@@ -49,6 +53,23 @@ void ChannelView::withdraw_publication() {
     head_expires = 0;
     release = {};
     wave.reset();
+    others.reset();
+}
+
+std::vector<channel::Sha256> ChannelView::needed_beside() const {
+    std::vector<channel::Sha256> needed;
+    if (others) needed.push_back(others->digest);
+    if (release.previous) needed.push_back(*release.previous);
+    return needed;
+}
+
+std::optional<channel::Sha256> ChannelView::missing_release() const {
+    if (awaited) return awaited->head.digest;
+    for (const channel::Sha256& needed : needed_beside())
+        if (std::ranges::none_of(releases,
+                                 [&](const KeptRelease& kept) { return kept.name.digest == needed; }))
+            return needed;
+    return std::nullopt;
 }
 
 }  // namespace shoal::tracker

@@ -48,11 +48,14 @@ struct ChannelView {
     std::int64_t root_expires = 0;
     std::int64_t sequence = 0;  ///< the highest that the root's keys have signed, also without a publication
     channel::UsedNumbers used;
+    /// A follower's head whose release is not here yet. It is not stored, because the next report repeats it.
+    std::optional<channel::SignedHead> awaited;
     std::int64_t head_lifetime = 0;  ///< in seconds, as the root says
     // Of the publication.
     std::int64_t head_expires = 0;
     channel::Release release;
-    channel::Sha256 digest{};  ///< of the release
+    channel::Sha256 digest{};                    ///< of the release
+    std::optional<channel::ReleaseName> others;  ///< of its wave, also of one for all hosts
     std::optional<channel::Wave> wave;
     std::vector<KeptRelease> releases;  ///< as many as followers keep, the one that was named last at the end
 
@@ -61,6 +64,10 @@ struct ChannelView {
     /// @param bytes  the same publication, as it is sent
     void show(const channel::Publication& next, std::string_view bytes);
     void withdraw_publication();
+    /// The releases beside the current one that a rollback leads to, and that new hosts may have to download.
+    [[nodiscard]] std::vector<channel::Sha256> needed_beside() const;
+    /// A release that followers should send, because it is the awaited head's or is needed and not here.
+    [[nodiscard]] std::optional<channel::Sha256> missing_release() const;
 };
 
 }  // namespace shoal::tracker

@@ -91,8 +91,14 @@ std::string event_data(const ChannelView& view, std::int64_t now) {
 
 std::optional<std::int64_t> last_report(const std::vector<ListedHost>& hosts) {
     std::optional<std::int64_t> last;
-    for (const ListedHost& host : hosts) last = std::max(last.value_or(0), host.report.seen_at);
+    for (const ListedHost& host : hosts)
+        last = std::max(last.value_or(0), host.report.sequence > 0 ? host.report.seen_at : 0);
     return last;
+}
+
+channel::SignedRelease release_of_package(const ChannelView& view, std::string_view package) {
+    const channel::Root root = channel::read_signed_root(*view.root, "the root").root;
+    return channel::read_package(package, root, kMaxReleaseManifestBytes, "the release").release;
 }
 
 void confirm(const ChannelAnswer& answer, bool persisted, http::Response& response) {
@@ -253,9 +259,7 @@ void ChannelRoutes::take_release(const http::Request& request, std::string_view 
     if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
     const auto view = channels_.table.find(name);
     if (!view) return answer_error(response, 404, "there is no such channel");  // removed meanwhile
-    const channel::Root root = channel::read_signed_root(*view->root, "the root").root;
-    const channel::SignedRelease release =
-        channel::read_package(request.body, root, kMaxReleaseManifestBytes, "the release").release;
+    const channel::SignedRelease release = release_of_package(*view, request.body);
     if (answer.outcome == ChannelAnswer::Outcome::kTaken)
         note(request, name,
              fmt::format("release {} waits for a head, by key {}", release.release.number,
@@ -271,37 +275,39 @@ void ChannelRoutes::note(const http::Request& request, std::string_view channel,
 
 void ChannelRoutes::take_report(const http::Request& request, std::string_view name,
                                 http::Response& response) {
+    const std::int64_t now = calls_.now();
     const auto view = channels_.table.find(name);
-    if (!view) {
-        recovery_.report_refused(name, calls_.now());
-        return answer_error(response, 404, "there is no such channel");
-    }
-    bool wants_release = false;
+    if (!view) answer_error(response, 404, "there is no such channel");
     try {
         std::string head;
-        HostRecord host = read_host_report(name, request.body, calls_.now(), &head);
-        wants_release = recover_head(request, *view, host, head);
+        HostRecord host = read_host_report(name, request.body, now, &head);
+        const bool has_head = host.sequence > 0;
+        if (!view) return has_head ? recovery_.report_refused(name, now) : void();
+        // A host that has only just got its head does not send it yet, but will with its next report.
+        const bool is_ahead = host.sequence > view->sequence;
+        if (!head.empty() && (is_ahead || (!view->publication && host.sequence == view->sequence))) {
+            const ChannelAnswer answer = channels_.table.recover(name, head);
+            if (answer.outcome == ChannelAnswer::Outcome::kTaken)
+                published(request, name, answer, kRecovered);
+        }
+        if (has_head) recovery_.report_taken(name, is_ahead && host.sequence > view->used.sequence, now);
         if (calls_.lacks_newest_secret(request)) note_missing_secret(host);
         if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
         if (host.state == kLeftState)
             channels_.hosts.forget(host.channel, host.host, host.seen_at);
         else if (!channels_.hosts.report(std::move(host)))
             return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
+        answer_json(response, head.empty() ? "{}" : request_for_release(name, now));
     } catch (const Error& failure) {
-        return answer_error(response, 400, failure.what());
+        if (view) answer_error(response, 400, failure.what());
     }
-    recovery_.report_taken(name);
-    answer_json(response, wants_release ? R"({"send_release":true})" : "{}");
 }
 
-bool ChannelRoutes::recover_head(const http::Request& request, const ChannelView& view,
-                                 const HostRecord& host, std::string_view head) {
-    if (head.empty() || host.sequence < view.sequence + (view.publication ? 1 : 0)) return false;
-    const ChannelAnswer answer = channels_.table.recover(view.name, head);
-    if (!is_there(answer)) return false;
-    if (answer.outcome == ChannelAnswer::Outcome::kTaken) published(request, view.name, answer, kRecovered);
-    const auto after = channels_.table.find(view.name);
-    return after && !after->publication && recovery_.may_ask_for_release(view.name, host.seen_at);
+std::string ChannelRoutes::request_for_release(std::string_view name, std::int64_t now) {
+    const auto view = channels_.table.find(name);
+    const auto missing = view ? view->missing_release() : std::nullopt;
+    if (!missing || !recovery_.may_ask_for_release(name, now)) return "{}";
+    return dump_json(nlohmann::json{{"send_release", hex(channel::view(*missing))}});
 }
 
 bool ChannelRoutes::accepts_recovery(const http::Request& request) const {
@@ -311,9 +317,14 @@ bool ChannelRoutes::accepts_recovery(const http::Request& request) const {
 
 void ChannelRoutes::recover_release(const http::Request& request, std::string_view name,
                                     http::Response& response) {
-    const ChannelAnswer answer = channels_.table.complete(name, request.body);
-    if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
-    published(request, name, answer, kRecovered);
+    const auto before = channels_.table.find(name);
+    const ChannelAnswer answer = channels_.table.complete(name, request.body, calls_.now());
+    if (!before || !is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
+    recovery_.release_taken(name, calls_.now());
+    if (before->publication)
+        calls_.published(release_of_package(*before, request.body).release);
+    else
+        published(request, name, answer, kRecovered);
     confirm(answer, calls_.persist(), response);
 }
 

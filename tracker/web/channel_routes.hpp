@@ -60,9 +60,8 @@ class ChannelRoutes {
     void take_release(const http::Request& request, std::string_view name, http::Response& response);
     void note(const http::Request& request, std::string_view channel, std::string what);
     void take_report(const http::Request& request, std::string_view name, http::Response& response);
-    /// @return whether the follower should send the release of that head too
-    bool recover_head(const http::Request& request, const ChannelView& view, const HostRecord& host,
-                      std::string_view head);
+    /// Returns the answer to a report, which may ask for a missing release.
+    std::string request_for_release(std::string_view name, std::int64_t now);
     void recover_release(const http::Request& request, std::string_view name, http::Response& response);
     /// Logs a change of the channel's publication, and announces it.
     void published(const http::Request& request, std::string_view name, const ChannelAnswer& answer,

@@ -162,7 +162,7 @@ client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
 void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Time now) {
     if (one.reports->take(news, now)) {
         one.changed = true;  // what came meanwhile
-        one.reports->send_release_if_asked([&] { return one.follower->publication(); });
+        one.reports->send_release_if_asked(std::bind_front(&Follower::package, one.follower.get()));
         return;
     }
     if (news.id == one.release_request) return take_release(one, news);

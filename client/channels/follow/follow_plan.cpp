@@ -18,8 +18,7 @@ std::optional<channel::ReleaseName> Assignment::goal() const {
     if (head->wave && head->wave->others && head->wave->others != assigned) return head->wave->others;
     const LocalRelease* const rejected = record.releases.find(*assigned);
     if (rejected == nullptr || !rejected->previous) return std::nullopt;
-    const LocalRelease* const known = record.releases.last_of(
-        [&](const LocalRelease& one) { return one.name.digest == rejected->previous; });
+    const LocalRelease* const known = record.releases.with_digest(*rejected->previous);
     return known == nullptr ? channel::ReleaseName{0, *rejected->previous} : known->name;
 }
 

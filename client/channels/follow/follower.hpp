@@ -62,9 +62,7 @@ class Follower {
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return fetch_.released(); }
     /// These two are for a tracker that has lost them, and may be empty.
     [[nodiscard]] std::string head_for_trackers() const { return trust_.for_trackers(calls_.engine().now()); }
-    [[nodiscard]] std::string publication() const {
-        return head() ? kept_.publication(*head()) : std::string();
-    }
+    [[nodiscard]] std::string package(const channel::Sha256& digest) const { return kept_.package(digest); }
     /// Of the newest head.
     [[nodiscard]] std::int64_t sequence() const { return head() ? head()->head.sequence : 0; }
 

@@ -247,19 +247,17 @@ void KeptReleases::discard(const LocalRelease& release) {
     drop_partial();
 }
 
-std::string KeptReleases::publication(const channel::SignedHead& head) const {
-    const LocalRelease* const release = record_.releases.find(head.head.newest());
+std::string KeptReleases::package(const channel::Sha256& digest) const {
+    const LocalRelease* const release = record_.releases.with_digest(digest);
     const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
     if (!torrent || release->signed_bytes.empty()) return {};
     try {
-        channel::Publication whole{
-            head,
-            channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release"),
-            {}};
-        whole.manifest = read_file(engine_.torrent_file(*torrent), client::kMaxManifestOfRelease);
+        const auto signed_release =
+            channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release");
+        const std::string manifest = read_file(engine_.torrent_file(*torrent), client::kMaxManifestOfRelease);
         // A manifest that came from peers lacks the chunk index.
-        if (!channel::manifest_problem(whole.release.release, whole.manifest).empty()) return {};
-        return channel::write_publication(whole);
+        if (!channel::manifest_problem(signed_release.release, manifest).empty()) return {};
+        return channel::write_package(signed_release, manifest);
     } catch (const Error&) {
         return {};  // its key was replaced, for example
     }

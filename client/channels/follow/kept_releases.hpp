@@ -10,7 +10,6 @@
 #include <string>
 #include <utility>
 
-#include "channel/head.hpp"
 #include "channel/release.hpp"
 #include "channel/root.hpp"
 #include "client/channels/follow/follow_record.hpp"
@@ -79,9 +78,9 @@ class KeptReleases {
               const std::function<bool(const channel::ReleaseName&)>& wanted);
     /// Deletes an unfinished download with all its data. That is not saved yet.
     void discard(const LocalRelease& release);
-    /// Returns the release and its manifest as a publication with this head, or an empty string if they are
-    /// not here or not signed by the root's keys.
-    [[nodiscard]] std::string publication(const channel::SignedHead& head) const;
+    /// Returns a release as a channel::Package, or an empty string if it is not here or not signed by the
+    /// root's keys.
+    [[nodiscard]] std::string package(const channel::Sha256& digest) const;
     /// The daemon serves them no more.
     void leave();
 

@@ -22,6 +22,10 @@ LocalRelease* LocalReleases::find(const channel::ReleaseName& name) {
     return found == all_.end() ? nullptr : &*found;
 }
 
+const LocalRelease* LocalReleases::with_digest(const channel::Sha256& digest) const {
+    return last_of([&](const LocalRelease& one) { return one.name.digest == digest; });
+}
+
 const LocalRelease* LocalReleases::with_hash(std::string_view hash) const {
     return last_of([&](const LocalRelease& one) { return one.hash == hash; });
 }

@@ -51,6 +51,7 @@ class LocalReleases {
     /// Null where it is not here.
     [[nodiscard]] LocalRelease* find(const channel::ReleaseName& name);
     [[nodiscard]] const LocalRelease* find(const channel::ReleaseName& name) const;
+    [[nodiscard]] const LocalRelease* with_digest(const channel::Sha256& digest) const;
     [[nodiscard]] const LocalRelease* with_hash(std::string_view hash) const;
     /// Of those that `fits`, the one that was switched to last; null where there is none.
     [[nodiscard]] const LocalRelease* last_of(const std::function<bool(const LocalRelease&)>& fits) const;

@@ -23,6 +23,9 @@ constexpr seconds kWhileDownloading{5};
 constexpr seconds kUnreachable{5};  // it may be starting again, and a rollout waits for our word
 constexpr std::size_t kMostAnswer = 4096;
 constexpr long kTaken = 200;
+constexpr long kCreated = 201;
+constexpr long kForbidden = 403;
+constexpr long kNoChannel = 404;
 constexpr long kServerError = 500;
 
 std::string reason_text(std::string_view why) {
@@ -101,14 +104,23 @@ void HostReports::tell(const HostReport& report, Time now) {
     }
 }
 
-void HostReports::send_release_if_asked(const std::function<std::string()>& publication) {
+void HostReports::repeat_to(std::size_t tracker) {
+    trackers_.at(tracker).again_at = {};
+    trackers_.at(tracker).uploaded.reset();
+}
+
+void HostReports::send_release_if_asked(
+    const std::function<std::string(const channel::Sha256&)>& package_of) {
     for (Tracker& tracker : trackers_) {
-        if (!std::exchange(tracker.wants_release, false) || tracker.upload != 0) continue;
+        const auto wanted = std::exchange(tracker.wanted, std::nullopt);
+        if (!wanted || wanted == tracker.uploaded || tracker.upload != 0) continue;
         fetch::HttpRequest request = tracker_request(tracker.url + "?recover");
         request.method = "POST";
-        request.body = publication();
+        request.body = package_of(*wanted);
         request.headers = {"Content-Type: application/octet-stream"};
-        if (!request.body.empty()) tracker.upload = http_.ask(std::move(request), kMostAnswer);
+        if (request.body.empty()) continue;
+        tracker.uploaded = wanted;
+        tracker.upload = http_.ask(std::move(request), kMostAnswer);
     }
 }
 
@@ -125,16 +137,20 @@ bool HostReports::take(const fetch::HttpLoop::News& news, Time now) {
     });
     if (found == trackers_.end()) return false;
     if (found->upload == news.id) {
-        found->upload = 0;  // the tracker asks again if it has failed
+        found->upload = 0;
+        const bool refused = !news.error && news.head.status == kForbidden;
+        if (!refused) found->uploaded.reset();
+        if (!news.error && news.head.status == kCreated) found->again_at = now;  // it may lack another one
         return true;
     }
     const nlohmann::json answer = try_parse_json(news.body);
-    found->wants_release = answer.is_object() && answer.contains("send_release");
+    if (const auto wanted = answer.find("send_release"); wanted != answer.end() && wanted->is_string())
+        found->wanted = from_hex<std::tuple_size_v<channel::Sha256>>(wanted->get<std::string>());
     found->request = 0;
     found->status = news.error ? 0 : news.head.status;
-    const seconds pause = news.error                ? kUnreachable
-                          : found->status == kTaken ? found->pause
-                                                    : kReportInterval;
+    const seconds pause = news.error || found->status == kNoChannel ? kUnreachable
+                          : found->status == kTaken                 ? found->pause
+                                                                    : kReportInterval;
     // Random, so that hosts do not report together, and early enough for a caller that asks once a second.
     found->again_at = now + std::chrono::duration_cast<Time::duration>(pause * (0.7 + 0.2 * random_()));
     return true;

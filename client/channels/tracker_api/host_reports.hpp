@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "channel/ed25519.hpp"
 #include "common/fetch/http_loop.hpp"
 
 namespace shoal::client {
@@ -60,10 +61,10 @@ class HostReports {
     [[nodiscard]] bool is_due(Time now) const;
     void tell(const HostReport& report, Time now);
     /// Makes the next report due at once, for a tracker that may have been restarted.
-    void repeat_to(std::size_t tracker) { trackers_.at(tracker).again_at = {}; }
-    /// Sends a publication to the trackers that have asked for it in answer to a report with its head.
-    /// @param publication  is called only then; an empty result is not sent
-    void send_release_if_asked(const std::function<std::string()>& publication);
+    void repeat_to(std::size_t tracker);
+    /// Sends a release to each tracker that has asked for one in answer to a report.
+    /// @param package_of  returns the channel::Package with this digest, or an empty string
+    void send_release_if_asked(const std::function<std::string(const channel::Sha256&)>& package_of);
     /// Whether every tracker has accepted or refused this report.
     [[nodiscard]] bool is_answered(const HostReport& report) const;
     /// True where the news is of a request of its own.
@@ -71,14 +72,15 @@ class HostReports {
 
   private:
     struct Tracker {
-        std::string url;                      ///< of the channel
-        fetch::HttpRequests::Id request = 0;  ///< 0: none is in flight
-        std::string sent;                     ///< the last report, without its download
-        long status = 0;                      ///< of the response to it; 0: there was none
-        std::chrono::seconds pause{0};        ///< after it, if it is accepted
-        Time again_at{};                      ///< the next report, or the timeout of the request
-        bool wants_release = false;
-        fetch::HttpRequests::Id upload = 0;  ///< of that release
+        std::string url;                            ///< of the channel
+        fetch::HttpRequests::Id request = 0;        ///< 0: none is in flight
+        std::string sent;                           ///< the last report, without its download
+        long status = 0;                            ///< of the response to it; 0: there was none
+        std::chrono::seconds pause{0};              ///< after it, if it is accepted
+        Time again_at{};                            ///< the next report, or the timeout of the request
+        std::optional<channel::Sha256> wanted{};    ///< the release that it has asked for
+        std::optional<channel::Sha256> uploaded{};  ///< last; it is not sent again after a refusal
+        fetch::HttpRequests::Id upload = 0;         ///< of that release
     };
 
     fetch::HttpRequests& http_;

@@ -44,7 +44,7 @@ class FleetFile(unittest.TestCase):
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 seen.append(self.headers["Authorization"])
-                self.send_response(302 if location else 404)
+                self.send_response(302 if location and self.path.startswith("/api/") else 404)
                 self.send_header("Location", location or "")
                 self.end_headers()
 

@@ -24,6 +24,7 @@ class RestoredTracker : public testing::Test {
     static channel::Publication made(std::int64_t number, std::int64_t sequence, std::uint8_t key = 2) {
         channel::Release release = release_of(manifest_of(number));
         release.number = number;
+        if (number > 1) release.previous = made(number - 1, 1).head.head.digest;
         const channel::SignedRelease signed_release = channel::sign_release(release, channel::test::key(2));
         return {channel::sign_head(channel::test::head_of(signed_release, sequence), channel::test::key(key)),
                 signed_release, manifest_of(number)};
@@ -34,17 +35,26 @@ class RestoredTracker : public testing::Test {
     Result recover(std::int64_t number, std::int64_t sequence, std::uint8_t key = 2) {
         return table_.recover(kName, channel::write_head(made(number, sequence, key).head)).outcome;
     }
+    Result complete(std::int64_t number) {
+        return table_
+            .complete(kName, channel::write_package(made(number, 1).release, manifest_of(number)),
+                      channel::test::kNow)
+            .outcome;
+    }
     [[nodiscard]] ChannelView view() const { return table_.find(kName).value(); }
 
     ChannelTable table_;
 };
 
-TEST_F(RestoredTracker, TakesAFollowersHeadAndThenItsRelease) {
+TEST_F(RestoredTracker, TakesAFollowersHeadAndThenItsReleaseAndThePreviousOne) {
     EXPECT_EQ(recover(3, 3), Result::kTaken);
     EXPECT_EQ(view().publication, nullptr) << "new hosts must not get the outdated release";
     EXPECT_EQ(view().used, (channel::UsedNumbers{3, 3}));
     EXPECT_EQ(table_.publish(kName, whole(2, 2), channel::test::kNow).outcome, Result::kBehind);
-    EXPECT_EQ(table_.complete(kName, whole(3, 3)).outcome, Result::kTaken);
+    EXPECT_EQ(complete(3), Result::kTaken);
+    EXPECT_EQ(view().missing_release(), made(2, 2).head.head.digest) << "a rollback needs it";
+    EXPECT_EQ(complete(2), Result::kTaken);
+    EXPECT_EQ(view().missing_release(), std::nullopt);
     EXPECT_EQ(view().release.number, 3);
 }
 
@@ -63,9 +73,9 @@ TEST_F(RestoredTracker, TrustsOnlyALaterHeadWithAValidSignature) {
 }
 
 TEST_F(RestoredTracker, TakesNoReleaseThatItHasNotAskedFor) {
-    EXPECT_EQ(table_.complete(kName, whole(2, 2)).outcome, Result::kBehind);
+    EXPECT_EQ(complete(2), Result::kBehind);
     recover(3, 3);
-    EXPECT_EQ(table_.complete(kName, whole(4, 4)).outcome, Result::kRefused);
+    EXPECT_EQ(complete(4), Result::kRefused);
 }
 
 TEST_F(RestoredTracker, RemembersItsNumbersAfterAKeyIsReplacedAndARestart) {
@@ -101,8 +111,17 @@ TEST(ChannelRecovery, AwaitsTheFirstReportOnlyOfAChannelWithFollowers) {
     EXPECT_FALSE(recovery.awaits_reports("a", 50, 116));
     recovery.report_refused("a", 500);
     EXPECT_TRUE(recovery.awaits_reports("a", std::nullopt, 510));
-    recovery.report_taken("a");
+    recovery.report_taken("a", false, 510);
     EXPECT_FALSE(recovery.awaits_reports("a", 50, 510));
+}
+
+TEST(ChannelRecovery, AwaitsTheOtherFollowersIfTheFirstHasALaterHead) {
+    ChannelRecovery recovery(100);
+    recovery.report_taken("a", true, 101);
+    EXPECT_TRUE(recovery.awaits_reports("a", 101, 107));
+    EXPECT_FALSE(recovery.awaits_reports("a", 101, 108));
+    recovery.report_taken("a", true, 500);
+    EXPECT_FALSE(recovery.awaits_reports("a", 500, 500)) << "a report may overtake a publication";
 }
 
 TEST(ChannelRecovery, AsksOneFollowerAtATimeForARelease) {
