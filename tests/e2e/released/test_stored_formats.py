@@ -111,7 +111,7 @@ class TrackerStore(FixtureCase):
             if version >= 3:
                 self.assert_channel(box, hosts=version >= 5, earlier_root=version >= 6)
         self.for_each("tracker", check)
-        self.assertLessEqual(set(range(1, 9)), versions)
+        self.assertLessEqual(set(range(1, 10)), versions)
 
     def restore_redis(self, box):
         redis = box.enter_context(Redis())
