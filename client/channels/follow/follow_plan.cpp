@@ -40,7 +40,9 @@ FollowAction next_action(const Assignment& assignment, const DiskState& disk, bo
         if (release == nullptr || !release->complete) return {kDownload, *goal};
         if (disk.current == nullptr || disk.current->name != *goal)
             return {has_check && !release->healthy ? kCheck : kSwitch, *goal};
-        if (record.told != goal || !record.told_ended) return {kSwitch, *goal};
+        // A later head does not make a release healthy whose switch has failed, so that is tried again.
+        if (record.told != goal || !record.told_ended || (record.told_failed && !assignment.gave_up()))
+            return {kSwitch, *goal};
     }
     // What is not to be used here yet is downloaded, so that its wave finds it here.
     if (assignment.head == nullptr) return {};

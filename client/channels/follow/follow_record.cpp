@@ -100,6 +100,7 @@ std::string write_record(const FollowRecord& record) {
                    {"releases", std::move(releases)},
                    {"told", record.told ? name_json(*record.told) : json()},
                    {"told_ended", record.told_ended},
+                   {"told_failed", record.told_failed},
                    {"given_up", record.given_up},
                    {"failure", record.failure}};
     return dump_json(out, 1) + "\n";
@@ -121,6 +122,7 @@ FollowRecord read_follow_record(const std::string& text) {
         for (const json& release : from.at("releases")) record.releases.add(release_from(release));
         if (!from.at("told").is_null()) record.told = name_from(from.at("told"));
         record.told_ended = from.at("told_ended").get<bool>();
+        record.told_failed = from.value("told_failed", false);
         record.given_up = from.at("given_up").get<std::int64_t>();
         record.failure = from.at("failure").get<std::string>();
         return record;

@@ -25,6 +25,7 @@ struct FollowRecord {
     /// The release of which those who use it were told last, and whether that is over.
     std::optional<channel::ReleaseName> told;
     bool told_ended = false;
+    bool told_failed = false;   ///< --on-switch or --health has failed, and the release has stayed
     std::int64_t given_up = 0;  ///< sequence of the head whose release has failed here; 0: none
     std::string failure;        ///< why
 };

@@ -321,7 +321,7 @@ bool Follower::switch_to(LocalRelease& release) {
     log::info("switched", {{"channel", name()}, {"release", std::to_string(release.name.number)}});
     record_.releases.use(release);
     record_.told = release.name;
-    record_.told_ended = false;
+    record_.told_ended = record_.told_failed = false;
     health_ = {};
     if (hooks_.on_switch.empty() && hooks_.health.empty()) {
         told(release);
@@ -369,7 +369,7 @@ void Follower::switch_hook_ended(Telling& telling, std::string_view option, cons
         return step();
     }
     if (telling.health_until && now < *telling.health_until) return;  // the service may still be starting
-    record_.told_ended = true;
+    record_.told_ended = record_.told_failed = true;
     // On the way back there is nothing behind it to go back to.
     if (!assignment().gave_up()) {
         const bool was_healthy = std::exchange(release.healthy, false);

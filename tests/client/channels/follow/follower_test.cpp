@@ -118,6 +118,11 @@ TEST_F(FollowerTest, AFirstReleaseThatFailsItsSwitchStays) {
     EXPECT_EQ(current(), "v1");
     EXPECT_EQ(state(), "failed");
     EXPECT_FALSE(job);
+    start(hooks);
+    say(head(2, 1));
+    EXPECT_EQ(state(), "switched") << "a renewal does not make it healthy";
+    end_program(0);
+    EXPECT_EQ(state(), "healthy");
 }
 
 TEST_F(FollowerTest, GoesBackWithoutADownloadAndWithoutACheck) {
