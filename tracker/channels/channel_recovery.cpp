@@ -1,5 +1,6 @@
 #include "tracker/channels/channel_recovery.hpp"
 
+#include <algorithm>
 #include <cstddef>
 
 #include "channel/channel_name.hpp"
@@ -39,12 +40,20 @@ bool ChannelRecovery::is_starting(std::int64_t now) const {
     return now >= started_at_ && now - started_at_ < kFollowerInterval;
 }
 
-bool ChannelRecovery::awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
+bool ChannelRecovery::awaits_reports(std::string_view channel, const std::vector<HostRecord>& hosts,
                                      std::int64_t now) const {
+    // The report may have gone to a tracker that shares Redis with this one.
+    const auto has_confirmed = [this](const HostRecord& host) {
+        return host.sequence > 0 && host.seen_at > started_at_;
+    };
+    const auto was_stored = [this](const HostRecord& host) {
+        return host.sequence > 0 || host.seen_at < started_at_;
+    };
     const Lock lock(mutex_);
     if (is_recent(behind_at_, channel, now, kFollowerRetry)) return true;
-    if (heard_.contains(channel) || last_report > started_at_) return false;
-    return (last_report && is_starting(now)) || is_recent(refused_at_, channel, now, kFollowerInterval);
+    if (heard_.contains(channel) || std::ranges::any_of(hosts, has_confirmed)) return false;
+    return (is_starting(now) && std::ranges::any_of(hosts, was_stored)) ||
+           is_recent(refused_at_, channel, now, kFollowerInterval);
 }
 
 bool ChannelRecovery::may_ask_for_release(std::string_view channel, std::int64_t now) {

@@ -2,12 +2,13 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/mutex.hpp"
+#include "tracker/model/record.hpp"
 
 namespace shoal::tracker {
 
@@ -24,8 +25,7 @@ class ChannelRecovery {
     /// @param recovered  it has brought a later head
     void report_taken(std::string_view channel, bool recovered, std::int64_t now);
     /// Whether followers may soon bring a later head or missing releases, or add themselves to the hosts.
-    /// @param last_report  also to trackers that share Redis; none: no host is listed
-    [[nodiscard]] bool awaits_reports(std::string_view channel, std::optional<std::int64_t> last_report,
+    [[nodiscard]] bool awaits_reports(std::string_view channel, const std::vector<HostRecord>& hosts,
                                       std::int64_t now) const;
 
     /// True at most once in a few seconds, so that not every follower uploads the manifest.

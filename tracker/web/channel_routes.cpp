@@ -89,13 +89,6 @@ std::string event_data(const ChannelView& view, std::int64_t now) {
     return dump_json(data);
 }
 
-std::optional<std::int64_t> last_report(const std::vector<ListedHost>& hosts) {
-    std::optional<std::int64_t> last;
-    for (const ListedHost& host : hosts)
-        last = std::max(last.value_or(0), host.report.sequence > 0 ? host.report.seen_at : 0);
-    return last;
-}
-
 channel::SignedRelease release_of_package(const ChannelView& view, std::string_view package) {
     const channel::Root root = channel::read_signed_root(*view.root, "the root").root;
     return channel::read_package(package, root, kMaxReleaseManifestBytes, "the release").release;
@@ -195,9 +188,9 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (query.starts_with("events")) return listen(*view, query == "events", response);
     if (query == "status") {
         const std::int64_t now = calls_.now();
-        const std::vector<ListedHost> hosts = list_hosts(channels_.hosts, *view, now);
-        nlohmann::ordered_json out = channel_status(*view, hosts, channels_.hosts, now);
-        out["awaits_reports"] = recovery_.awaits_reports(name, last_report(hosts), now);
+        nlohmann::ordered_json out =
+            channel_status(*view, list_hosts(channels_.hosts, *view, now), channels_.hosts, now);
+        out["awaits_reports"] = recovery_.awaits_reports(name, channels_.hosts.of(name), now);
         return answer_json(response, dump_json(out));
     }
     if (query == "hosts") {

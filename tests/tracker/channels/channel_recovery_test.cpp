@@ -103,25 +103,37 @@ TEST_F(RestoredTracker, CountsAHostAsHealthyOnlyForTheReleaseThatItReports) {
     EXPECT_EQ(assess_host(host, view(), 0).state, "behind") << "an older follower that is ahead";
 }
 
+std::vector<HostRecord> reported_at(std::int64_t time, std::int64_t sequence = 1) {
+    return {{"a", "id", "gpu1", "", "healthy", "", 1, 1, sequence, time, time}};
+}
+
+TEST(ChannelRecovery, AHostWithoutAHeadConfirmsNothingAndDelaysNoFirstRelease) {
+    const ChannelRecovery recovery(100);
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(101, 0), 102));
+    EXPECT_TRUE(recovery.awaits_reports("a", {reported_at(101, 0).front(), reported_at(50, 0).front()}, 102));
+}
+
 TEST(ChannelRecovery, AwaitsTheFirstReportOnlyOfAChannelWithFollowers) {
     ChannelRecovery recovery(100);
-    EXPECT_FALSE(recovery.awaits_reports("a", std::nullopt, 100));
-    EXPECT_TRUE(recovery.awaits_reports("a", 50, 115));
-    EXPECT_FALSE(recovery.awaits_reports("a", 101, 115)) << "a tracker that shares Redis has heard one";
-    EXPECT_FALSE(recovery.awaits_reports("a", 50, 116));
+    EXPECT_FALSE(recovery.awaits_reports("a", {}, 100));
+    EXPECT_TRUE(recovery.awaits_reports("a", reported_at(50), 115));
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(101), 115))
+        << "a tracker that shares Redis has heard one";
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(50), 116));
     recovery.report_refused("a", 500);
-    EXPECT_TRUE(recovery.awaits_reports("a", std::nullopt, 510));
+    EXPECT_TRUE(recovery.awaits_reports("a", {}, 510));
     recovery.report_taken("a", false, 510);
-    EXPECT_FALSE(recovery.awaits_reports("a", 50, 510));
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(50), 510));
 }
 
 TEST(ChannelRecovery, AwaitsTheOtherFollowersIfTheFirstHasALaterHead) {
     ChannelRecovery recovery(100);
     recovery.report_taken("a", true, 101);
-    EXPECT_TRUE(recovery.awaits_reports("a", 101, 107));
-    EXPECT_FALSE(recovery.awaits_reports("a", 101, 108));
+    EXPECT_TRUE(recovery.awaits_reports("a", reported_at(101), 107));
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(101), 108));
     recovery.report_taken("a", true, 500);
-    EXPECT_FALSE(recovery.awaits_reports("a", 500, 500)) << "a report may overtake a publication";
+    EXPECT_FALSE(recovery.awaits_reports("a", reported_at(500), 500))
+        << "a report may overtake a publication";
 }
 
 TEST(ChannelRecovery, AsksOneFollowerAtATimeForARelease) {
