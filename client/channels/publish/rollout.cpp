@@ -105,8 +105,7 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
         wait.until_ready();
         return;
     }
-    std::vector<channel::Wave> waves = asked;
-    for (channel::Wave& wave : waves) widen_to_a_host(wave, state.hosts, name);
+    const std::vector<channel::Wave> waves = widen_to_hosts(asked, state.hosts, name);
     wait.start(state.next_sequence() - 1, start.release, start.previous);
     std::size_t failed = 0;
     for (std::size_t i = first_wave(waves, start.reached); i < waves.size(); ++i) {

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "common/base/error.hpp"
@@ -117,11 +118,21 @@ std::vector<channel::Wave> parse_waves(const std::string& text) {
     return waves;
 }
 
-void widen_to_a_host(channel::Wave& wave, const std::vector<HostStatus>& hosts, std::string_view channel) {
-    std::int64_t first = channel::kBuckets;
-    for (const HostStatus& host : hosts)
-        if (!host.is_silent()) first = std::min(first, channel::bucket_of(channel, host.id));
-    if (wave.share != 0 && first != channel::kBuckets) wave.share = std::max(wave.share, first + 1);
+std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,
+                                          const std::vector<HostStatus>& hosts, std::string_view channel) {
+    std::int64_t asked = 0;
+    std::int64_t share = 0;
+    for (channel::Wave& wave : waves) {
+        if (std::exchange(asked, wave.share) != wave.share) {
+            std::int64_t first = channel::kBuckets;
+            for (const HostStatus& host : hosts)
+                if (!host.is_silent() && !channel::is_in({0, wave.labels, {}}, channel, host.id, host.labels))
+                    first = std::min(first, channel::bucket_of(channel, host.id));
+            share = std::max({share, asked, first == channel::kBuckets ? 0 : first + 1});
+        }
+        wave.share = share;
+    }
+    return waves;
 }
 
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,

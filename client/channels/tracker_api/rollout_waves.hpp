@@ -42,8 +42,10 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now);
 /// set. Throws Error (kUsage).
 std::vector<channel::Wave> parse_waves(const std::string& text);
 
-/// Raises the wave's share, if it has one, until that includes a host that is not silent.
-void widen_to_a_host(channel::Wave& wave, const std::vector<HostStatus>& hosts, std::string_view channel);
+/// Raises each share until it includes a host that is not silent, and that the wave's labels do not include
+/// already.
+std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,
+                                          const std::vector<HostStatus>& hosts, std::string_view channel);
 
 /// How the hosts of a wave are doing with its release. Before the first wave nobody switches to it: then all
 /// hosts count, and those that have fetched it are healthy.

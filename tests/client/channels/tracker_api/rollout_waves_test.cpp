@@ -116,15 +116,17 @@ TEST(Waves, AShareIsWidenedToExactlyOneHostThatReports) {
         hosts.push_back({id, id, {}, "healthy", "", 7, 20, 1000});
     std::ranges::sort(hosts, {}, [](const HostStatus& host) { return channel::bucket_of("c", host.id); });
     hosts.front().state = "silent";
-    channel::Wave wave{1, {}, {}};
-    widen_to_a_host(wave, hosts, "c");
-    EXPECT_EQ(wave.share, channel::bucket_of("c", hosts[1].id) + 1);
-    for (const channel::Wave& enough :
-         {channel::Wave{0, {"canary"}, {}}, channel::Wave{channel::kBuckets - 1, {}, {}}}) {
-        wave = enough;
-        widen_to_a_host(wave, hosts, "c");
-        EXPECT_EQ(wave, enough);
-    }
+    hosts[1].labels = {"canary"};
+    const auto shares = [&](const std::string& waves) {
+        std::vector<std::int64_t> all;
+        for (const channel::Wave& wave : widen_to_hosts(parse_waves(waves), hosts, "c"))
+            all.push_back(wave.share);
+        return all;
+    };
+    const auto up_to = [&](std::size_t host) { return channel::bucket_of("c", hosts[host].id) + 1; };
+    EXPECT_THAT(shares("0.01%,label=canary"), ElementsAre(up_to(1), up_to(1), channel::kBuckets));
+    EXPECT_THAT(shares("label=canary,0.01%"), ElementsAre(0, up_to(2), channel::kBuckets));
+    EXPECT_THAT(shares("99.99%"), ElementsAre(9999, channel::kBuckets));
 }
 
 TEST(Waves, ASoakNeedsAHealthCheckFromAfterItsEnd) {
