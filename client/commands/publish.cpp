@@ -206,8 +206,7 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command,
-                 {"--key", "--watch", "--exclude", "--note", "--staged", "--wait", "--seed-for", "--json"});
+    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--wait", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");

@@ -20,7 +20,7 @@ std::string check_name(const json& channel) {
 }
 
 Check expiry_check(const json& channel, const channel::ExpiryNotice& notice) {
-    return {check_name(channel), notice.expired ? Check::State::kFail : Check::State::kWarn, notice.text,
+    return {check_name(channel), Check::State::kWarn, notice.text,
             fmt::format("check this host's clock, or run 'shoal channel renew {}' where the keys are",
                         printable(channel.at("name").get<std::string>()))};
 }
@@ -29,7 +29,7 @@ Check check_followed(const json& channel, std::int64_t now) {
     const std::string state = channel.at("state");
     const std::string refusal = channel.value("headRefusal", "");
     if (!refusal.empty()) return {check_name(channel), Check::State::kFail, printable(refusal), ""};
-    if (channel.contains("rootExpires"))
+    if (state != "failed" && channel.contains("rootExpires"))
         if (const auto notice = channel::expiry_notice(channel.at("rootExpires"), channel.at("headExpires"),
                                                        channel.at("headLifetime"), now))
             return expiry_check(channel, *notice);

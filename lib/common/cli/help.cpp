@@ -184,8 +184,10 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
         fmt::format("Run '{} help {}{}' for details. Options: {}", command.program,
                     command.name.empty() ? "" : command.name + " ", word, fmt::join(options, ", "));
     const char* const gap = command.name.empty() ? "\n" : "";  // a command's page must fit one screen
-    return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap + paragraph(hint) +
-           examples(command);
+    const std::string body = gap + rows_text(rows) + gap + paragraph(hint) + examples(command);
+    constexpr std::ptrdiff_t kLinesBelowDescription = 22;
+    const bool is_full = !command.name.empty() && std::ranges::count(body, '\n') > kLinesBelowDescription;
+    return usage(command) + (is_full ? "" : paragraph(command.description)) + body;
 }
 
 /// The command, reduced to what concerns one of its actions.

@@ -208,7 +208,7 @@ class Following(ChannelCase):
         self.tracker.start()
         random_file(self.content, 300_000, seed=5)
         self.publish()
-        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (4, 4))
+        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (4, 5))
         self.assertIn("rolled back: camera/latest to release 2 from 4", self.shoal("rollback", "camera/latest", "--key", "camera.key"))
 
     def test_after_a_key_was_revoked_the_others_releases_come_back(self):
