@@ -84,7 +84,7 @@ std::vector<std::string> FleetAccess::channel_trackers(const std::vector<std::st
     const auto fleet = current();
     if (!fleet || fleet->file().trackers.empty()) return of_root;
     std::vector<std::string> urls = fleet->file().trackers;
-    std::ranges::stable_partition(urls, [&](const std::string& url) {
+    std::stable_partition(urls.begin(), urls.end(), [&](const std::string& url) {
         return std::ranges::count(of_root, fleet::url_origin(url), fleet::url_origin) > 0;
     });
     return urls;
