@@ -174,6 +174,8 @@ void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Ti
             if (!said.head.empty()) one.follower->take_head(said.head, HeadSource::kTracker, said.now);
             if (said.first) one.reports->repeat_to(i);
         }
+        // A tracker that has lost the channel sends no event, and learns of its followers only from reports.
+        if (news.over) one.reports->repeat_to(i);
         return;
     }
 }

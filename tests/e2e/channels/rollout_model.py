@@ -33,7 +33,8 @@ class Model:
     def content_in_use(self, disks):
         """The content that the whole fleet runs successfully, if the tracker must still have it."""
         contents = set(disks.values())
-        if len(contents) != 1 or not contents <= self.kept:
+        # After a key change, hosts run a revoked release even if its content has been staged again.
+        if len(contents) != 1 or not contents <= self.kept or not self.protected:
             return None
         (content,) = contents
         return None if self.rejecters(content, disks) else content

@@ -299,8 +299,9 @@ class Fleet(ChannelCase):
         self.tracker.start()
         self.register()  # a backup may lack the newest root
         self.model.lose_tracker_state()
-        # Precondition: the tracker knows of a follower. Until then, nothing can tell this channel from a new one.
-        wait_until(self.listed_hosts, "the tracker lists a host")
+        # Precondition: the tracker knows of a follower with a head. Until then, nothing can tell this channel from a new one.
+        has_head = any(self.hosts[host].view()["sequence"] for host in self.model.running)
+        wait_until(lambda: any(row["sequence"] or not has_head for row in self.listed_hosts().values()), "the tracker lists a host")
 
     def replace_key_step(self, key):
         self.shoal("key", "new", key)
