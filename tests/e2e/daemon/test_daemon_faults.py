@@ -21,7 +21,7 @@ class FullDisks(DaemonTest):
     def fill(self, disk):
         """Takes all of its space: the file to remove for it to come back."""
         filler = disk / "filler"
-        with open(filler, "wb", buffering=0) as out:
+        with open(filler, "ab", buffering=0) as out:
             try:
                 while out.write(bytes(1 << 14)):
                     pass
