@@ -1,24 +1,13 @@
 #include "client/push/protocol/addresses.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
-#include <string_view>
 #include <utility>
 
 namespace shoal::client::push {
 namespace {
 
 enum class Rank { kProven, kSameSubnet, kOther, kContainerBridge, kLoopback };
-
-/// Every host may have the same address on such an interface.
-bool is_container_bridge(std::string_view interface) {
-    constexpr std::array<std::string_view, 12> kPrefixes{"br-",    "cali",         "cilium", "cni",
-                                                         "docker", "flannel",      "kube-",  "lxcbr",
-                                                         "lxdbr",  "nodelocaldns", "podman", "virbr"};
-    return std::ranges::any_of(kPrefixes,
-                               [&](std::string_view prefix) { return interface.starts_with(prefix); });
-}
 
 Rank rank_of(const IpAddress& address, const std::vector<InterfaceAddress>& interfaces,
              const AddressHints& hints) {
@@ -27,8 +16,9 @@ Rank rank_of(const IpAddress& address, const std::vector<InterfaceAddress>& inte
     const auto own = std::ranges::find(interfaces, address, &InterfaceAddress::address);
     if (own == interfaces.end()) return Rank::kOther;
     if (is_container_bridge(own->interface)) return Rank::kContainerBridge;
-    const auto subnet = IpNetwork::parse(address.to_string() + "/" + std::to_string(own->prefix_bits));
-    const auto in_subnet = [&](const IpAddress& remote) { return subnet && subnet->contains(remote); };
+    const auto in_subnet = [subnet = own->subnet()](const IpAddress& remote) {
+        return subnet.contains(remote);
+    };
     return std::ranges::any_of(hints.remote, in_subnet) ? Rank::kSameSubnet : Rank::kOther;
 }
 
@@ -61,16 +51,6 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
     for (const auto& [rank, entry] : ranked)
         if (rank <= std::max(Rank::kOther, ranked.begin()->first)) best.push_back(entry.second);
     return best;
-}
-
-bool is_public(const IpAddress& address) {
-    constexpr std::array kNotRouted{"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10",   "127.0.0.0/8",
-                                    "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",    "192.0.2.0/24",
-                                    "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
-                                    "240.0.0.0/4",    "::/127",        "2001:db8::/32",   "fc00::/7",
-                                    "fe80::/9"};
-    return std::ranges::none_of(
-        kNotRouted, [&](const char* network) { return IpNetwork::parse(network)->contains(address); });
 }
 
 bool has_public_address(std::vector<IpAddress> others) {

@@ -21,9 +21,7 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
                                      const std::vector<InterfaceAddress>& interfaces,
                                      const AddressHints& hints);
 
-/// Whether the address can be routed on the Internet (RFC 6890).
-bool is_public(const IpAddress& address);
-/// Whether an interface of this machine, or one of `others`, has such an address.
+/// Whether an interface of this machine, or one of `others`, has a public address.
 bool has_public_address(std::vector<IpAddress> others = {});
 
 }  // namespace shoal::client::push

@@ -3,11 +3,13 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 
+#include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 
-#include "common/net/ip_network.hpp"
 #include "common/net/socket_address.hpp"
+#include "common/posix/file_descriptor.hpp"
 
 namespace shoal {
 namespace {
@@ -21,6 +23,10 @@ IpAddress address_in(const sockaddr& address, int family) {
 
 }  // namespace
 
+IpNetwork InterfaceAddress::subnet() const {
+    return IpNetwork::parse(address.to_string() + "/" + std::to_string(prefix_bits)).value();
+}
+
 std::vector<InterfaceAddress> interface_addresses() {
     std::vector<InterfaceAddress> found;
     ifaddrs* list = nullptr;
@@ -33,14 +39,42 @@ std::vector<InterfaceAddress> interface_addresses() {
         const IpAddress mask = address_in(*one->ifa_netmask, family);
         int bits = 0;
         for (const char byte : mask.bytes()) bits += std::popcount(static_cast<unsigned char>(byte));
-        found.push_back({one->ifa_name, address_in(*one->ifa_addr, family), static_cast<unsigned>(bits)});
+        found.push_back({one->ifa_name, address_in(*one->ifa_addr, family), static_cast<unsigned>(bits),
+                         (one->ifa_flags & IFF_RUNNING) != 0});
     }
     ::freeifaddrs(list);
     return found;
 }
 
+std::optional<IpAddress> source_address_for(const IpAddress& remote) {
+    // Connecting a UDP socket looks up the route and sends nothing. Any port will do.
+    const FileDescriptor socket(::socket(remote.is_v6() ? AF_INET6 : AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    const SocketAddress to({remote, 9});
+    if (::connect(socket.get(), to.get(), to.size()) != 0) return std::nullopt;
+    const std::optional<Endpoint> local = local_endpoint(socket.get());
+    return local ? std::optional(local->address) : std::nullopt;
+}
+
 bool is_link_local(const IpAddress& address) {
     return IpNetwork::parse(address.is_v6() ? "fe80::/10" : "169.254.0.0/16")->contains(address);
+}
+
+bool is_public(const IpAddress& address) {
+    constexpr std::array kNotRouted{"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10",   "127.0.0.0/8",
+                                    "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",    "192.0.2.0/24",
+                                    "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
+                                    "240.0.0.0/4",    "::/127",        "2001:db8::/32",   "fc00::/7",
+                                    "fe80::/9"};
+    return std::ranges::none_of(
+        kNotRouted, [&](const char* network) { return IpNetwork::parse(network)->contains(address); });
+}
+
+bool is_container_bridge(std::string_view interface) {
+    constexpr std::array<std::string_view, 12> kPrefixes{"br-",    "cali",         "cilium", "cni",
+                                                         "docker", "flannel",      "kube-",  "lxcbr",
+                                                         "lxdbr",  "nodelocaldns", "podman", "virbr"};
+    return std::ranges::any_of(kPrefixes,
+                               [&](std::string_view prefix) { return interface.starts_with(prefix); });
 }
 
 }  // namespace shoal

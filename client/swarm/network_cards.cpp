@@ -1,0 +1,115 @@
+#include "client/swarm/network_cards.hpp"
+
+#include <fmt/format.h>
+#include <net/if_arp.h>
+
+#include <algorithm>
+#include <fstream>
+#include <system_error>
+
+namespace shoal::client {
+namespace {
+
+/// The cards of cloud machines, and InfiniBand cards that are newer than the kernel, report no speed.
+constexpr std::int64_t kAssumedMbit = 10'000;
+
+std::int64_t number_in(const std::filesystem::path& file) {
+    std::int64_t number = 0;
+    std::ifstream(file) >> number;
+    return number;
+}
+
+/// An address with a label, such as "eth0:1", belongs to the interface before the colon.
+std::filesystem::path directory_of(const InterfaceAddress& own, const std::filesystem::path& interfaces) {
+    return interfaces / own.interface.substr(0, own.interface.find(':'));
+}
+
+/// Returns 0 for an interface without a card below it, such as a veth.
+std::int64_t physical_speed(const std::filesystem::path& interface) {
+    std::error_code error;
+    if (exists(interface / "device", error) || exists(interface / "bonding", error)) {
+        std::string state;
+        std::ifstream(interface / "operstate") >> state;
+        const std::int64_t speed = number_in(interface / "speed");
+        return state == "down" ? 0 : speed > 0 ? speed : kAssumedMbit;
+    }
+    // A VLAN or a bridge links to the interfaces below it.
+    std::int64_t speed = 0;
+    for (const auto& entry : std::filesystem::directory_iterator(interface, error))
+        if (entry.path().filename().string().starts_with("lower_"))
+            speed = std::max(speed, physical_speed(entry.path()));
+    return speed;
+}
+
+/// A container's card is a veth, a macvlan or an ipvlan, whose other end is in another namespace. The speed
+/// that a tunnel or a bridge reports is arbitrary.
+std::int64_t container_speed(const std::filesystem::path& interface) {
+    const bool has_other_end = number_in(interface / "iflink") != number_in(interface / "ifindex");
+    if (!has_other_end || number_in(interface / "type") != ARPHRD_ETHER) return 0;
+    return std::max<std::int64_t>(number_in(interface / "speed"), 0);
+}
+
+bool carries_peers(const InterfaceAddress& own, const SessionProfile& profile) {
+    const auto listens = [&](const Endpoint& at) {
+        return at.address.is_unspecified() ? at.address.is_v6() == own.address.is_v6()
+                                           : at.address == own.address;
+    };
+    const auto admits = [&](const IpNetwork& network) { return network.contains(own.address); };
+    return !is_link_local(own.address) &&
+           (profile.listen.empty() || std::ranges::any_of(profile.listen, listens)) &&
+           (profile.peers_from.empty() || std::ranges::any_of(profile.peers_from, admits));
+}
+
+}  // namespace
+
+std::vector<Card> network_cards(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,
+                                const std::filesystem::path& interfaces) {
+    std::vector<Card> cards;
+    for (const InterfaceAddress& own : addresses) {
+        if (own.address.is_loopback() || is_link_local(own.address) || is_container_bridge(own.interface))
+            continue;
+        Card card{own, 0, carries_peers(own, profile)};
+        const std::filesystem::path directory = directory_of(own, interfaces);
+        if (own.has_carrier) card.mbit = physical_speed(directory);
+        if (own.has_carrier && card.mbit == 0) card.mbit = container_speed(directory);
+        cards.push_back(std::move(card));
+    }
+    return cards;
+}
+
+const Card* card_with(const std::vector<Card>& cards, const IpAddress& address) {
+    const auto found = std::ranges::find(cards, address, &Card::address);
+    return found == cards.end() ? nullptr : &*found;
+}
+
+const Card* card_towards(const std::vector<Card>& cards, const IpAddress& remote) {
+    const std::optional<IpAddress> source = source_address_for(remote);
+    return source ? card_with(cards, *source) : nullptr;
+}
+
+bool has_several_interfaces(const std::vector<Card>& cards) {
+    return std::ranges::any_of(cards,
+                               [&](const Card& card) { return card.interface != cards.front().interface; });
+}
+
+std::string describe(const Card& card) {
+    const std::string speed = card.mbit == 0 ? ""
+                              : card.mbit < 1000
+                                  ? fmt::format(", {} Mbit/s", card.mbit)
+                                  : fmt::format(", {:g} Gbit/s", static_cast<double>(card.mbit) / 1000);
+    return fmt::format("{} ({}{})", card.interface, card.subnet().to_string(), speed);
+}
+
+std::int64_t link_speed(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,
+                        const std::filesystem::path& interfaces) {
+    std::int64_t of_all = 0;  // for peers behind a router, or an address that is not on a card
+    std::int64_t in_use = 0;
+    for (const InterfaceAddress& own : addresses) {
+        const std::int64_t speed = physical_speed(directory_of(own, interfaces));
+        of_all = std::max(of_all, speed);
+        if (carries_peers(own, profile)) in_use = std::max(in_use, speed);
+    }
+    return in_use > 0 ? in_use : of_all > 0 ? of_all : kAssumedMbit;
+}
+
+}  // namespace shoal::client
