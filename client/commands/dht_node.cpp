@@ -9,6 +9,7 @@ void run_dht_node(const CommonOptions& options) {
     run_job(options, [&](Job& job) {
         SessionProfile profile = options.profile;
         profile.lsd = false;
+        profile.socket_for_each_address = true;
         const std::unique_ptr<Swarm> swarm = open_swarm(profile);
         while (!job.stop.requested()) {
             for (const Event& event : swarm->wait(std::chrono::seconds(1), job.stop.file_descriptor())) {

@@ -32,6 +32,7 @@ add_library(shoal_session_plugins STATIC
   internals/peer_list.cpp
   internals/send_hold.cpp
   internals/udp_sockets.cpp
+  internals/unbound_address.cpp
   internals/utp_socket.cpp
   interop/added_places.cpp
   interop/request_limits.cpp
@@ -47,6 +48,7 @@ add_library(shoal_session_plugins STATIC
   membership/member_proof.cpp
   membership/member_tls.cpp
   membership/tracker_urls.cpp
+  paths/host_cards.cpp
   small_torrents/first_dial.cpp
   small_torrents/known_supplier.cpp
   small_torrents/one_piece_peer.cpp
@@ -59,8 +61,8 @@ add_library(shoal_session_plugins STATIC
   wire/connection.cpp
   wire/wire.cpp)
 target_link_libraries(shoal_session_plugins
-  PUBLIC shoal_policy shoal_session_private shoal_common LibtorrentRasterbar::torrent-rasterbar
-  PRIVATE OpenSSL::Crypto shoal_warnings)
+  PUBLIC shoal_policy shoal_session_private shoal_swarm shoal_common LibtorrentRasterbar::torrent-rasterbar
+  PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS} shoal_warnings)
 # libtorrent hides the type information of the classes that internals/ uses.
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_plugins PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)
@@ -80,6 +82,8 @@ add_library(shoal_session STATIC
   items/dht_items.cpp
   complete_activity.cpp
   layer_waits.cpp
+  listen_settings.cpp
+  plugin_events.cpp
   session_settings.cpp
   session_torrents.cpp
   sessions.cpp

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "client/metainfo/tracker_words.hpp"
+#include "client/session/internals/unbound_address.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/wire/endpoint.hpp"
@@ -95,13 +96,18 @@ TorrentFailed failed(TorrentId id, const lt::error_code& error, std::string path
 }
 
 /// Every local address announces by itself, and those that can't reach this tracker fail. That matters only
-/// where none of the others works.
+/// where none of the others works. An address family without a route fails at once, before the other one has
+/// its answer.
 bool another_address_works(const lt::tracker_error_alert& alert) {
+    const bool no_route = alert.error == boost::system::errc::network_unreachable ||
+                          alert.error == boost::system::errc::address_not_available;
     for (const lt::announce_entry& tracker : alert.handle.trackers()) {
         if (tracker.url != alert.tracker_url()) continue;
         for (const lt::announce_endpoint& endpoint : tracker.endpoints) {
             for (const lt::announce_infohash& announce : endpoint.info_hashes) {
                 if (announce.start_sent && announce.fails == 0) return true;
+                if (no_route && announce.updating && endpoint.local_endpoint != alert.local_endpoint)
+                    return true;
             }
         }
     }
@@ -190,7 +196,8 @@ std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find, 
         // Without its UDP port libtorrent gives the TCP port up too.
         const bool udp = !takes_peers(a->socket_type);
         if (udp && a->op != lt::operation_t::sock_bind) return std::nullopt;
-        return ListenFailed{fmt::format("{}:{}", a->address.to_string(), a->port),
+        const IpAddress address = internals::without_alias(from_libtorrent(a->address, 0).address);
+        return ListenFailed{fmt::format("{}:{}", address.to_string(), a->port),
                             a->error.message() + (udp ? " (UDP)" : "")};
     }
     if (const auto* a = lt::alert_cast<lt::state_update_alert>(&alert)) {

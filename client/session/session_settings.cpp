@@ -19,6 +19,7 @@
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
+#include "client/session/listen_settings.hpp"
 #include "client/session/membership/member_check.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/torrent/torrent_params.hpp"
@@ -47,29 +48,6 @@ void set_identity(pack& s) {
     std::sscanf(std::string(version()).c_str(), "%d.%d.%d", &major, &minor, &tiny);
     s.set_str(pack::peer_fingerprint, lt::generate_fingerprint("SH", major, minor, tiny));  // BEP 20
     s.set_str(pack::user_agent, fmt::format("shoal/{}", version()));
-}
-
-void set_listening(pack& s, const SessionProfile& profile) {
-    const char* const tls =
-        profile.certificate.empty() ? "" : "s";  // libtorrent's mark for a port of SSL torrents
-    if (profile.listen.empty()) {
-        s.set_str(pack::listen_interfaces, fmt::format("0.0.0.0:{0}{1},[::]:{0}{1}", kDefaultPort, tls));
-        // Several clients on one machine: the next free ports, then whatever the system gives.
-        s.set_int(pack::max_retry_port_bind, 20);
-        s.set_bool(pack::listen_system_port_fallback, true);
-    } else {
-        std::vector<std::string> interfaces;
-        for (const Endpoint& endpoint : profile.listen) interfaces.push_back(endpoint.to_string() + tls);
-        s.set_str(pack::listen_interfaces, join(interfaces));
-        // A port that was asked for by name may be open in a firewall: another one would not do.
-        s.set_int(pack::max_retry_port_bind, 0);
-        // The port that the system gives for TCP may be taken for UDP: libtorrent would not listen at all.
-        const auto any_port = [](const Endpoint& endpoint) { return endpoint.port == 0; };
-        s.set_bool(pack::listen_system_port_fallback,
-                   std::all_of(profile.listen.begin(), profile.listen.end(), any_port));
-    }
-    // A thousand hosts that dial the origin in the same second overflow the default backlog of 5.
-    s.set_int(pack::listen_queue_size, 512);
 }
 
 void set_transport(pack& s, const NetworkProfile& network) {
@@ -211,7 +189,7 @@ void set_alerts(pack& s) {
 pack make_settings(const SessionProfile& profile, const NetworkProfile& network) {
     pack s;
     set_identity(s);
-    set_listening(s, profile);
+    set_listening(s, profile, interface_addresses());
     set_transport(s, network);
     set_encryption(s, profile.encryption);
     // Trackers are named by the user, so the filter is for peers alone.

@@ -7,6 +7,7 @@
 
 #include "client/policy/served_peers.hpp"
 #include "client/session/internals/certificate_lookup.hpp"
+#include "client/session/listen_settings.hpp"
 #include "client/session/membership/member_check.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/torrent/start_session.hpp"
@@ -69,6 +70,18 @@ bool Sessions::update_membership() {
         refusal && !member_tls_.empty() && membership->tls != had_tls)
         refusal->release_ports();
     for (const auto& plugin : member_tls_) plugin->update(*membership);
+    return true;
+}
+
+bool Sessions::update_cards() {
+    if (!cards_->refresh(Clock::now())) return false;
+    if (!profile_.socket_for_each_address) return true;
+    constexpr auto kInterfaces = lt::settings_pack::listen_interfaces;
+    lt::settings_pack settings;
+    set_listening(settings, profile_, cards_->current()->addresses);
+    if (settings.get_str(kInterfaces) == main_.get_settings().get_str(kInterfaces)) return true;
+    if (const auto refusal = utp_refusal_.lock()) refusal->release_ports();
+    main_.apply_settings(std::move(settings));
     return true;
 }
 

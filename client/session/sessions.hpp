@@ -14,6 +14,7 @@
 #include "client/session/interop/utp_refusal.hpp"
 #include "client/session/membership/member_keys.hpp"
 #include "client/session/membership/member_tls.hpp"
+#include "client/session/paths/host_cards.hpp"
 #include "client/session/stripes/stripe_sessions.hpp"
 #include "client/session/torrent_plugins.hpp"
 #include "client/swarm/session_profile.hpp"
@@ -35,6 +36,7 @@ class Sessions {
     [[nodiscard]] StripeSessions* stripes() const { return stripes_.get(); }
     /// Null if the sessions are open to everyone.
     [[nodiscard]] const std::shared_ptr<MemberKeys>& members() const { return members_; }
+    [[nodiscard]] const HostCards& cards() const { return *cards_; }
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
@@ -60,6 +62,8 @@ class Sessions {
     void update_ip_filter();
     /// Applies a change of the membership to all sessions, and returns whether there was one.
     bool update_membership();
+    /// Follows the addresses and links of the machine, and returns whether one has changed.
+    bool update_cards();
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -71,6 +75,7 @@ class Sessions {
 
     const SessionProfile profile_;
     const NetworkProfile& network_;
+    std::shared_ptr<HostCards> cards_ = std::make_shared<HostCards>(profile_);
     std::shared_ptr<MemberKeys> members_;
     std::vector<std::shared_ptr<MemberTls>> member_tls_;  ///< one for each session, or none
     std::weak_ptr<UtpRefusal> utp_refusal_;

@@ -16,7 +16,6 @@
 #include <libtorrent/torrent_status.hpp>
 #include <map>
 #include <set>
-#include <system_error>
 #include <utility>
 
 #include "client/session/alert_translation.hpp"
@@ -25,7 +24,9 @@
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
+#include "client/session/listen_settings.hpp"
 #include "client/session/membership/tracker_urls.hpp"
+#include "client/session/plugin_events.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
 #include "client/session/sessions.hpp"
@@ -125,6 +126,7 @@ class TorrentSession final : public Swarm {
 
     std::vector<Event> wait(std::chrono::milliseconds timeout, int wake_fd) override {
         if (sessions_.update_membership()) torrents_.update_tracker_keys(tracker_urls_);
+        if (sessions_.update_cards()) follow_cards();
         std::vector<lt::alert*> alerts;
         session_.pop_alerts(&alerts);
         if (alerts.empty() && told_.empty()) {
@@ -144,18 +146,7 @@ class TorrentSession final : public Swarm {
                           [this](const lt::torrent_handle& torrent) {
                               return limits_of(torrents_.id_of(torrent).value_or(0));
                           });
-        for (DamagedPiece& damaged : sessions_.news().damage->take()) {
-            for (const StripeView& view : sessions_.stripe_views())
-                view.to_whole(damaged.torrent, damaged.piece);
-            const auto id = torrents_.id_of(damaged.torrent);
-            if (!id) continue;
-            PieceRejected event{*id, damaged.piece, {}};
-            for (auto& sender : damaged.senders)
-                event.senders.push_back({sender.peer, std::move(sender.client), sender.banned});
-            events.emplace_back(std::move(event));
-        }
-        for (ItemBoard::Heard& heard : sessions_.news().items->take())
-            events.emplace_back(ItemReceived{std::move(heard.item), heard.from});
+        take_plugin_events(sessions_, torrents_, events);
         return events;
     }
 
@@ -377,14 +368,7 @@ class TorrentSession final : public Swarm {
     void queue_events(const std::vector<lt::alert*>& alerts) {
         for (Event& event : torrents_.take_woken()) told_.push_back(std::move(event));
         // These precede the alerts, which may include the end of the flush that found them.
-        for (const disk::Disk::LostWrite& lost : sessions_.take_lost_writes()) {
-            if (const auto id = torrents_.id_of(session_.find_torrent(lost.info_hash)))
-                told_.emplace_back(TorrentFailed{.torrent = *id,
-                                                 .path = lost.path,
-                                                 .error_number = lost.error_number,
-                                                 .why = std::generic_category().message(lost.error_number),
-                                                 .writes_lost = true});
-        }
+        for (Event& event : take_lost_writes(sessions_, torrents_)) told_.push_back(std::move(event));
         for (const lt::alert* alert : alerts) take(*alert, told_);
     }
 
@@ -402,7 +386,7 @@ class TorrentSession final : public Swarm {
                 checked && with_named_peers_.erase(checked->torrent) > 0)
                 dial_now(at(checked->torrent));
             if (const auto* const listening = std::get_if<Listening>(&*event))
-                torrents_.listening(listening->endpoint);
+                return report_socket(listening->endpoint, events);
             if (const auto* const metadata = std::get_if<MetadataReceived>(&*event)) {
                 const auto info = at(metadata->torrent).torrent_file();
                 if (info && lacks_piece_layers(*info)) layer_waits_.add(metadata->torrent, Clock::now());
@@ -418,6 +402,25 @@ class TorrentSession final : public Swarm {
                            {{"event", alert.what()}, {"why", failure.what()}});
             }
         }
+    }
+
+    void report_socket(const Endpoint& socket, std::vector<Event>& events) {
+        const auto reached = listen_reports_.opened(socket, sessions_.cards().current()->addresses);
+        events.insert(events.end(), reached.begin(), reached.end());
+        // The announcer needs to know whether there is an IPv6 address, but leaves that of IPv4 to the
+        // routes.
+        if (!socket.address.is_v6()) return torrents_.listening(socket);
+        for (const Listening& one : reached) torrents_.listening(one.endpoint);
+    }
+
+    /// A tracker may have become reachable, or may list an address that is gone.
+    void follow_cards() {
+        for (const Listening& added : listen_reports_.changed(sessions_.cards().current()->addresses)) {
+            if (added.endpoint.address.is_v6()) torrents_.listening(added.endpoint);
+            told_.emplace_back(added);
+        }
+        for (const lt::torrent_handle& torrent : session_.get_torrents())
+            if (const auto id = torrents_.id_of(torrent)) reannounce(*id);
     }
 
     /// Reports the torrent's activity of this moment, after all earlier events.
@@ -484,6 +487,7 @@ class TorrentSession final : public Swarm {
     std::set<TorrentId> with_named_peers_;    ///< until their files are checked
     std::set<TorrentId> unapproved_;
     LayerWaits layer_waits_;
+    ListenReports listen_reports_;
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;
     Sessions sessions_;

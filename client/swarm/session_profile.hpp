@@ -33,6 +33,9 @@ struct SessionProfile {
     /// Addresses and ports to listen on; port 0 is any free one. Empty: all addresses of the machine at
     /// kDefaultPort, or another free port where that is taken.
     std::vector<Endpoint> listen;
+    /// A wildcard socket answers UDP from the address that the route gives, and a DHT client drops an answer
+    /// from another address than it asked. With this, a wildcard stands for one socket at each address.
+    bool socket_for_each_address = false;
     std::uint64_t limit_up = 0;    ///< bytes a second for everything; 0: no limit
     std::uint64_t limit_down = 0;  ///< bytes a second for everything; 0: no limit
     /// Sessions between which a large torrent is divided, each with a network thread. 0: see

@@ -4,7 +4,9 @@
 #include <libtorrent/alert_types.hpp>
 #include <utility>
 
+#include "client/session/internals/unbound_address.hpp"
 #include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/endpoint.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {
@@ -39,10 +41,11 @@ std::uint16_t SessionLink::port_at(const lt::address& address) const {
 void SessionLink::on_alert(const lt::alert* alert) {
     if (const auto* const failed = lt::alert_cast<lt::listen_failed_alert>(alert);
         failed != nullptr && failed->op == lt::operation_t::sock_bind) {
-        log::warning("cannot listen on an additional port; peers may get only one network thread",
-                     {{"address", failed->address.to_string()},
-                      {"port", std::to_string(failed->port)},
-                      {"why", failed->error.message()}});
+        log::warning(
+            "cannot listen on an additional port; peers may get only one network thread",
+            {{"address", internals::without_alias(from_libtorrent(failed->address, 0).address).to_string()},
+             {"port", std::to_string(failed->port)},
+             {"why", failed->error.message()}});
     }
     const auto* const listening = lt::alert_cast<lt::listen_succeeded_alert>(alert);
     if (listening == nullptr) return;
