@@ -7,17 +7,20 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <chrono>
 #include <cstdlib>
 #include <sstream>
 
 #include "client/metainfo/resolve.hpp"
 #include "client/metainfo/tracker_words.hpp"
+#include "client/session/dormant/tracker_exchange.hpp"
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/socket_address.hpp"
 #include "common/net/url.hpp"
 #include "common/posix/file_descriptor.hpp"
+#include "common/text/hex.hpp"
 #include "common/text/text.hpp"
 #include "common/text/url_secrets.hpp"
 
@@ -31,22 +34,13 @@ constexpr std::size_t kMaxAnswer = 64 * 1024;
 constexpr const char* kOwnKey = "use a URL whose path begins with /announce";
 constexpr const char* kUnreachable = "check the address, the host and any firewalls";
 
-/// 40 hex digits -> %xx each.
-std::string escaped_hash(const std::string& hex) {
-    const std::string digits = hex.size() == 40 ? hex : std::string(40, '0');
-    std::string escaped;
-    for (std::size_t i = 0; i < digits.size(); i += 2) escaped += "%" + digits.substr(i, 2);
-    return escaped;
-}
-
-/// The bencoded text behind `key`, taken apart no further than that.
-std::string text_behind(const std::string& body, const std::string& key) {
-    const auto at = body.find(fmt::format("{}:{}", key.size(), key));
-    if (at == std::string::npos) return {};
-    const auto length_at = at + std::to_string(key.size()).size() + 1 + key.size();
-    const auto colon = body.find(':', length_at);
-    if (colon == std::string::npos) return {};
-    return body.substr(colon + 1, std::strtoul(body.c_str() + length_at, nullptr, 10));
+/// Returns the URL of a stop, so that the tracker gives this host's address to no peer.
+std::string probe_url(const std::string& tracker, const std::string& info_hash) {
+    constexpr std::uint16_t kPort = 6881;
+    client::SeedAnnounce stop{.event = client::AnnounceEvent::kStopped, .left = 1};
+    if (const auto bytes = from_hex<sizeof(client::InfoHash)>(info_hash))
+        stop.info_hash = std::bit_cast<client::InfoHash>(*bytes);
+    return client::announce_url(tracker, {.peer_id = "-SH0000-doctor000000", .port = kPort}, stop);
 }
 
 /// What libtorrent takes for the query of a forged request.
@@ -66,10 +60,7 @@ bool has_announce_parameters(const std::string& url) {
 TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers) {
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
     fetch::HttpRequest request;
-    request.url = fmt::format(
-        "{}{}info_hash={}&peer_id=-SH0000-doctor000000&port=6881&uploaded=0&downloaded=0&left=1&compact=1&"
-        "event=stopped&numwant=0",
-        url, url.find('?') == std::string::npos ? "?" : "&", escaped_hash(info_hash));
+    request.url = probe_url(url, info_hash);
     request.route = fetch::Route::kDirect;
     request.timeout = kTimeout;
     request.compressed = true;  // as a download asks it
@@ -95,8 +86,9 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
     const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
     result.clock = answer.head.date;
     const bool loopback = answer.head.address && answer.head.address->is_loopback();
-    const std::string refusal = text_behind(answer.body, "failure reason");
-    if (!refusal.empty()) {
+    const std::string refusal = client::parse_tracker_answer(answer.body).why;
+    const bool bencoded = refusal != client::kNoAnnounceThere;
+    if (bencoded && !refusal.empty()) {
         result.check.found = fmt::format("answers, and refuses: {}", refusal);
         if (!info_hash.empty()) {
             result.check.state = State::kFail;
@@ -106,7 +98,7 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
         result.check = {result.check.name, State::kFail,
                         client::http_refusal(static_cast<int>(answer.head.status), answer.head.reason),
                         "check the URL, and the tracker's log"};
-    } else if (answer.body.empty() || answer.body.front() != 'd') {
+    } else if (!bencoded) {
         result.check = {result.check.name, State::kFail, client::kNoAnnounceThere,
                         "the URL should end in /announce"};
     } else if (strangers && ((loopback && !split_url(url).value().target.starts_with("/announce")) ||

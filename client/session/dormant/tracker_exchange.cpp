@@ -37,11 +37,11 @@ std::string_view text_of(const InfoHash& hash) {
 
 std::string announce_url(const std::string& tracker, const Announcing& self, const SeedAnnounce& announce) {
     return fmt::format(
-        "{}{}info_hash={}&peer_id={}&port={}&uploaded={}&downloaded={}&left=0&compact=1&numwant=0&key={:08X}"
-        "{}",
+        "{}{}info_hash={}&peer_id={}&port={}&uploaded={}&downloaded={}&left={}&compact=1&numwant=0"
+        "&key={:08X}{}",
         tracker, tracker.find('?') == std::string::npos ? '?' : '&',
         percent_encoded(text_of(announce.info_hash)), percent_encoded(self.peer_id), self.port,
-        announce.uploaded, announce.downloaded, self.key, word_of(announce.event));
+        announce.uploaded, announce.downloaded, announce.left, self.key, word_of(announce.event));
 }
 
 TrackerAnswer parse_tracker_answer(std::string_view body) {

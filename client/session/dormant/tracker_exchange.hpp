@@ -23,6 +23,7 @@ struct SeedAnnounce {
     std::uint64_t uploaded = 0;  ///< bytes since the tracker was told that it has started
     std::uint64_t downloaded = 0;
     AnnounceEvent event = AnnounceEvent::kNone;
+    std::uint64_t left = 0;  ///< bytes; only a probe by `shoal doctor` reports any
 };
 
 /// Who announces: the same for all torrents.
@@ -43,6 +44,7 @@ struct TrackerAnswer {
     int downloads = -1;
 };
 
+/// If the body is not a bencoded dictionary, `why` is kNoAnnounceThere.
 TrackerAnswer parse_tracker_answer(std::string_view body);
 
 /// Asks how many have and want each of these (BEP 48); empty: that tracker has no such page.
