@@ -10,13 +10,12 @@
 #include <bit>
 #include <chrono>
 #include <cstdlib>
-#include <sstream>
 
 #include "client/metainfo/resolve.hpp"
 #include "client/metainfo/tracker_words.hpp"
 #include "client/session/dormant/tracker_exchange.hpp"
 #include "common/base/error.hpp"
-#include "common/fetch/http_request.hpp"
+#include "common/fetch/tracker_api.hpp"
 #include "common/net/socket_address.hpp"
 #include "common/net/url.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -47,8 +46,7 @@ std::string probe_url(const std::string& tracker, const std::string& info_hash) 
 bool has_announce_parameters(const std::string& url) {
     const auto query = url.find('?');
     if (query == std::string::npos) return false;
-    std::istringstream parameters(url.substr(query + 1));
-    for (std::string one; std::getline(parameters, one, '&');) {
+    for (const std::string_view one : split_at(std::string_view(url).substr(query + 1), '&')) {
         const std::string name = lower_case(one.substr(0, one.find('=')));
         for (const char* known :
              {"info_hash", "event", "port", "left", "key", "uploaded", "downloaded", "corrupt", "peer_id"})
@@ -192,20 +190,18 @@ TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_
 std::optional<Check> check_tracker_proxy(const std::string& url, const client::FleetAccess& fleet) {
     const std::string proxy = fetch::is_http(url) ? fetch::proxy_in_use(fetch::Route::kTrackerApi, url) : "";
     if (proxy.empty()) return std::nullopt;
-    const std::string server(split_url(url).value().server);
-    fetch::HttpRequest request;
-    request.url = server + "/api/v1/torrents?limit=1";
-    request.route = fetch::Route::kTrackerApi;
-    request.advice = "";
-    request.timeout = kTimeout;
+    const fetch::TrackerApi api{
+        .tracker = url, .authorize = fleet.authorizer(), .timeout = kTimeout, .redirects = true};
     Check check{"proxy " + proxy, State::kFail, "",
                 "correct SHOAL_PROXY, or add the tracker's host to no_proxy"};
     try {
         constexpr long kFound = 200;
-        fleet.authorize(request);
+        fetch::HttpRequest request = api.request("GET", "torrents?limit=1");
+        request.advice = "";
         const fetch::HttpHead head = fetch::send(request, {});
-        if (head.status == kFound) return Check{check.name, State::kOk, "reaches the API of " + server, ""};
-        check.found = fmt::format("the API of {} answers {}", server, head.reason);
+        if (head.status == kFound)
+            return Check{check.name, State::kOk, "reaches the API of " + api.server(), ""};
+        check.found = fmt::format("the API of {} answers {}", api.server(), head.reason);
     } catch (const Error& error) {
         check.found = error.what();
     }

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "common/fetch/tracker_api.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/net/url.hpp"
 #include "common/text/nearest.hpp"
@@ -20,27 +21,27 @@ using nlohmann::json;
 
 using Hosts = std::vector<RpcAddress>;
 
-/// "http://tracker:6969" of its announce URL.
-std::string root_of(const std::string& tracker) {
+fetch::TrackerApi api_of(const FleetHosts& options) {
+    const std::string& tracker = options.tracker;
     const std::string url = split_url(tracker) ? tracker : "http://" + tracker;
     if (!fetch::is_http(url))
         throw Error(ExitCode::kUsage, "--tracker " + tracker,
                     "not an HTTP(S) URL, which the tracker's API needs",
                     "use a URL such as http://tracker:6969/announce");
-    return std::string(split_url(url).value().server);
+    return {.tracker = url,
+            .authorize = options.fleet.authorizer(),
+            .timeout = options.patience,
+            .redirects = true};
 }
 
 /// Every entry of `list` of the pages of one path.
 template <typename Take>
-void read_pages(const std::string& path, const char* list, const FleetHosts& options, const Take& take) {
+void read_pages(const std::string& path, const char* list, const fetch::TrackerApi& api, const Take& take) {
     constexpr std::size_t kMost = 256u << 20;
     json next = 0;
     while (!next.is_null()) {
-        fetch::HttpRequest request;
-        request.url = fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>());
-        request.route = fetch::Route::kTrackerApi;
-        request.timeout = options.patience;
-        options.fleet.authorize(request);
+        const auto request =
+            api.request("GET", fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>()));
         const json page = parse_json(fetch::get_text(request, kMost));
         for (const json& one : page.at(list)) take(one);
         next = page.at("next");
@@ -49,20 +50,20 @@ void read_pages(const std::string& path, const char* list, const FleetHosts& opt
 
 Hosts tracked_hosts(const FleetHosts& options) {
     const RpcAddress local = daemons_of(options.rpc).front();  // for its credentials
-    const std::string torrents = root_of(options.tracker) + "/api/v1/torrents";
+    const fetch::TrackerApi api = api_of(options);
     std::map<std::string, std::string> sites;
     try {
         std::vector<std::string> hashes;
-        read_pages(torrents, "torrents", options,
+        read_pages("torrents", "torrents", api,
                    [&](const json& one) { hashes.push_back(one.at("info_hash").get<std::string>()); });
         for (const std::string& hash : hashes) {
-            read_pages(torrents + "/" + hash, "peers", options, [&](const json& peer) {
+            read_pages("torrents/" + hash, "peers", api, [&](const json& peer) {
                 const json& site = peer.at("site");
                 sites[peer.at("host").get<std::string>()] = site.is_null() ? "" : site.get<std::string>();
             });
         }
     } catch (const json::exception&) {
-        throw Error(ExitCode::kFailed, torrents, "the response is not from shoal-tracker",
+        throw Error(ExitCode::kFailed, api.url("torrents"), "the response is not from shoal-tracker",
                     "with other trackers, list the hosts with --rpc @FILE");
     }
     std::vector<RpcAddress> hosts;

@@ -247,7 +247,7 @@ const std::string& ChannelFollowers::url_to_ask(const Followed& one) {
 void ChannelFollowers::ask_tracker(Followed& one) {
     const std::string digest = hex(channel::view(one.wish->digest));
     one.release_request =
-        http_.ask(client::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
+        http_.ask(fetch::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
 }
 
 FollowHooks ChannelFollowers::hooks_for(const FollowRequest& request, const channel::SignedRoot& root,

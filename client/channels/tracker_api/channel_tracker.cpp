@@ -6,8 +6,6 @@
 #include <utility>
 
 #include "common/base/error.hpp"
-#include "common/fetch/http_request.hpp"
-#include "common/net/url.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
@@ -31,30 +29,21 @@ std::string channels_url(std::string_view announce_url) {
     if (!fetch::is_http(announce_url))
         throw Error(ExitCode::kUsage, announce_url, "not an http:// or https:// URL",
                     "use the tracker's announce URL");
-    return std::string(split_url(announce_url).value().server) + "/api/v1/channels";
+    return fetch::TrackerApi{std::string(announce_url)}.url("channels");
 }
 
-fetch::HttpRequest tracker_request(std::string url) {
-    fetch::HttpRequest request;
-    request.url = std::move(url);
-    request.redirects = false;
-    request.route = fetch::Route::kTrackerApi;
-    return request;
-}
-
-ChannelTracker::ChannelTracker(std::string_view announce_url, FleetAccess fleet,
-                               std::optional<std::string> token)
-    : url_(channels_url(announce_url)), fleet_(std::move(fleet)), token_(std::move(token)) {}
+ChannelTracker::ChannelTracker(std::string_view announce_url, const FleetAccess& fleet,
+                               const std::optional<std::string>& token)
+    : url_(channels_url(announce_url)),
+      api_{std::string(announce_url), fleet.authorizer(), token.value_or("")},
+      takes_token_(token.has_value()) {}
 
 ChannelTracker::Answer ChannelTracker::call(const std::string& method, const std::string& path,
                                             std::string_view body, std::chrono::milliseconds timeout) const {
-    fetch::HttpRequest request = tracker_request(url_ + path);
-    request.method = method;
+    fetch::HttpRequest request = api_.request(method, "channels" + path);
     request.body = body;
     request.timeout = timeout;
-    request.headers = {"Content-Type: application/octet-stream"};
-    if (token_ && !token_->empty()) request.headers.push_back("Authorization: Bearer " + *token_);
-    fleet_.authorize(request);
+    request.headers.emplace_back("Content-Type: application/octet-stream");
     request.advice = "is shoal-tracker running there? The channel's file names the address";
     fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
     // The tracker explains its errors, so this one is the proxy's: it must not count as a refused signature.
@@ -72,7 +61,7 @@ void ChannelTracker::refuse(const Answer& answer) const {
     switch (answer.head.status) {
         case 401:
             throw Error(ExitCode::kUsage, url_, words,
-                        token_
+                        takes_token_
                             ? "pass a token with the necessary role in --token-file (or --admin-token-file)"
                             : "copy the current fleet file to this host and to the tracker");
         case 403:
@@ -116,9 +105,9 @@ std::string ChannelTracker::root(const std::string& name, std::optional<std::int
 }
 
 std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) const {
-    const std::string api = url_.substr(0, url_.rfind('/'));
-    fetch::HttpRequest request = tracker_request(api + "/torrents/" + info_hash + "?limit=1");
-    fleet_.authorize(request);
+    // This request only reads, so it has no token except the fleet's.
+    const auto request =
+        fetch::TrackerApi{api_.tracker, api_.authorize}.request("GET", "torrents/" + info_hash + "?limit=1");
     const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
     const auto swarm = try_parse_json(answer.body);
     if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())

@@ -10,14 +10,12 @@
 #include "channel/publication.hpp"
 #include "client/fleet/fleet_access.hpp"
 #include "common/base/error.hpp"
+#include "common/fetch/tracker_api.hpp"
 
 namespace shoal::client {
 
 /// "http://10.0.0.1:6969/announce" -> "http://10.0.0.1:6969/api/v1/channels". Throws Error (kUsage).
 std::string channels_url(std::string_view announce_url);
-
-/// A GET of a tracker's API. It follows no redirect and uses only the proxy that may see a token.
-fetch::HttpRequest tracker_request(std::string url);
 
 /// The tracker has answered, and does not have what was asked for (kFailed).
 struct NotAtTracker : Error {
@@ -30,7 +28,8 @@ class ChannelTracker {
     /// @param announce_url  as a channel's root has it; the API is at the same host
     /// @param token         a publisher's, or the admin's; empty: none was given; absent: the caller takes
     /// none
-    ChannelTracker(std::string_view announce_url, FleetAccess fleet, std::optional<std::string> token = {});
+    ChannelTracker(std::string_view announce_url, const FleetAccess& fleet,
+                   const std::optional<std::string>& token = {});
 
     [[nodiscard]] const std::string& url() const { return url_; }
 
@@ -80,8 +79,8 @@ class ChannelTracker {
     [[noreturn]] void refuse(const Answer& answer) const;
 
     std::string url_;  ///< of /api/v1/channels
-    FleetAccess fleet_;
-    std::optional<std::string> token_;
+    fetch::TrackerApi api_;
+    bool takes_token_;
 };
 
 /// No answer may be larger.

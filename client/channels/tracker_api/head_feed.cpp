@@ -70,9 +70,9 @@ void HeadFeed::tick(Time now) {
         if (now < resting->until) return;
         if (asks_left_ > 0) {
             --asks_left_;
-            state_ = Asking{http_.ask(tracker_request(url_ + "?events=once"), kMostNews)};
+            state_ = Asking{http_.ask(fetch::tracker_request(url_ + "?events=once"), kMostNews)};
         } else {
-            state_ = Listening{http_.listen(tracker_request(url_ + "?events")), now, {}, false};
+            state_ = Listening{http_.listen(fetch::tracker_request(url_ + "?events")), now, {}, false};
         }
     } else if (const auto* const listening = std::get_if<Listening>(&state_)) {
         if (now < listening->heard_at + kSilence) return;

@@ -90,7 +90,7 @@ void HostReports::tell(const HostReport& report, Time now) {
         const bool changed = tracker.sent != essentials;
         if (now < tracker.again_at && !(changed && tracker.status == kTaken)) continue;
         if (tracker.request != 0) http_.cancel(tracker.request);
-        fetch::HttpRequest request = tracker_request(tracker.url + "?host");
+        fetch::HttpRequest request = fetch::tracker_request(tracker.url + "?host");
         request.method = "PUT";
         request.body = report_text(body);
         request.headers = {"Content-Type: application/json"};
@@ -114,7 +114,7 @@ void HostReports::send_release_if_asked(
     for (Tracker& tracker : trackers_) {
         const auto wanted = std::exchange(tracker.wanted, std::nullopt);
         if (!wanted || wanted == tracker.uploaded || tracker.upload != 0) continue;
-        fetch::HttpRequest request = tracker_request(tracker.url + "?recover");
+        fetch::HttpRequest request = fetch::tracker_request(tracker.url + "?recover");
         request.method = "POST";
         request.body = package_of(*wanted);
         request.headers = {"Content-Type: application/octet-stream"};

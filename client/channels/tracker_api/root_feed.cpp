@@ -18,7 +18,7 @@ void RootFeed::look(std::int64_t newest, std::int64_t known, Time now) {
     if (newest <= known) trouble_.clear();
     if (newest <= known || request_ != 0 || now < rests_until_) return;
     asked_ = known + 1;
-    request_ = http_.ask(tracker_request(fmt::format("{}?part=root&version={}", url_, asked_)),
+    request_ = http_.ask(fetch::tracker_request(fmt::format("{}?part=root&version={}", url_, asked_)),
                          channel::kMaxChannelFileBytes);
 }
 

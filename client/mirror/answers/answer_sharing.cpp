@@ -83,7 +83,7 @@ bool AnswerSharing::offer_changes(TrackerServer& tracker, Progress& progress) {
             offers.push_back({{"key", answer.key},
                               {"time", answer.time},
                               {"sha256", hashing::hex_digest(hashing::Algorithm::kSha256, answer.bytes)}});
-    fetch::HttpRequest request = tracker.request("POST", "answers");
+    fetch::HttpRequest request = tracker.api().request("POST", "answers");
     request.body = dump_json(offers);
     const auto reply = ask(tracker, request, progress.connection);
     nlohmann::json result = try_parse_json(reply ? reply->body : "");
@@ -91,7 +91,7 @@ bool AnswerSharing::offer_changes(TrackerServer& tracker, Progress& progress) {
     const nlohmann::json& wanted = result["wanted"];
     for (const StoredAnswer& answer : answers) {
         if (std::find(wanted.begin(), wanted.end(), answer.key) == wanted.end()) continue;
-        request = tracker.request("PUT", fmt::format("answers/{}?time={}", answer.key, answer.time));
+        request = tracker.api().request("PUT", fmt::format("answers/{}?time={}", answer.key, answer.time));
         request.body = answer.bytes;
         if (!ask(tracker, request, progress.connection)) return false;
     }
@@ -106,7 +106,7 @@ std::optional<StoredAnswer> AnswerSharing::get(const std::string& key) {
     fetch::HttpConnection connection;
     for (TrackerServer& tracker : trackers_) {
         if (tracker.is_down()) continue;
-        auto reply = ask(tracker, tracker.request("GET", "answers/" + key), connection);
+        auto reply = ask(tracker, tracker.api().request("GET", "answers/" + key), connection);
         if (!reply || reply->body.empty()) continue;
         const auto time = parse_number<std::int64_t>(reply->head.field("shoal-time")).value_or(0);
         if (!newest || time > newest->time) newest = StoredAnswer{key, time, std::move(reply->body)};
@@ -121,15 +121,16 @@ std::optional<StoredAnswer> AnswerSharing::await(const std::string& key) {
     fetch::HttpConnection connection;
     const auto began = std::chrono::steady_clock::now();
     for (std::chrono::milliseconds pause{0}; std::chrono::steady_clock::now() < began + kMaxWait;) {
-        auto reply = ask(*tracker, tracker->request("GET", "answers/" + key), connection);
+        auto reply = ask(*tracker, tracker->api().request("GET", "answers/" + key), connection);
         if (!reply) break;
         if (!reply->body.empty()) return StoredAnswer{key, 0, std::move(reply->body)};
         if (pause.count() == 0) {
             // Trackers that share Redis share leases but not answers, so each needs a holder of its own.
             const std::string lease = hashing::hex_digest(
                 hashing::Algorithm::kSha1, fmt::format("{} {}", key, reply->head.field("shoal-instance")));
-            reply = ask(*tracker, tracker->request("PUT", "leases/" + lease + "?holder=" + random_name()),
-                        connection);
+            reply =
+                ask(*tracker, tracker->api().request("PUT", "leases/" + lease + "?holder=" + random_name()),
+                    connection);
             if (!reply || grants_lease(reply->body).value_or(true)) break;
         }
         pause += std::chrono::milliseconds(20);

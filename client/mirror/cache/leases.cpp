@@ -22,7 +22,8 @@ std::optional<bool> grants_lease(std::string_view body) {
 
 fetch::HttpLoop::Id Leases::send(const char* method, const std::string& key, const Lease& lease) {
     return http_.ask(
-        trackers_.at(lease.tracker).request(method, fmt::format("leases/{}?holder={}", key, holder_)), 4096);
+        trackers_.at(lease.tracker).api().request(method, fmt::format("leases/{}?holder={}", key, holder_)),
+        4096);
 }
 
 void Leases::ask_next(const std::string& key, Lease& lease) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/fetch/http_request.hpp"
+#include "common/fetch/tracker_api.hpp"
 
 namespace shoal::mirror {
 
@@ -14,17 +14,18 @@ namespace shoal::mirror {
 /// it again. For any thread.
 class TrackerServer {
   public:
-    explicit TrackerServer(std::string_view server) : server_(server) {}
+    explicit TrackerServer(const std::string& announce_url)
+        : api_{.tracker = announce_url, .timeout = std::chrono::seconds(3)} {}
 
-    /// @param target  below /api/v1/
-    [[nodiscard]] fetch::HttpRequest request(std::string_view method, std::string_view target) const;
+    /// Its requests have no token: the caller adds the current one as it sends them.
+    [[nodiscard]] const fetch::TrackerApi& api() const { return api_; }
     [[nodiscard]] bool is_down() const { return down_; }
     /// These two log a change.
     void set_down(std::string_view why);
     void set_up();
 
   private:
-    const std::string server_;
+    const fetch::TrackerApi api_;
     std::atomic<bool> down_ = false;
 };
 
