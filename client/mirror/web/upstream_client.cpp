@@ -132,7 +132,9 @@ std::optional<fetch::HttpHead> UpstreamClient::authenticate(const Access& access
     if (answer.head.status != 200)
         throw HttpError(
             401, fmt::format("the token service of {} answers {}", access.upstream.name, answer.head.reason));
-    grants_.add(key, parse_grant(answer.body), now);
+    const auto grant = sources::parse_grant(answer.body);
+    if (!grant) throw HttpError(502, "the upstream's token service returned no token");
+    grants_.add(key, *grant, now);
     return std::nullopt;
 }
 
@@ -167,7 +169,7 @@ fetch::HttpHead UpstreamClient::send_authenticated(const Access& access, const U
     const std::string first = granted().value_or("");
     const auto is_challenge = [&](const fetch::HttpHead& head) {
         if (head.status != 401 || (!request.renew && !first.empty())) return false;
-        return !parse_bearer_challenge(head.field("www-authenticate")).empty() ||
+        return !sources::parse_bearer_challenge(head.field("www-authenticate")).empty() ||
                (first.empty() && credentials.kind == Kind::kBasic);
     };
     fetch::HttpHead head = send_with(first, skipping(sink, is_challenge));

@@ -2,35 +2,15 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <nlohmann/json.hpp>
-
 #include "client/mirror/web/failure.hpp"
-#include "common/text/parse_json.hpp"
 #include "common/text/percent_encoding.hpp"
-#include "common/text/printable.hpp"
-#include "common/text/text.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
-std::map<std::string, std::string> parse_bearer_challenge(std::string_view header) {
-    std::map<std::string, std::string> parameters;
-    if (!equal_ignoring_case(take_until(header, ' '), "Bearer")) return parameters;
-    while (!header.empty()) {
-        std::string& value = parameters[lower_case(trimmed(take_until(header, '=')))];
-        if (header.starts_with('"')) {
-            header.remove_prefix(1);
-            value = take_until(header, '"');
-        }
-        value += trimmed(take_until(header, ','));
-    }
-    return parameters;
-}
-
 std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, std::string_view repository,
                                                 const Credentials& credentials) {
-    auto parameters = parse_bearer_challenge(refusal.field("www-authenticate"));
+    auto parameters = sources::parse_bearer_challenge(refusal.field("www-authenticate"));
     fetch::HttpRequest request;
     request.url = parameters["realm"];
     if (request.url.empty()) return std::nullopt;
@@ -55,20 +35,6 @@ std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, 
     return request;
 }
 
-Grant parse_grant(std::string_view body) {
-    const nlohmann::json answer = try_parse_json(body);
-    for (const char* name : {"token", "access_token"}) {
-        if (!answer.contains(name) || !answer[name].is_string() || answer[name].get<std::string>().empty())
-            continue;
-        Grant grant{"Bearer " + printable(answer[name].get<std::string>())};  // it cannot add a header line
-        if (answer.contains("expires_in") && answer["expires_in"].is_number_unsigned())
-            grant.lifetime = std::chrono::seconds(
-                std::min<std::uint64_t>(answer["expires_in"].get<std::uint64_t>(), 3600));
-        return grant;
-    }
-    throw HttpError(502, "the upstream's token service returned no token");
-}
-
 std::string Grants::key(std::string_view server, std::string_view repository,
                         const Credentials& credentials) {
     return hashing::hex_digest(hashing::Algorithm::kSha256,
@@ -83,7 +49,7 @@ std::optional<std::string> Grants::find(const std::string& key, Time now) const 
     return found->second.first;
 }
 
-void Grants::add(const std::string& key, const Grant& grant, Time now) {
+void Grants::add(const std::string& key, const sources::Grant& grant, Time now) {
     constexpr std::size_t kMaxGrants = 4096;
     const Lock lock(mutex_);
     if (grants_.size() >= kMaxGrants) grants_.clear();

@@ -9,25 +9,15 @@
 #include "client/mirror/web/credentials.hpp"
 #include "common/base/mutex.hpp"
 #include "common/fetch/http_request.hpp"
+#include "sources/registry_token.hpp"
 
 /// The token authentication of the distribution specification, without I/O.
 namespace shoal::mirror {
-
-/// Parses the parameters of a Bearer challenge (RFC 6750, 3). Returns none for another scheme.
-std::map<std::string, std::string> parse_bearer_challenge(std::string_view header);
 
 /// Returns the request for a token to pull `repository`, or nothing if `refusal` names no token service.
 /// Throws HttpError if that service has less protection than the registry.
 std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, std::string_view repository,
                                                 const Credentials& credentials);
-
-struct Grant {
-    std::string authorization;  ///< the header's value; empty if the server needs none
-    std::chrono::seconds lifetime{60};
-};
-
-/// Reads a token service's answer. Throws HttpError.
-Grant parse_grant(std::string_view body);
 
 /// The grants of upstreams, until shortly before they expire. For any thread.
 class Grants {
@@ -38,7 +28,7 @@ class Grants {
     static std::string key(std::string_view server, std::string_view repository,
                            const Credentials& credentials);
     std::optional<std::string> find(const std::string& key, Time now) const;
-    void add(const std::string& key, const Grant& grant, Time now);
+    void add(const std::string& key, const sources::Grant& grant, Time now);
 
   private:
     mutable Mutex mutex_;

@@ -8,6 +8,7 @@
 #include "common/text/percent_encoding.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
+#include "sources/registry_token.hpp"
 
 namespace shoal::remote {
 namespace {
@@ -84,23 +85,17 @@ void RegistryClient::get(const std::string& path, const std::function<void(std::
 }
 
 std::string RegistryClient::answer_challenge(std::string_view challenge) const {
-    const bool bearer = take_until(challenge, '"') == "Bearer realm=";
-    const std::string_view realm = take_until(challenge, '"');
-    if (!bearer || !realm.starts_with(options_.mirror + "/"))
+    const std::string realm = sources::parse_bearer_challenge(challenge)["realm"];
+    if (!realm.starts_with(options_.mirror + "/"))
         throw Error(ExitCode::kFailed, label(), "the mirror does not name its own token service");
     auto request = request_for(
         fmt::format("{}?scope={}", realm, percent_encoded("repository:" + options_.repository + ":pull")));
     request.credentials = options_.login;
     const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMaxDocumentBytes);
     require_success(answer.head, answer.body);
-    try {
-        const nlohmann::json grant = parse_json(answer.body);
-        // Escaped, so that a token cannot add header lines.
-        return "Bearer " +
-               printable(grant.at(grant.contains("token") ? "token" : "access_token").get<std::string>());
-    } catch (const nlohmann::json::exception&) {
-        throw Error(ExitCode::kFailed, label(), "the registry's token service returned no token");
-    }
+    const auto grant = sources::parse_grant(answer.body);
+    if (!grant) throw Error(ExitCode::kFailed, label(), "the registry's token service returned no token");
+    return grant->authorization;
 }
 
 void RegistryClient::require_success(const fetch::HttpHead& head, std::string_view body) const {

@@ -43,11 +43,12 @@ TEST(MirrorCredentials, AGrantEndsBeforeItsToken) {
     using std::chrono::seconds;
     Grants grants;
     const std::string key = Grants::key("https://r", "app", {Kind::kBasic, "YTpi"});
-    grants.add(key, parse_grant(R"({"token": "", "access_token": "t", "expires_in": 300})"), {});
+    grants.add(key, sources::parse_grant(R"({"token": "", "access_token": "t", "expires_in": 300})").value(),
+               {});
     EXPECT_EQ(grants.find(key, Grants::Time(seconds(200))), "Bearer t");
     EXPECT_FALSE(grants.find(key, Grants::Time(seconds(299))));
     EXPECT_FALSE(grants.find(Grants::key("https://r", "app", {Kind::kAnonymous}), {}));
-    EXPECT_THROW(parse_grant("<html>"), HttpError);
+    EXPECT_FALSE(sources::parse_grant("<html>"));
 }
 
 }  // namespace

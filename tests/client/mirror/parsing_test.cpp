@@ -18,6 +18,7 @@ TEST(MirrorParsing, Ranges) {
 }
 
 TEST(MirrorParsing, Challenges) {
+    using sources::parse_bearer_challenge;
     using testing::Pair;
     EXPECT_THAT(parse_bearer_challenge(R"(bearer Realm="https://a/t?x=1", scope="r:a:pull,push",service=s)"),
                 testing::ElementsAre(Pair("realm", "https://a/t?x=1"), Pair("scope", "r:a:pull,push"),
