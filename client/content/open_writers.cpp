@@ -11,6 +11,7 @@
 
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/for_each_index.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal::client {
 namespace {
@@ -37,18 +38,14 @@ std::optional<bool> lease_is_refused(int file) {
 
 FileIdentities files_written_by_processes() {
     FileIdentities files;
-    std::error_code error;
-    for (fs::directory_iterator process("/proc", error), end; !error && process != end;
-         process.increment(error)) {
-        std::error_code denied;
-        for (fs::directory_iterator link(process->path() / "fd", denied); !denied && link != end;
-             link.increment(denied)) {
+    for (const std::string& process : names_in("/proc")) {
+        const std::string directory = "/proc/" + process + "/fd/";
+        for (const std::string& descriptor : names_in(directory)) {
+            const std::string link = directory + descriptor;
             // The mode of the link tells how the file was opened.
             struct stat status {};
-            const bool writes =
-                ::lstat(link->path().c_str(), &status) == 0 && (status.st_mode & S_IWUSR) != 0;
-            if (writes && ::stat(link->path().c_str(), &status) == 0)
-                files.emplace(status.st_dev, status.st_ino);
+            const bool writes = ::lstat(link.c_str(), &status) == 0 && (status.st_mode & S_IWUSR) != 0;
+            if (writes && ::stat(link.c_str(), &status) == 0) files.emplace(status.st_dev, status.st_ino);
         }
     }
     return files;

@@ -12,6 +12,7 @@
 #include "client/metainfo/magnet.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/text_file.hpp"
 
 namespace shoal::daemon {
@@ -109,14 +110,11 @@ std::vector<WatchResult> WatchFolder::take_pending(const Take& take) {
 }
 
 std::vector<WatchResult> WatchFolder::take_settled(SystemTime now, const Take& take) {
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
-        const std::string name = entry->path().filename().string();
+    for (const std::string& name : list_directory(folder_)) {
         std::error_code gone;
-        if (candidate(name) && fs::last_write_time(entry->path(), gone) + kSettled <= now && !gone)
+        if (candidate(name) && fs::last_write_time(folder_ / name, gone) + kSettled <= now && !gone)
             pending_.insert(name);
     }
-    if (error) throw file_error(folder_.string(), error.value());
     return take_pending(take);
 }
 

@@ -20,6 +20,7 @@
 #include "client/content/open_writers.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -224,9 +225,8 @@ void ContentSnapshot::remove(const fs::path& folder) {
 
 void ContentSnapshot::remove_leftovers(const fs::path& folder,
                                        const std::function<bool(const fs::path&)>& served) {
-    std::error_code error;
-    for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
-        const fs::path& one = entry->path();
+    for (const std::string& name : names_in(folder)) {
+        const fs::path one = folder / name;
         if (!is_folder(one)) continue;
         const FileLock lock(open_directory(one));
         if (lock.state() != FileLock::State::kHeld) continue;  // its maker runs, or it is somebody else's

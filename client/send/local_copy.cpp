@@ -13,6 +13,7 @@
 #include "client/content/resume_record.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 #include "hashing/hex_digest.hpp"
@@ -33,9 +34,8 @@ std::string identity_digest(const std::string& identity) {
 bool remove_locked_copy(const fs::path& directory) {
     std::error_code error;
     ContentSnapshot::remove_leftovers(directory / "files", [](const fs::path&) { return true; });
-    for (fs::directory_iterator entry(directory / "files", error), end; !error && entry != end;
-         entry.increment(error))
-        if (ContentSnapshot::is_folder(entry->path())) return false;
+    for (const std::string& name : names_in(directory / "files"))
+        if (ContentSnapshot::is_folder(directory / "files" / name)) return false;
     // The lock goes last, because a waiting process then takes the directory.
     for (const char* name : {"state", "files", "lock"}) fs::remove_all(directory / name, error);
     fs::remove(directory, error);

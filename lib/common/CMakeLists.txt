@@ -17,6 +17,7 @@ add_library(shoal_common STATIC
   posix/file_io.cpp
   posix/file_lock.cpp
   posix/file_stamp.cpp
+  posix/list_directory.cpp
   posix/live_lines.cpp
   posix/lost_writes.cpp
   posix/mount_table.cpp

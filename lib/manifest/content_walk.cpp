@@ -1,6 +1,5 @@
 #include "manifest/content_walk.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -17,6 +16,7 @@
 
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "manifest/path_rules.hpp"
@@ -70,24 +70,15 @@ struct DirectoryEntry {
 
 /// Returns the entries in order.
 std::vector<DirectoryEntry> entries_of(const std::string& folder) {
-    const auto close = [](DIR* dir) { ::closedir(dir); };
-    const std::unique_ptr<DIR, decltype(close)> dir(::opendir(folder.c_str()), close);
-    if (!dir) throw file_error(printable(folder), errno);
-    std::vector<std::string> names;
-    while (true) {
-        errno = 0;
-        const dirent* entry = ::readdir(dir.get());  // NOLINT(concurrency-mt-unsafe): a stream of our own
-        if (entry == nullptr && errno != 0) throw file_error(printable(folder), errno);
-        if (entry == nullptr) break;
-        const std::string_view name = entry->d_name;
-        if (name != "." && name != "..") names.emplace_back(name);
-    }
-    std::ranges::sort(names);
+    std::error_code error;
+    std::vector<std::string> names = names_in(folder, error);
+    if (error) throw file_error(printable(folder), error.value());
+    const FileDescriptor directory = open_directory(folder);
     std::vector<DirectoryEntry> entries;
     entries.reserve(names.size());
     for (std::string& name : names) {
         struct stat status {};
-        const bool regular = ::fstatat(::dirfd(dir.get()), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 &&
+        const bool regular = ::fstatat(directory.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 &&
                              S_ISREG(status.st_mode);
         entries.push_back({std::move(name), regular ? std::optional(status) : std::nullopt});
     }

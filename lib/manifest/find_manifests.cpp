@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "common/base/error.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal::manifest {
 
@@ -11,16 +12,11 @@ namespace fs = std::filesystem;
 
 std::vector<fs::path> find_manifests(const fs::path& folder) {
     std::vector<fs::path> manifests;
-    std::error_code error;
-    for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
-         entry.increment(error)) {
-        if (entry->path().extension() == ".torrent") manifests.push_back(entry->path());
-    }
-    if (error) throw file_error(folder.string(), error.value());
+    for (const std::string& name : list_directory(folder))
+        if (fs::path(name).extension() == ".torrent") manifests.push_back(folder / name);
     if (manifests.empty())
         throw Error(ExitCode::kFileSystem, folder.string(), "the directory contains no manifests",
                     "pass a .torrent file, or a directory that contains some");
-    std::sort(manifests.begin(), manifests.end());
     return manifests;
 }
 

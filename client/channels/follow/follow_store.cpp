@@ -13,6 +13,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/text/hex.hpp"
 
 namespace shoal::daemon {
@@ -46,18 +47,15 @@ FollowStore::FollowStore(const fs::path& state_folder) : folder_(state_folder / 
 }
 
 std::vector<FollowRecord> FollowStore::load() const {
-    std::vector<fs::path> files;
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error))
-        if (entry->path().extension() == ".json") files.push_back(entry->path());
-    if (error) throw file_error(folder_.string(), error.value());
-    std::sort(files.begin(), files.end());
     std::vector<FollowRecord> records;
-    for (const fs::path& file : files) {
+    for (const std::string& name : list_directory(folder_)) {
+        const fs::path file = folder_ / name;
+        if (file.extension() != ".json") continue;
         try {
             records.push_back(read_follow_record(read_file(file, kMostBytes)));
         } catch (const std::exception& failure) {
-            fs::rename(file, file.string() + ".damaged", error);
+            std::error_code ignored;
+            fs::rename(file, file.string() + ".damaged", ignored);
             log::error("record of a followed channel set aside",
                        {{"file", file.string()}, {"why", failure.what()}});
         }

@@ -1,6 +1,5 @@
 #include "client/channels/follow/release_folders.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -17,6 +16,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 
@@ -38,13 +38,10 @@ void visit_entry(int parent, const char* name, const std::string& path, const En
     if (::fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW) != 0) throw file_error(path, errno);
     if (S_ISLNK(info.st_mode)) return;
     if (S_ISDIR(info.st_mode)) {
-        const auto close = [](DIR* opened) { ::closedir(opened); };
-        const std::unique_ptr<DIR, decltype(close)> directory(::opendir(path.c_str()), close);
-        if (!directory) throw file_error(path, errno);
-        for (errno = 0; const dirent* const entry = ::readdir(directory.get()); errno = 0)
-            if (const std::string_view below = entry->d_name; below != "." && below != "..")
-                visit_entry(::dirfd(directory.get()), entry->d_name, path + '/' + entry->d_name, visit);
-        if (errno != 0) throw file_error(path, errno);
+        const FileDescriptor directory = open_directory(path);
+        if (directory.get() < 0) throw file_error(path, errno);
+        for (const std::string& below : list_directory(path))
+            visit_entry(directory.get(), below.c_str(), path + '/' + below, visit);
     }
     visit(path, info);
 }
@@ -72,11 +69,8 @@ void ReleaseFolders::open() const {
     if (const std::string release = fs::is_directory(status) ? release_of(link()) : ""; !release.empty())
         mark_tree(link(), release);
     // Of a daemon that was killed right after a switch.
-    std::vector<fs::path> left;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error))
-        if (const std::string name = entry->path().filename(); name.starts_with(kTree) || name == kNext)
-            left.push_back(entry->path());
-    for (const fs::path& tree : left) put_away(tree);
+    for (const std::string& name : names_in(folder_))
+        if (name.starts_with(kTree) || name == kNext) put_away(folder_ / name);
 }
 
 std::string ReleaseFolders::tree_name(std::string_view release) {
@@ -187,11 +181,9 @@ void ReleaseFolders::mark_tree(const fs::path& tree, const std::string& release)
 void ReleaseFolders::remove_stale_markers() const {
     std::set<fs::path> markers;
     std::set<fs::path> used{tree_marker(link())};
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
-        const std::string name = entry->path().filename().string();
-        if (name.starts_with(kTreeMarker)) markers.insert(entry->path());
-        if (name.starts_with(kTree)) used.insert(tree_marker(entry->path()));
+    for (const std::string& name : names_in(folder_)) {
+        if (name.starts_with(kTreeMarker)) markers.insert(folder_ / name);
+        if (name.starts_with(kTree)) used.insert(tree_marker(folder_ / name));
     }
     for (const fs::path& marker : markers)
         if (!used.contains(marker)) ::unlink(marker.c_str());
@@ -249,9 +241,8 @@ fs::path ReleaseFolders::hide(std::string_view release) const {
 
 std::vector<fs::path> ReleaseFolders::hidden() const {
     std::vector<fs::path> all;
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error))
-        if (entry->path().filename().string().starts_with(kGone)) all.push_back(entry->path());
+    for (const std::string& name : names_in(folder_))
+        if (name.starts_with(kGone)) all.push_back(folder_ / name);
     return all;
 }
 

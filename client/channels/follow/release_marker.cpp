@@ -16,6 +16,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
@@ -109,15 +110,10 @@ std::optional<LocalRelease> read_marker(const fs::path& channel_folder, const ch
 
 std::vector<std::string> numbered_folders(const fs::path& channel_folder) {
     std::vector<std::string> names;
-    std::error_code error;
-    for (fs::directory_iterator entry(channel_folder, error), end; !error && entry != end;
-         entry.increment(error)) {
-        const std::string name = entry->path().filename();
+    for (const std::string& name : names_in(channel_folder))
         if (parse_number<std::uint64_t>(name.substr(0, name.find('-'))) &&
-            !directory_stamp(entry->path()).empty())
+            !directory_stamp(channel_folder / name).empty())
             names.push_back(name);
-    }
-    std::sort(names.begin(), names.end());
     return names;
 }
 

@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/mount_table.hpp"
 #include "common/text/text.hpp"
 
@@ -55,18 +56,14 @@ std::set<std::string> entries_in_use(const fs::path& folder) {
     const Mount own = as_mount(prefix);
     std::set<std::string> namespaces;
     const fs::path self = fs::read_symlink("/proc/self", error);
-    for (fs::directory_iterator process("/proc", error), end; !error && process != end;
-         process.increment(error)) {
-        const fs::path id = process->path().filename();
-        if (!parse_number<std::uint64_t>(id.native())) continue;
-        add_mounted_entries(process->path(), own, namespaces, names);
-        if (id == self) continue;
-        add(process->path() / "cwd");
-        add(process->path() / "exe");
-        std::error_code denied;
-        for (fs::directory_iterator file(process->path() / "fd", denied); !denied && file != end;
-             file.increment(denied))
-            add(file->path());
+    for (const std::string& id : names_in("/proc")) {
+        if (!parse_number<std::uint64_t>(id)) continue;
+        const fs::path process = "/proc/" + id;
+        add_mounted_entries(process, own, namespaces, names);
+        if (id == self.native()) continue;
+        add(process / "cwd");
+        add(process / "exe");
+        for (const std::string& descriptor : names_in(process / "fd")) add(process / "fd" / descriptor);
     }
     return names;
 }

@@ -9,6 +9,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::daemon {
@@ -22,11 +23,10 @@ constexpr std::size_t kMostRecordBytes = 256u << 20;
 std::vector<std::pair<TorrentNumber, fs::path>> files_of(const fs::path& folder, std::string_view extension) {
     std::vector<std::pair<TorrentNumber, fs::path>> files;
     std::error_code error;
-    for (fs::directory_iterator entry(folder / "torrents", error), end; !error && entry != end;
-         entry.increment(error)) {
-        const auto number = parse_number<TorrentNumber>(entry->path().stem().string()).value_or(0);
-        if (number > 0 && number <= kMaxTorrentNumber && entry->path().extension() == extension)
-            files.emplace_back(number, entry->path());
+    for (const fs::path name : names_in(folder / "torrents", error)) {
+        const auto number = parse_number<TorrentNumber>(name.stem().string()).value_or(0);
+        if (number > 0 && number <= kMaxTorrentNumber && name.extension() == extension)
+            files.emplace_back(number, folder / "torrents" / name);
     }
     if (error && error != std::errc::no_such_file_or_directory)
         throw file_error((folder / "torrents").string(), error.value());

@@ -14,6 +14,7 @@
 #include "client/receive/staging/staging_folder.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal::client {
 
@@ -69,12 +70,8 @@ void LegacyStaging::adopt(const std::function<void()>& forget_pieces) const {
 void LegacyStaging::discard(const std::string& name) const {
     // Entries are compared with the name, so that a name like ".." in a damaged record matches nothing.
     const std::string parts = fmt::format(".{}.parts", info_hash_);
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
-        const fs::path file = entry->path().filename();
-        if (file == name || file == parts) delete_recursively(entry->path());
-    }
-    if (error) throw file_error(folder_.string(), error.value());
+    for (const std::string& file : list_directory(folder_))
+        if (file == name || file == parts) delete_recursively(folder_ / file);
     ::rmdir(folder_.c_str());
 }
 

@@ -26,6 +26,7 @@
 #include "client/receive/update/tree_update.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 #include "manifest/manifest.hpp"
@@ -375,12 +376,9 @@ StagingFolder::Delivery StagingFolder::finish_files(const std::string& name, con
 }
 
 void StagingFolder::deliver_rest(const std::string& name) const {
-    std::error_code error;
-    for (fs::directory_iterator entry(folder_ / kContent, error), end; !error && entry != end;
-         entry.increment(error)) {
-        const fs::path file = entry->path().filename();
-        if (file == name || file.extension() != ".parts") continue;
-        if (::rename(entry->path().c_str(), (target_ / file).c_str()) != 0)
+    for (const std::string& file : names_in(folder_ / kContent)) {
+        if (file == name || fs::path(file).extension() != ".parts") continue;
+        if (::rename((folder_ / kContent / file).c_str(), (target_ / file).c_str()) != 0)
             throw file_error((target_ / file).string(), errno);
     }
 }
@@ -397,12 +395,9 @@ void StagingFolder::remove() {
     // calls.
     if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
         for (const char* tree : {kContent, kReplaced, kUpdate}) delete_all(folder_ / tree);
-        for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
-             entry.increment(error)) {
-            std::error_code ignored;  // told below
-            const fs::path name = entry->path().filename();
-            if (name != kDelivery && name != kLock) fs::remove_all(entry->path(), ignored);
-        }
+        std::error_code ignored;  // reported below
+        for (const std::string& name : names_in(folder_, error))
+            if (name != kDelivery && name != kLock) fs::remove_all(folder_ / name, ignored);
         // The note goes last: after a kill in here it tells that all was delivered.
         ::unlink((folder_ / kDelivery).c_str());
     }

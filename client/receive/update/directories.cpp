@@ -1,11 +1,8 @@
 #include "client/receive/update/directories.hpp"
 
-#include <dirent.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <functional>
-#include <memory>
 
 #include "client/content/hard_links.hpp"
 #include "client/content/private_directory.hpp"
@@ -41,17 +38,6 @@ std::optional<struct stat> link_status(const std::string& path) {
 std::uint64_t inode_of(const std::string& path) {
     const auto status = link_status(path);
     return status ? status->st_ino : 0;
-}
-
-std::vector<std::string> names_in(const fs::path& directory) {
-    std::vector<std::string> names;
-    const auto close = [](DIR* stream) { ::closedir(stream); };
-    const std::unique_ptr<DIR, decltype(close)> stream(::opendir(directory.c_str()), close);
-    while (const dirent* entry = stream ? ::readdir(stream.get()) : nullptr)
-        if (const std::string_view name = entry->d_name; name != "." && name != "..")
-            names.emplace_back(name);
-    std::ranges::sort(names);
-    return names;
 }
 
 bool may_keep_directory(const std::string& path) {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "common/posix/file_descriptor.hpp"
+#include "common/posix/list_directory.hpp"
 
 /// Access to trees that may be partly unreadable or read-only, and that other programs may be changing.
 namespace shoal::client {
@@ -38,9 +38,6 @@ std::optional<struct stat> link_status(const std::string& path);
 
 /// A rename keeps it. Returns 0 if there is nothing.
 std::uint64_t inode_of(const std::string& path);
-
-/// Returns the names in order. A directory that cannot be read has none.
-std::vector<std::string> names_in(const std::filesystem::path& directory);
 
 /// Returns whether an update may leave an existing directory in place: this user can list it, and it is not
 /// another user's in a directory such as /tmp.

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <filesystem>
 #include <fstream>
 
+#include "common/posix/list_directory.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::metrics {
@@ -40,15 +40,6 @@ std::string decimal(double value) {
 
 std::string seconds(std::chrono::nanoseconds duration) {
     return decimal(std::chrono::duration<double>(duration).count());
-}
-
-std::uint64_t open_files() {
-    std::error_code error;
-    std::uint64_t count = 0;
-    for (std::filesystem::directory_iterator file("/proc/self/fd", error), end; !error && file != end;
-         file.increment(error))
-        ++count;
-    return count;
 }
 
 }  // namespace
@@ -111,7 +102,7 @@ void write_process(Page& page) {
         page.metric("process_cpu_seconds_total", "counter", "Total user and system CPU time.");
         page.ratio({}, of(used.ru_utime) + of(used.ru_stime));
     }
-    page.gauge("process_open_fds", "Open file descriptors.", open_files());
+    page.gauge("process_open_fds", "Open file descriptors.", std::uint64_t{names_in("/proc/self/fd").size()});
     rlimit limit{};
     if (::getrlimit(RLIMIT_NOFILE, &limit) == 0)
         page.gauge("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur);

@@ -17,6 +17,7 @@
 #include <system_error>
 
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal {
 namespace {
@@ -47,8 +48,8 @@ std::optional<LostWriteError> open_each_file(const fs::path& path, const OpenVis
     std::optional<LostWriteError> first;
     if (S_ISDIR(info.st_mode)) {
         std::error_code error;
-        for (fs::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error))
-            if (const auto failure = open_each_file(entry->path(), visit); !first) first = failure;
+        for (const std::string& name : names_in(path, error))
+            if (const auto failure = open_each_file(path / name, visit); !first) first = failure;
         if (error && !first) first.emplace(path, error.value());
     } else if (!S_ISREG(info.st_mode)) {
         return std::nullopt;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal {
 namespace {
@@ -68,11 +69,9 @@ int move_to_free_name(const fs::path& from, const fs::path& to) {
     struct stat original {};
     if (::lstat(from.c_str(), &original) != 0 || ::mkdir(to.c_str(), S_IRWXU) != 0) return errno;
     std::error_code error;
-    std::vector<fs::path> names;
-    for (fs::directory_iterator entry(from, error), end; !error && entry != end; entry.increment(error))
-        names.push_back(entry->path().filename());
+    const std::vector<std::string> names = names_in(from, error);
     if (error) return error.value();
-    for (const fs::path& name : names)
+    for (const std::string& name : names)
         if (const int failure = move_to_free_name(from / name, to / name)) return failure;
     static_cast<void>(::chown(to.c_str(), original.st_uid, original.st_gid) != 0);  // only root may
     if (const int failure = change_mode(to, original.st_mode)) return failure;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 
@@ -24,9 +25,8 @@ constexpr unsigned kWaitingFolders = 64;
 
 bool holds_only(const fs::path& folder, const fs::path& one) {
     std::error_code error;
-    for (fs::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
-        if (entry->path() != one) return false;
-    }
+    for (const std::string& name : names_in(folder, error))
+        if (folder / name != one) return false;
     return !error;
 }
 
@@ -51,9 +51,8 @@ ManifestFolder::~ManifestFolder() {
 
 void ManifestFolder::remove_waiting() const {
     std::error_code ignored;  // what stays is in nobody's way
-    for (fs::directory_iterator left(own_, ignored), end; left != end; left.increment(ignored)) {
-        if (left->path().filename().string().starts_with("new-")) fs::remove_all(left->path(), ignored);
-    }
+    for (const std::string& name : names_in(own_))
+        if (name.starts_with("new-")) fs::remove_all(own_ / name, ignored);
 }
 
 std::optional<FileStamp> ManifestFolder::look(const std::string& name) const {
