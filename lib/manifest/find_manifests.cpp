@@ -1,8 +1,5 @@
 #include "manifest/find_manifests.hpp"
 
-#include <algorithm>
-#include <system_error>
-
 #include "common/base/error.hpp"
 #include "common/posix/list_directory.hpp"
 

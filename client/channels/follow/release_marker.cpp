@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <exception>
 #include <nlohmann/json.hpp>
-#include <system_error>
 
 #include "client/channels/follow/follow_record.hpp"
 #include "common/base/error.hpp"

@@ -395,9 +395,9 @@ void StagingFolder::remove() {
     // calls.
     if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
         for (const char* tree : {kContent, kReplaced, kUpdate}) delete_all(folder_ / tree);
-        std::error_code ignored;  // reported below
-        for (const std::string& name : names_in(folder_, error))
-            if (name != kDelivery && name != kLock) fs::remove_all(folder_ / name, ignored);
+        // A failure is reported below.
+        for (const std::string& name : names_in(folder_))
+            if (name != kDelivery && name != kLock) fs::remove_all(folder_ / name, error);
         // The note goes last: after a kill in here it tells that all was delivered.
         ::unlink((folder_ / kDelivery).c_str());
     }
