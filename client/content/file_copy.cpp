@@ -69,7 +69,10 @@ bool reflink_file(const fs::path& from, const fs::path& to) {
 
 void require_space_for_copy(const manifest::Manifest& manifest, const std::filesystem::path& to) {
     const auto free = FreeSpace::of(to.parent_path());
-    if (!free) return;
+    // Finding what is already there costs a stat for each file, and matters only if the whole does not fit.
+    std::uint64_t whole = kSpaceForNotes;
+    for (const manifest::FileEntry& file : manifest.files) whole += file.size;
+    if (!free || whole <= free->bytes()) return;
     const auto shortage =
         free->shortage(manifest.name, missing_space(manifest, to) + kSpaceForNotes, 0, "free some space");
     if (shortage && !supports_reflinks(to.parent_path())) throw Error(*shortage);
