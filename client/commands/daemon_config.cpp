@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <chrono>
 #include <cmath>
-#include <cstdlib>
 #include <ctime>
 #include <set>
 #include <sstream>
@@ -18,6 +17,7 @@
 #include "client/hooks/hook_runner.hpp"
 #include "client/mirror/allowed_clients.hpp"
 #include "client/remote/daemons.hpp"
+#include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
@@ -34,18 +34,13 @@ namespace {
 
 const Endpoint kDefaultControl = *Endpoint::parse("127.0.0.1:9091");  // Transmission's port
 
-std::string environment(const char* name) {
-    const char* value = std::getenv(name);
-    return value == nullptr ? "" : value;
-}
-
 /// systemd's StateDirectory=, or where the user's programs keep such things.
 fs::path default_state_dir() {
-    if (const std::string given = environment("STATE_DIRECTORY"); !given.empty()) return given;
+    if (const std::string given = env_variable({"STATE_DIRECTORY"}); !given.empty()) return given;
     if (::geteuid() == 0) return "/var/lib/shoal";
-    if (const std::string state = environment("XDG_STATE_HOME"); !state.empty())
+    if (const std::string state = env_variable({"XDG_STATE_HOME"}); !state.empty())
         return fs::path(state) / "shoal";
-    if (const std::string home = environment("HOME"); !home.empty())
+    if (const std::string home = env_variable({"HOME"}); !home.empty())
         return fs::path(home) / ".local/state/shoal";
     throw Error(ExitCode::kUsage, "--state-dir", "it is missing, and there is no home directory",
                 "name a directory for the state");
@@ -211,7 +206,7 @@ void check_hook(const std::string& option, const std::string& command) {
         if (!runs(program)) throw file_error(program, errno);
         return;
     }
-    std::istringstream folders(environment("PATH"));
+    std::istringstream folders(env_variable({"PATH"}));
     for (std::string folder; std::getline(folders, folder, ':');) {
         if (runs(folder + "/" + program)) return;
     }

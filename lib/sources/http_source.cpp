@@ -5,13 +5,13 @@
 #include <filesystem>
 #include <utility>
 
+#include "common/base/env_variable.hpp"
 #include "common/net/url.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 #include "sources/hub_location.hpp"
 #include "sources/remote_listing.hpp"
-#include "sources/variables.hpp"
 #include "sources/web_address.hpp"
 
 namespace shoal::sources {
@@ -48,7 +48,7 @@ std::string HttpSource::identity() const {
 
 std::function<void(fetch::HttpRequest&)> HttpSource::stored_credentials() const {
     if (is_at_hub(url_, hub_endpoint_of_environment())) return hub_authorization(hub_token_of_environment());
-    if (std::error_code error; !std::filesystem::exists(variable({"HOME"}) + "/.netrc", error))
+    if (std::error_code error; !std::filesystem::exists(env_variable({"HOME"}) + "/.netrc", error))
         return nullptr;
     return [](fetch::HttpRequest& request) { request.netrc = true; };
 }

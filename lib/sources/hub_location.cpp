@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "common/base/env_variable.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 #include "sources/remote_listing.hpp"
-#include "sources/variables.hpp"
 
 namespace shoal::sources {
 namespace {
@@ -19,12 +19,12 @@ bool is_hub_name(const std::string& name) {
 
 std::string hub_token_file() {
     const auto value_or = [](const char* name, const std::string& fallback) {
-        const std::string value = variable({name});
+        const std::string value = env_variable({name});
         return value.empty() ? fallback : value;
     };
     const std::string home = value_or("HF_HOME", value_or("XDG_CACHE_HOME", "~/.cache") + "/huggingface");
     const std::string file = value_or("HF_TOKEN_PATH", home + "/token");
-    return file.starts_with("~/") ? variable({"HOME"}) + file.substr(1) : file;
+    return file.starts_with("~/") ? env_variable({"HOME"}) + file.substr(1) : file;
 }
 
 /// Returns what follows the endpoint and its slash.
@@ -101,13 +101,13 @@ fetch::Authorize hub_authorization(const std::string& token) {
 }
 
 std::string hub_endpoint_of_environment() {
-    const std::string endpoint = variable({"HF_ENDPOINT"});
+    const std::string endpoint = env_variable({"HF_ENDPOINT"});
     return endpoint.empty() ? "https://huggingface.co" : endpoint;
 }
 
 std::string hub_token_of_environment() {
     constexpr std::size_t kMaxTokenBytes = 1U << 16;
-    std::string text = variable({"HF_TOKEN", "HUGGING_FACE_HUB_TOKEN"});
+    std::string text = env_variable({"HF_TOKEN", "HUGGING_FACE_HUB_TOKEN"});
     std::string from = "HF_TOKEN";
     if (std::error_code error; text.empty() && std::filesystem::exists(hub_token_file(), error)) {
         from = hub_token_file();

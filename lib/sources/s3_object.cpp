@@ -4,13 +4,13 @@
 
 #include <string_view>
 
+#include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/url.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
 #include "sources/aws_profile.hpp"
-#include "sources/variables.hpp"
 
 namespace shoal::sources {
 namespace {
@@ -18,12 +18,12 @@ namespace {
 /// Empty where the path begins with "~/" and there is no home directory.
 std::string with_home(const std::string& file) {
     if (!file.starts_with("~/")) return file;
-    const std::string home = variable({"HOME"});
+    const std::string home = env_variable({"HOME"});
     return home.empty() ? std::string() : home + file.substr(1);
 }
 
 std::string aws_file(const char* variable_name, const char* name) {
-    const std::string file = variable({variable_name});
+    const std::string file = env_variable({variable_name});
     return with_home(file.empty() ? std::string("~/.aws/") + name : file);
 }
 
@@ -35,7 +35,7 @@ KeyProgram aws_cli(std::string origin) {
 
 /// Returns the profile's settings, and puts its key or the program that supplies one into `store`.
 AwsProfile chosen_profile(S3Store& store) {
-    std::string name = variable({"AWS_PROFILE", "AWS_DEFAULT_PROFILE"});
+    std::string name = env_variable({"AWS_PROFILE", "AWS_DEFAULT_PROFILE"});
     if (name.empty()) name = "default";
     const std::string credentials = aws_file("AWS_SHARED_CREDENTIALS_FILE", "credentials");
     const std::string config = aws_file("AWS_CONFIG_FILE", "config");
@@ -95,7 +95,7 @@ bool can_name_host(const std::string& bucket, const UrlText& endpoint) {
 }  // namespace
 
 KeyProgram instance_role_program() {
-    return equal_ignoring_case(variable({"AWS_EC2_METADATA_DISABLED"}), "true")
+    return equal_ignoring_case(env_variable({"AWS_EC2_METADATA_DISABLED"}), "true")
                ? KeyProgram()
                : aws_cli("this machine's role");
 }
@@ -104,11 +104,11 @@ S3Store s3_store_of_environment() {
     S3Store store;
     AwsProfile profile = chosen_profile(store);
     store.addressing_style = profile["s3.addressing_style"];
-    store.ca_bundle = variable({"AWS_CA_BUNDLE"});
+    store.ca_bundle = env_variable({"AWS_CA_BUNDLE"});
     if (store.ca_bundle.empty()) store.ca_bundle = with_home(profile["ca_bundle"]);
-    store.endpoint = variable({"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
+    store.endpoint = env_variable({"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
     if (store.endpoint.empty()) store.endpoint = profile["endpoint_url"];
-    if (const std::string region = variable({"AWS_REGION", "AWS_DEFAULT_REGION"}); !region.empty()) {
+    if (const std::string region = env_variable({"AWS_REGION", "AWS_DEFAULT_REGION"}); !region.empty()) {
         store.region = region;
     } else if (!profile["region"].empty()) {
         store.region = profile["region"];
@@ -116,9 +116,9 @@ S3Store s3_store_of_environment() {
     }
     for (const char* name : {"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
                              "AWS_CONTAINER_CREDENTIALS_FULL_URI"})
-        if (!store.has_key() && !variable({name}).empty()) store.key_program = aws_cli(name);
-    const S3Key key{variable({"AWS_ACCESS_KEY_ID"}), variable({"AWS_SECRET_ACCESS_KEY"}),
-                    variable({"AWS_SESSION_TOKEN"})};
+        if (!store.has_key() && !env_variable({name}).empty()) store.key_program = aws_cli(name);
+    const S3Key key{env_variable({"AWS_ACCESS_KEY_ID"}), env_variable({"AWS_SECRET_ACCESS_KEY"}),
+                    env_variable({"AWS_SESSION_TOKEN"})};
     if (key.id.empty() != key.secret.empty()) {
         throw Error(ExitCode::kUsage, key.id.empty() ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY",
                     "not set, although the other variable of the access key is",

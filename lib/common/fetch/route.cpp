@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <initializer_list>
 #include <sstream>
 
+#include "common/base/env_variable.hpp"
 #include "common/net/ip_network.hpp"
 #include "common/net/url.hpp"
 #include "common/text/text.hpp"
@@ -14,28 +14,21 @@
 namespace shoal::fetch {
 namespace {
 
-/// The value of the first of these variables that is not empty.
-std::string first_variable(std::initializer_list<const char*> names) {
-    for (const char* const name : names)
-        if (const char* const value = std::getenv(name); value != nullptr && *value != '\0') return value;
-    return {};
-}
-
 std::string own_proxy() {
-    return first_variable({"SHOAL_PROXY"});
+    return env_variable({"SHOAL_PROXY"});
 }
 
 /// The same variables in the same order as libcurl, which ignores HTTP_PROXY.
 std::string standard_proxy(const std::string& url) {
     return parse_url(url).value_or(Url()).scheme == "https"
-               ? first_variable({"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"})
-               : first_variable({"http_proxy", "all_proxy", "ALL_PROXY"});
+               ? env_variable({"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"})
+               : env_variable({"http_proxy", "all_proxy", "ALL_PROXY"});
 }
 
 /// Whether no_proxy lists the host. Only messages depend on this: libcurl before 8.7 does not report whether
 /// it used a proxy.
 bool is_exempt(const std::string& url) {
-    std::string list = lower_case(first_variable({"no_proxy", "NO_PROXY"}));
+    std::string list = lower_case(env_variable({"no_proxy", "NO_PROXY"}));
     if (list == "*") return true;
     std::string host = parse_url(url).value_or(Url()).host;
     if (host.ends_with('.')) host.pop_back();

@@ -4,10 +4,10 @@
 #include <fmt/ranges.h>
 #include <openssl/x509.h>
 
-#include <cstdlib>
 #include <system_error>
 #include <utility>
 
+#include "common/base/env_variable.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
@@ -37,16 +37,12 @@ Authorities::Authorities(std::filesystem::path system_file, std::filesystem::pat
 
 const Authorities& Authorities::of_environment() {
     static const Authorities authorities = [] {
-        const auto value = [](const char* name) {
-            const char* const text = std::getenv(name);
-            return text == nullptr ? "" : text;
-        };
         const char* const portable = portable_ca_file();
         Authorities found(portable == nullptr ? ::X509_get_default_cert_file() : portable,
                           ::X509_get_default_cert_dir());
         for (const char* name : {"SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE"})
-            found.add_file(name, value(name));
-        found.add_directories(value("SSL_CERT_DIR"));
+            found.add_file(name, env_variable({name}));
+        found.add_directories(env_variable({"SSL_CERT_DIR"}));
         return found;
     }();
     return authorities;

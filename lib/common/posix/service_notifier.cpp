@@ -4,16 +4,15 @@
 #include <sys/un.h>
 
 #include <cstddef>
-#include <cstdlib>
 #include <cstring>
 
+#include "common/base/env_variable.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal {
 
 ServiceNotifier ServiceNotifier::of_environment() {
-    const char* const address = std::getenv("NOTIFY_SOCKET");
-    return ServiceNotifier(address == nullptr ? "" : address);
+    return ServiceNotifier(env_variable({"NOTIFY_SOCKET"}));
 }
 
 bool ServiceNotifier::send(std::string_view state) const {

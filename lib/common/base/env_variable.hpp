@@ -4,10 +4,10 @@
 #include <initializer_list>
 #include <string>
 
-namespace shoal::sources {
+namespace shoal {
 
 /// Returns the first of these environment variables that is not empty.
-inline std::string variable(std::initializer_list<const char*> names) {
+inline std::string env_variable(std::initializer_list<const char*> names) {
     for (const char* name : names) {
         const char* value = std::getenv(name);
         if (value != nullptr && *value != '\0') return value;
@@ -15,4 +15,4 @@ inline std::string variable(std::initializer_list<const char*> names) {
     return {};
 }
 
-}  // namespace shoal::sources
+}  // namespace shoal
