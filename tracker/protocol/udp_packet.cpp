@@ -5,7 +5,7 @@
 #include <cstring>
 #include <limits>
 
-#include "tracker/model/big_endian.hpp"
+#include "common/net/big_endian.hpp"
 
 namespace shoal::tracker::udp {
 namespace {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "common/net/big_endian.hpp"
 #include "common/text/printable.hpp"
-#include "tracker/model/big_endian.hpp"
 
 /// How records become bytes: numbers big-endian, texts with their length in front. Only for the sources of
 /// this folder.

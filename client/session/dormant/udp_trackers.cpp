@@ -8,6 +8,7 @@
 
 #include "client/metainfo/resolve.hpp"
 #include "common/base/error.hpp"
+#include "common/net/big_endian.hpp"
 #include "common/net/socket_address.hpp"
 #include "common/net/url.hpp"
 
@@ -21,12 +22,6 @@ constexpr auto kConnectionLasts = 60s;
 constexpr auto kRepeatAfter = 5s;
 constexpr auto kRequestTimeout = 30s;
 enum Action : std::uint32_t { kConnect = 0, kAnnounce = 1, kError = 3 };
-
-template <typename Number>
-void put(std::string& packet, Number number) {
-    for (std::size_t byte = sizeof(Number); byte-- > 0;)
-        packet += static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * byte) & 0xff);
-}
 
 std::uint64_t number_at(std::string_view packet, std::size_t at, std::size_t bytes) {
     std::uint64_t number = 0;
@@ -70,19 +65,19 @@ UdpTrackers::Id UdpTrackers::announce(const std::string& url, const Announcing& 
     const UrlText parts = split_url(url).value();
     std::string body(announce.info_hash.data(), announce.info_hash.size());
     body += self.peer_id;
-    put<std::uint64_t>(body, announce.downloaded);
-    put<std::uint64_t>(body, 0);  // left
-    put<std::uint64_t>(body, announce.uploaded);
-    put<std::uint32_t>(body, number_of(announce.event));
-    put<std::uint32_t>(body, 0);  // the address that it comes from
-    put<std::uint32_t>(body, self.key);
-    put<std::uint32_t>(body, 0);  // peers
-    put<std::uint16_t>(body, self.port);
+    append_big_endian<std::uint64_t>(body, announce.downloaded);
+    append_big_endian<std::uint64_t>(body, 0);  // left
+    append_big_endian<std::uint64_t>(body, announce.uploaded);
+    append_big_endian<std::uint32_t>(body, number_of(announce.event));
+    append_big_endian<std::uint32_t>(body, 0);  // the address that it comes from
+    append_big_endian<std::uint32_t>(body, self.key);
+    append_big_endian<std::uint32_t>(body, 0);  // peers
+    append_big_endian<std::uint16_t>(body, self.port);
     constexpr std::size_t kLongestPart = 255;
     for (std::size_t at = 0; at < parts.target.size(); at += kLongestPart) {
         const std::string_view part = parts.target.substr(at, kLongestPart);
         body += '\x02';
-        put<std::uint8_t>(body, static_cast<std::uint8_t>(part.size()));
+        append_big_endian<std::uint8_t>(body, static_cast<std::uint8_t>(part.size()));
         body += part;
     }
     Id id = 0;
@@ -103,9 +98,9 @@ std::vector<UdpTrackers::Answer> UdpTrackers::step(Clock::time_point now) {
             if (!connect(request.host, tracker, now) || now - request.sent < kRepeatAfter) continue;
             request.sent = now;
             std::string packet;
-            put<std::uint64_t>(packet, tracker.connection);
-            put<std::uint32_t>(packet, kAnnounce);
-            put<std::uint32_t>(packet, id);
+            append_big_endian<std::uint64_t>(packet, tracker.connection);
+            append_big_endian<std::uint32_t>(packet, kAnnounce);
+            append_big_endian<std::uint32_t>(packet, id);
             send(*tracker.address, packet + request.body);
         } catch (const Error& failure) {
             TrackerAnswer answer;
@@ -131,9 +126,9 @@ bool UdpTrackers::connect(const std::string& host, Tracker& tracker, Clock::time
     tracker.asked = now;
     tracker.connecting = static_cast<Id>(random_()) | 1;
     std::string packet;
-    put<std::uint64_t>(packet, kProtocol);
-    put<std::uint32_t>(packet, kConnect);
-    put<std::uint32_t>(packet, tracker.connecting);
+    append_big_endian<std::uint64_t>(packet, kProtocol);
+    append_big_endian<std::uint32_t>(packet, kConnect);
+    append_big_endian<std::uint32_t>(packet, tracker.connecting);
     send(*tracker.address, packet);
     return false;
 }

@@ -7,7 +7,7 @@
 #include <string_view>
 
 /// Numbers as networks write them: the highest byte first.
-namespace shoal::tracker {
+namespace shoal {
 
 template <class Number>
 void append_big_endian(std::string& out, Number number) {
@@ -17,7 +17,7 @@ void append_big_endian(std::string& out, Number number) {
     out.append(bytes.data(), bytes.size());
 }
 
-/// @param bytes  as many as a Number has
+/// @param bytes  at least as many as a Number has
 template <class Number>
 Number read_big_endian(std::string_view bytes) {
     std::uint64_t number = 0;
@@ -26,4 +26,4 @@ Number read_big_endian(std::string_view bytes) {
     return static_cast<Number>(number);
 }
 
-}  // namespace shoal::tracker
+}  // namespace shoal
