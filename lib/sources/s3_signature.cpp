@@ -15,19 +15,12 @@
 #include "common/text/hex.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
+#include "hashing/hex_digest.hpp"
 
 namespace shoal::sources {
 namespace {
 
 using SignedHeaders = std::map<std::string, std::string>;  ///< by lower-case name
-
-std::string sha256(std::string_view text) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    if (EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha256(), nullptr) != 1)
-        throw Error(ExitCode::kFailed, "SHA-256", "the OpenSSL call failed");
-    return {reinterpret_cast<const char*>(digest.data()), size};
-}
 
 std::string hmac(const std::string& key, std::string_view text) {
     std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
@@ -73,7 +66,8 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
     const std::string scope = credential_scope(store, time);
     std::string key = "AWS4" + store.key.secret;
     for (const std::string_view part : split_at(scope, '/')) key = hmac(key, part);
-    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, hex(sha256(request)))));
+    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope,
+                                     hashing::hex_digest(hashing::Algorithm::kSha256, request))));
 }
 
 }  // namespace
@@ -81,7 +75,7 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
 void sign_request(fetch::HttpRequest& request, const S3Store& store, std::int64_t now) {
     const UrlText url = split_url(request.url).value();
     const std::string time = amz_date(now);
-    const std::string payload_hash = hex(sha256(""));
+    const std::string payload_hash = hashing::hex_digest(hashing::Algorithm::kSha256, "");
     // The host is stated, because libcurl may spell it differently.
     request.headers.push_back("Host: " + host_header(url));
     request.headers.push_back("x-amz-content-sha256: " + payload_hash);

@@ -12,9 +12,8 @@ class Option;
 /// --help that fits a screen, --help-all that explains everything, and what to say to a slip of the finger.
 namespace shoal {
 
-/// Columns and lines of the terminal that --help is written for.
+/// Columns of the terminal that --help is written for.
 inline constexpr std::size_t kHelpColumns = 80;
-inline constexpr std::size_t kHelpLines = 24;
 
 /// Lets `app` print the pages below for --help and --help-all. Before its options and commands are added.
 void use_help_pages(CLI::App& app);
