@@ -146,7 +146,6 @@ class Agent final : public DownloadListener {
         ++steps_;
         on_waiting({});
     }
-    void on_needs_hashes() override { link_.send(NeedsHashes{}); }
     void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
     void on_done(const DownloadResult& result) override {
         const TreeChanges& changes = replacement_->changes();
@@ -247,7 +246,7 @@ class Agent final : public DownloadListener {
 
     /// Turns a draft into the real manifest. Returns false after a stop.
     bool await_hashes(Content& content) {
-        on_needs_hashes();
+        link_.send(NeedsHashes{});
         const std::optional<Hashes> hashes = link_.await<Hashes>();
         if (!hashes) return false;
         scan_.reset();  // it may be old by now
@@ -310,10 +309,6 @@ class Agent final : public DownloadListener {
         DownloadOptions options;
         options.target = place_.directory;
         options.force = true;
-        options.method = &*replacement_;
-        options.manifest = &replacement_->manifest();
-        options.yields = true;
-        options.late_hashes = late_hashes_;
         options.sync = setup_.sync;
         options.advice.other_directory = "choose another directory with --to";
         options.goals.seed_for = seed_for;
@@ -321,8 +316,11 @@ class Agent final : public DownloadListener {
     }
 
     void download(std::string manifest, std::chrono::milliseconds seed_for) {
-        Download download(*swarm_, {setup_.name, std::move(manifest), {}}, download_options(seed_for), *this);
+        DownloadClaim claim({{setup_.name, std::move(manifest), {}}, replacement_->manifest(), late_hashes_},
+                            download_options(seed_for), *this, &*replacement_);
+        Download download(*swarm_, claim);
         download.start(Clock::now());
+        if (claim.state() == DownloadClaim::State::kNeedsHashes) link_.send(NeedsHashes{});
         while (!download.over()) {
             for (const Event& event : swarm_->wait(std::chrono::milliseconds(200), link_.file_descriptor())) {
                 download.handle(event, Clock::now());

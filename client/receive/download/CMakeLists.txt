@@ -1,5 +1,6 @@
 add_library(shoal_download STATIC
   download.cpp
+  download_claim.cpp
   download_health.cpp
   get_queue.cpp
   linger_rule.cpp
@@ -7,6 +8,7 @@ add_library(shoal_download STATIC
   progress_sum.cpp
   replaced_files.cpp
   saved_download.cpp
+  seed_after_download.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
   PUBLIC shoal_content shoal_receive shoal_session shoal_webseed shoal_metainfo shoal_manifest shoal_common

@@ -10,19 +10,12 @@
 
 #include "client/content/content_facts.hpp"
 #include "client/receive/download/linger_rule.hpp"
-#include "client/swarm/draft_hooks.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/torrent_status.hpp"
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
 
-namespace shoal::manifest {
-struct Manifest;
-}
-
 namespace shoal::client {
-
-class DeliveryMethod;
 
 /// Phrases for errors, in which a command names its own options.
 struct DownloadAdvice {
@@ -47,17 +40,6 @@ struct DownloadOptions {
     std::vector<std::string> trackers;                 ///< beside the manifest's own
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
-    /// With `force` and all files: decides about existing files, and delivers the content. Its directory is
-    /// `target`, it has inspected the destination, and it outlives the download. Null: an ExactDelivery.
-    DeliveryMethod* method = nullptr;
-    /// The source's manifest, if the caller has parsed it already.
-    const manifest::Manifest* manifest = nullptr;
-    /// The download stops seeding when another such one needs its staging directory for other content, and
-    /// asks for the same. Two commands that each seed on one host and wait on another would never end.
-    bool yields = false;
-    /// Not null if the swarm is that of the manifest's draft. Unless it is resolved, the given manifest is
-    /// that draft too, and Download::resolve_draft() must follow. It needs `force`.
-    std::shared_ptr<LateHashes> late_hashes;
     /// Bytes of the free space that other downloads will still take; may count generously while that is no
     /// more than `spare`. Null: there are no others.
     std::function<std::uint64_t(std::uint64_t spare)> promised_space;
@@ -98,8 +80,6 @@ class DownloadListener {
     virtual void on_waiting(const std::string& message) { on_warning(message); }
     /// That process has made progress.
     virtual void on_other_progress() {}
-    /// The download of a draft cannot begin without the hashes, because there are files to check.
-    virtual void on_needs_hashes() {}
     /// A web seed that was asked for nothing yet, or was good until now. Told once for each reason.
     virtual void on_web_seed_failed(const std::string& url, const webseed::Finding& finding) = 0;
     virtual void on_done(const DownloadResult& result) = 0;

@@ -29,7 +29,8 @@ class Get : public DownloadListener {
 
     void begin(Swarm& swarm, TorrentSource source, const DownloadOptions& download_options) {
         content_.name = source.label;
-        download_ = std::make_unique<Download>(swarm, std::move(source), download_options, *this);
+        claim_ = std::make_unique<DownloadClaim>(DownloadContent{std::move(source)}, download_options, *this);
+        download_ = std::make_unique<Download>(swarm, *claim_);
         download_->start(std::chrono::steady_clock::now());
     }
     void drive(const std::vector<Event>& events) {
@@ -119,6 +120,7 @@ class Get : public DownloadListener {
     const GetQueueOptions& options_;
     GetListener& report_;
     const StopSignal& stop_;
+    std::unique_ptr<DownloadClaim> claim_;
     std::unique_ptr<Download> download_;
     std::optional<daemon::DoneHook> hook_;
     ContentFacts content_;

@@ -53,15 +53,20 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     }
     static std::string read(const fs::path& path) { return read_file(path, 1 << 20); }
 
+    static void kill(std::unique_ptr<Download>& download, std::unique_ptr<DownloadClaim>& claim) {
+        download.reset();
+        claim.reset();
+    }
     /// A new process.
     void start() {
-        download_.reset();
+        kill(download_, claim_);
         swarm_ = std::make_unique<FakeSwarm>();
         TorrentSource source;
         source.label = "show.torrent";
         source.manifest = manifest_;
         source.magnet = magnet_;
-        download_ = std::make_unique<Download>(*swarm_, source, options_, *this);
+        claim_ = std::make_unique<DownloadClaim>(DownloadContent{source}, options_, *this);
+        download_ = std::make_unique<Download>(*swarm_, *claim_);
         download_->start(now_);
     }
     void say(const Event& event) { download_->handle(event, now_); }
@@ -116,6 +121,7 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     DownloadOptions options_;
     Download::TimePoint now_ = Download::TimePoint() + 1h;
     std::unique_ptr<FakeSwarm> swarm_;
+    std::unique_ptr<DownloadClaim> claim_;
     std::unique_ptr<Download> download_;
     std::uint32_t resumed_ = 0;
     std::vector<std::string> warnings_;
@@ -390,6 +396,7 @@ class SecondDownload : public DownloadSteps {
     void start_both() {
         start();
         first_swarm_ = std::move(swarm_);
+        first_claim_ = std::move(claim_);
         first_ = std::move(download_);
         start();
     }
@@ -403,6 +410,7 @@ class SecondDownload : public DownloadSteps {
     }
 
     std::unique_ptr<FakeSwarm> first_swarm_;
+    std::unique_ptr<DownloadClaim> first_claim_;
     std::unique_ptr<Download> first_;
 };
 
@@ -438,7 +446,7 @@ TEST_F(SecondDownload, TimesOutOnlyWhileTheFirstMakesNoProgress) {
 TEST_F(SecondDownload, TakesOverThePiecesOfAKilledOne) {
     start_both();
     write(first_swarm_->torrents.begin()->second.spec.folder / "show/a", 'a');
-    first_.reset();
+    kill(first_, first_claim_);
     wait(1s);
     EXPECT_THAT(torrent().spec.have, ElementsAre(true, false));
     finish();
@@ -449,7 +457,7 @@ TEST_F(SecondDownload, DoesNotRestartTheTimeoutWhenItTakesOver) {
     options_.timeout = 30s;
     start_both();
     wait(20s);
-    first_.reset();
+    kill(first_, first_claim_);
     wait(1s);
     wait(1s);
     wait(10s);
