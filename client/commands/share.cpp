@@ -74,13 +74,12 @@ void download_here(const ShareCommand& options, std::shared_ptr<sources::Content
 }
 
 void share_one(const ShareCommand& options, manifest::CreateOptions create, Job& job) {
-    sources::LocalSource source(create.content);
     const fs::path torrent = fs::absolute(options.torrent.value_or(job.facts.name + ".torrent"));
     create.ignore = {torrent};
     SeedingReport seeding(seeding_options(options.common, options.seed_for), job);
     {
-        PrepareOptions prepare{create, job.warn(), job.on_hashed(), {options.common.private_key}};
-        Prepared prepared = prepare_content(source, prepare);
+        Prepared prepared =
+            prepare_share({create, job.warn(), job.on_hashed(), {options.common.private_key}});
         for (const std::string& warning : prepared.warnings) job.warn()(warning);
         job.facts = prepared.seed.facts;
         save_torrent(torrent, prepared.seed.manifest, options.force);

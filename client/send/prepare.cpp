@@ -9,9 +9,17 @@
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_check.hpp"
 #include "manifest/draft.hpp"
+#include "sources/local_source.hpp"
 
 namespace shoal::client {
 namespace {
+
+manifest::Walk list_source(const PrepareOptions& options) {
+    manifest::Walk walk =
+        sources::LocalSource(options.create.content).list(manifest::walk_options(options.create), {});
+    for (const std::string& warning : std::exchange(walk.warnings, {})) options.warn(warning);
+    return walk;
+}
 
 /// Lists the files of a snapshot, with the versions of their originals.
 manifest::Walk list_snapshot(const manifest::CreateOptions& snapshot, const manifest::Walk& source) {
@@ -39,23 +47,19 @@ std::uint64_t listed_bytes(const manifest::Walk& walk) {
     return bytes;
 }
 
-void apply_piece_size(const PrepareOptions& options, const manifest::Walk& walk,
-                      manifest::CreateOptions& create) {
-    if (options.piece_size) create.piece_size = options.piece_size(listed_bytes(walk));
-}
-
 /// Returns false if a draft is not wanted, or would save no time.
-bool wants_draft(const PrepareOptions& options, const manifest::CreateOptions& create,
+bool wants_draft(const PushPreparation& push, const manifest::CreateOptions& create,
                  const manifest::Walk& walk) {
-    return options.on_draft && listed_bytes(walk) >= manifest::kMinDraftBytes &&
+    return push.on_draft && listed_bytes(walk) >= manifest::kMinDraftBytes &&
            manifest::choose_piece_size(create) <= ReadAhead::kMaxPieceSize;
 }
 
 /// @param fetcher  is still writing the files; may be null
-manifest::DraftHasher draft_hasher(const PrepareOptions& options, const manifest::CreateOptions& create,
+manifest::DraftHasher draft_hasher(const PrepareOptions& options, const PushPreparation& push,
                                    const manifest::Walk& walk,
                                    const std::shared_ptr<RangeFetcher>& fetcher = nullptr) {
     return [&, fetcher](std::string draft, hashing::Content content, const hashing::HashProgress& progress) {
+        const manifest::CreateOptions& create = options.create;
         const std::string known(manifest::v1_hashes_of(draft));
         draft = manifest::draft_of(std::move(draft));
         manifest::Manifest parsed = manifest::parse_manifest(draft, create.content.string());
@@ -67,7 +71,7 @@ manifest::DraftHasher draft_hasher(const PrepareOptions& options, const manifest
         if (std::ranges::count(hash.skipped, true) > 0) seed.known_hashes = known;
         const auto reader = seed.reader = std::make_shared<ReadAhead>(std::move(content), hash);
         if (fetcher) reader->follow(std::bind_front(&RangeFetcher::has, fetcher));
-        options.on_draft(std::move(seed), std::move(parsed), walk);
+        push.on_draft(std::move(seed), std::move(parsed), walk);
         hashing::PieceHashes hashes = reader->hash(progress);
         // No host delivers without the hashes, so they wait for the server's digests.
         if (fetcher) fetcher->finish(options.progress);
@@ -83,76 +87,85 @@ manifest::DraftHasher unknown_hashes(std::uint32_t piece_size) {
     };
 }
 
+/// Downloads a push's copy, or lets the hash cache do that while the manifest is created.
 /// @param walk  of the copy before its download, which changes only the files' ctimes
-Prepared prepare_copy(manifest::Walk walk, PrepareOptions& options) {
-    manifest::CreateOptions& create = options.create;
-    manifest::HashCache& hashes = options.record->hashes();
-    const LocalCopy& copy = *options.copy;
+void fetch_copy(manifest::Walk& walk, const PrepareOptions& options, const PushPreparation& push) {
+    const manifest::CreateOptions& create = options.create;
+    manifest::HashCache& hashes = push.record.hashes();
+    const LocalCopy& copy = *push.copy;
     std::map<std::string_view, std::string_view> versions;
     for (const LocalCopy::File& file : copy.files()) versions[file.on_disk] = file.listed.version;
     for (manifest::WalkedFile& file : walk.files)
         file.version = fmt::format("{} {} {}", file.inode, file.modified, versions[file.on_disk]);
-    apply_piece_size(options, walk, create);
     // A draft cannot use cached hashes, which are worth more if little has changed.
     const bool mostly_new = hashes.groups.empty() || copy.missing_bytes() > copy.total_bytes() / 2;
-    if (options.dry_run && !copy.is_current()) {
+    if (push.dry_run && !copy.is_current()) {
         hashes = {};
         hashes.on_miss = unknown_hashes(manifest::choose_piece_size(create));
-    } else if (mostly_new && wants_draft(options, create, walk)) {
+    } else if (mostly_new && wants_draft(push, create, walk)) {
         hashes = {};
-        hashes.on_miss =
-            draft_hasher(options, create, walk,
-                         std::make_shared<RangeFetcher>(options.copy, SourceCheck(options.secrets)));
+        hashes.on_miss = draft_hasher(
+            options, push, walk, std::make_shared<RangeFetcher>(push.copy, SourceCheck(options.secrets)));
     } else {
-        RangeFetcher(options.copy, SourceCheck(options.secrets)).finish(options.progress);
+        RangeFetcher(push.copy, SourceCheck(options.secrets)).finish(options.progress);
         manifest::mark_cached(create, walk, hashes);
     }
-    auto created = manifest::create_manifest(create, walk, options.progress, &hashes);
-    Seed seed(std::move(created.bytes), created.parsed, create.content);
-    options.record->forget_files(seed.facts.bytes);
-    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
 }
 
 }  // namespace
 
-Prepared prepare_content(sources::ContentSource& source, PrepareOptions options) {
-    manifest::CreateOptions& create = options.create;
-    const auto stopped = [&] { return !options.progress({}); };
-    manifest::Walk walk = source.list(manifest::walk_options(create), stopped);
-    for (const std::string& warning : std::exchange(walk.warnings, {})) options.warn(warning);
-    if (options.copy) return prepare_copy(std::move(walk), options);
-    if (options.single_walk) {
-        apply_piece_size(options, walk, create);
-        manifest::mark_cached(create, walk, options.record->hashes());
-    }
+manifest::Walk list_checked(const PrepareOptions& options) {
+    manifest::Walk walk = list_source(options);
     SourceCheck(options.secrets).run(walk, options.warn);
-    if (options.on_listed) options.on_listed(walk);
-    return prepare_listed(std::move(walk), options);
+    return walk;
 }
 
-Prepared prepare_listed(manifest::Walk walk, const PrepareOptions& options) {
-    SourceRecord* const record = options.record;
-    if (record) record->validate_versions(walk);
-    const auto snapshot = options.snapshot ? options.snapshot(walk) : nullptr;
-    auto create = snapshot ? options_for_snapshot(options.create, *snapshot) : options.create;
+Prepared prepare_share(const PrepareOptions& options) {
+    manifest::Walk walk = list_checked(options);
+    auto created = manifest::create_manifest(options.create, walk, options.progress);
+    Seed seed(std::move(created.bytes), created.parsed, options.create.content);
+    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+}
+
+Prepared prepare_release(
+    manifest::Walk walk, const PrepareOptions& options, SourceRecord& record,
+    const std::function<std::shared_ptr<ContentSnapshot>(const manifest::Walk&)>& take_snapshot) {
+    record.validate_versions(walk);
+    const auto snapshot = take_snapshot(walk);
+    const auto create = snapshot ? options_for_snapshot(options.create, *snapshot) : options.create;
     const manifest::Walk copies = snapshot ? list_snapshot(create, walk) : manifest::Walk();
-    apply_piece_size(options, walk, create);
-    if (record && wants_draft(options, create, walk))
-        record->hashes().on_miss = draft_hasher(options, create, walk);
     while (true) {
-        auto created = manifest::create_manifest(create, snapshot ? copies : walk, options.progress,
-                                                 record ? &record->hashes() : nullptr);
-        Seed seed(std::move(created.bytes), created.parsed, create.content,
-                  options.single_walk ? &walk : nullptr);
+        auto created =
+            manifest::create_manifest(create, snapshot ? copies : walk, options.progress, &record.hashes());
+        Seed seed(std::move(created.bytes), created.parsed, create.content);
         // Cached hashes would not show a write between the walk and the start of the seed's watch.
-        if (record && !snapshot && !options.single_walk && forget_changed(walk)) continue;
-        if (options.single_walk)
-            record->forget_files(seed.facts.bytes);
-        else if (record)
-            record->remember(walk, snapshot ? create.content : "");
+        if (!snapshot && forget_changed(walk)) continue;
+        record.remember(walk, snapshot ? create.content : "");
         seed.snapshot = snapshot;
         return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
     }
+}
+
+Prepared prepare_push(PrepareOptions options, const PushPreparation& push) {
+    manifest::CreateOptions& create = options.create;
+    manifest::HashCache& hashes = push.record.hashes();
+    manifest::Walk walk = push.listed ? *push.listed : list_source(options);
+    if (push.piece_size) create.piece_size = push.piece_size(listed_bytes(walk));
+    if (push.copy) {
+        fetch_copy(walk, options, push);
+    } else {
+        if (!push.listed) {
+            manifest::mark_cached(create, walk, hashes);
+            SourceCheck(options.secrets).run(walk, options.warn);
+            push.on_listed(walk);
+        }
+        push.record.validate_versions(walk);
+        if (wants_draft(push, create, walk)) hashes.on_miss = draft_hasher(options, push, walk);
+    }
+    auto created = manifest::create_manifest(create, walk, options.progress, &hashes);
+    Seed seed(std::move(created.bytes), created.parsed, create.content, push.copy ? nullptr : &walk);
+    push.record.forget_files(seed.facts.bytes);
+    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
 }
 
 manifest::CreateOptions options_for_snapshot(manifest::CreateOptions create,

@@ -281,20 +281,18 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
     const channel::Root& root = publisher.root();
     const manifest::CreateOptions create = release_options(publisher, options);
-    sources::LocalSource source(create.content);
-    job.facts.name = source.name();
+    job.facts.name = sources::LocalSource(create.content).name();
     SourceRecord record(publisher.beside(".hashes"));
-    PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets, &record};
+    const PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
         const auto current = publisher.current();
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
     };
     SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
-    prepare.on_listed = [&](const manifest::Walk& walk) {
-        if (!copy && !walk.single_file) mounts.require_present();
-    };
-    prepare.snapshot = [&](const manifest::Walk& walk) {
+    manifest::Walk listed = list_checked(prepare);
+    if (!copy && !listed.single_file) mounts.require_present();
+    const auto take_snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
         if (copy)
             return ContentSnapshot::take_selected(create.content, walk, [&](const auto& file) {
@@ -304,7 +302,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                                      clone_file,
                                      [&](const auto& file) { return record.unchanged_copy(file); });
     };
-    Prepared prepared = prepare_content(source, prepare);
+    Prepared prepared = prepare_release(std::move(listed), prepare, record, take_snapshot);
     try {
         record.save(options.create.content);
     } catch (const Error& failure) {

@@ -45,14 +45,14 @@ void SelectionPublisher::publish_selection(const SettledSelection& selection) {
     const Publisher& signer = upkeep_.publisher();
     const std::filesystem::path& directory = scanner_.create_options().content;
     std::set<std::string> copied = files_to_copy(directory, selection);
-    PrepareOptions prepare{scanner_.create_options(), std::ref(warnings_), job_.on_hashed(), {}, &record_};
+    PrepareOptions prepare{scanner_.create_options(), std::ref(warnings_), job_.on_hashed()};
     prepare.create.trackers = {signer.trackers().announce_urls()};  // a new root may name others
-    prepare.snapshot = [&](const manifest::Walk&) {
+    const auto take_snapshot = [&](const manifest::Walk&) {
         auto snapshot = snapshot_selection(directory, selection, record_, copied, copied_);
         require_unwritten(selection, *snapshot);
         return snapshot;
     };
-    Prepared prepared = prepare_listed(selection.walk, prepare);
+    Prepared prepared = prepare_release(selection.walk, prepare, record_, take_snapshot);
     record_changed_ = true;
     copied_ = std::move(copied);
     releases_->prepare(prepared.seed, selection, copied_);

@@ -8,7 +8,6 @@
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/send/source_mounts.hpp"
-#include "sources/local_source.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -32,7 +31,6 @@ void SourceContent::start() {
 }
 
 Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings) {
-    sources::LocalSource source(options_.create.content);
     PrepareOptions prepare;
     prepare.create = options_.create;
     prepare.create.chunk_index = with_index;
@@ -40,34 +38,31 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
     prepare.create.partial_index = has_changes_;
     prepare.create.lint = false;
     prepare.create.empty = manifest::EmptyContent::kAccept;
-    prepare.create.listed_only = prepare.single_walk = true;
-    prepare.copy = options_.copy;
-    prepare.dry_run = options_.dry_run;
+    prepare.create.listed_only = true;
     prepare.warn = [&](const std::string& warning) { warnings.push_back(warning); };
-    prepare.record = &cache_->record();
     prepare.progress = [this](const manifest::CreateProgress& progress) {
         bytes_hashed_ = progress.bytes_done;
         bytes_ = progress.bytes_total;
         return !cancelled_;
     };
-    if (!options_.create.piece_size)
-        prepare.piece_size = std::bind_front(piece_size_for, options_.hosts.size());
+    PushPreparation push{.record = cache_->record(), .copy = options_.copy, .dry_run = options_.dry_run};
+    if (!options_.create.piece_size) push.piece_size = std::bind_front(piece_size_for, options_.hosts.size());
     if (!with_index && !options_.dry_run)
-        prepare.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
+        push.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
             drafted_ = true;
             Hashed draft = describe(std::move(seed), std::move(parsed), walk);
             const Lock lock(draft_mutex_);
             draft_ = std::move(draft);
             wake_.signal();
         };
-    prepare.on_listed = [this](const manifest::Walk& walk) {
+    push.on_listed = [this](const manifest::Walk& walk) {
         check_mounts(walk);
         reading_ = true;
     };
     reading_ = with_index && !options_.copy;
     // Only this process writes to the copy of a remote source, so listing that again is harmless.
-    Prepared prepared =
-        with_index && !options_.copy ? prepare_listed(walk_, prepare) : prepare_content(source, prepare);
+    if (with_index && !options_.copy) push.listed = &walk_;
+    Prepared prepared = prepare_push(std::move(prepare), push);
     reading_ = false;
     if (!options_.dry_run) cache_->save();
     return prepared;

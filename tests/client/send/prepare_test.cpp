@@ -42,18 +42,18 @@ class Prepare : public testing::Test {
     /// Prepares the source as a new process would, and checks the result against one without cached hashes.
     [[nodiscard]] std::uint64_t bytes_hashed(const std::function<void()>& after_listing = [] {}) const {
         std::uint64_t bytes = 0;
-        sources::LocalSource source(create.content);
         UserCache cache(create.content);
         const auto progress = [&](const manifest::CreateProgress& done) {
             bytes = done.bytes_total;
             return true;
         };
-        PrepareOptions options{create, [](const std::string&) {}, progress, {}, &cache.record()};
-        options.snapshot = [&](const manifest::Walk&) {
+        const PrepareOptions options{create, [](const std::string&) {}, progress};
+        const auto no_snapshot = [&](const manifest::Walk&) {
             after_listing();
             return nullptr;
         };
-        const Prepared prepared = prepare_content(source, options);
+        const Prepared prepared =
+            prepare_release(list_checked(options), options, cache.record(), no_snapshot);
         cache.save();
         manifest::HashCache empty;
         EXPECT_TRUE(prepared.seed.manifest ==
