@@ -24,12 +24,13 @@ namespace {
 using Outcome = Published::Outcome;
 
 channel::Release next_release(const PublishOptions& options, const Publisher& publisher,
-                              const ChannelState& state, const std::string& manifest) {
+                              const ChannelState& state, const std::optional<channel::ReleaseName>& in_use,
+                              const std::string& manifest) {
     channel::Release release;
     release.channel = publisher.root().name;
     release.number = state.next_release();
     release.note = options.note;
-    if (const auto previous = state.release_in_use()) release.previous = previous->digest;
+    if (in_use) release.previous = in_use->digest;
     channel::describe(manifest, release);
     return release;
 }
@@ -126,6 +127,7 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
     const bool others = options.seeding.profile.dht;
     auto& current = state.current;
+    const auto in_use = state.release_in_use();
     // Where an earlier run was killed after it had published: the same command only seeds.
     if (is_current(current, manifest) && !state.is_superseded()) {
         const channel::Head& head = current->said.head.head;
@@ -138,8 +140,9 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     }
     const auto removed = check_removals(options, current, manifest, last_manifest);
     const auto to_fetch = to_fetch_after(current, manifest);
-    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
-    announced.previous = state.release_in_use();
+    const channel::SignedRelease made =
+        publisher.sign(next_release(options, publisher, state, in_use, manifest));
+    announced.previous = in_use;
     std::optional<channel::Wave> wave;
     std::optional<channel::InfoHash> torrent = made.release.info_hash_v1;
     if (options.staged && current && !state.is_superseded()) {
@@ -172,7 +175,8 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
             return result_of(Outcome::kThere, newest.release.release, std::nullopt);
     }
     const auto removed = check_removals(options, current, manifest, {});
-    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
+    const channel::SignedRelease made =
+        publisher.sign(next_release(options, publisher, state, state.release_in_use(), manifest));
     content.require_unchanged();
     publisher.trackers().offer(made, manifest);
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
