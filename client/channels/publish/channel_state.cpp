@@ -26,6 +26,15 @@ std::map<std::int64_t, std::size_t> count_users(const std::vector<HostStatus>& h
     return users;
 }
 
+bool still_awaits_reports(const ChannelControl& control) {
+    try {
+        return control.history().awaits_reports;
+    } catch (const Error& failure) {
+        if (failure.code() != ExitCode::kNoPeer) throw;
+        return false;  // read_state() decides whether it can do without a tracker
+    }
+}
+
 }  // namespace
 
 channel::UsedNumbers ChannelState::used_numbers() const {
@@ -127,8 +136,12 @@ ChannelState read_state(const ChannelControl& control, const StopSignal& stop, c
         if (!state.history.awaits_reports && outdated) state.current = control.current();
         if (!state.history.awaits_reports || Clock::now() >= until) return state;
         if (first) warn("a tracker has just started: waiting for the followers to confirm its state");
-        if (stop.wait_for(std::chrono::milliseconds(500)))
-            throw Error(ExitCode::kInterrupted, control.root().name, "interrupted", "nothing was changed");
+        // The head comes with its whole manifest, so only the status is polled.
+        do {
+            if (stop.wait_for(std::chrono::milliseconds(500)))
+                throw Error(ExitCode::kInterrupted, control.root().name, "interrupted",
+                            "nothing was changed");
+        } while (Clock::now() < until && still_awaits_reports(control));
     }
 }
 

@@ -102,5 +102,42 @@ TEST_F(ChannelStateTest, ARollbackThatWasSignedHereCoversTheReleasesThatTheTrack
     EXPECT_EQ(state_.next_release(), 4);
 }
 
+/// A tracker that awaits reports until its fourth status. Its head's sequence is the number of that status.
+struct StartingTracker : ChannelControl {
+    [[nodiscard]] const channel::Root& root() const override { return channel_root; }
+    [[nodiscard]] std::optional<CurrentHead> current() const override {
+        ++heads_read;
+        return CurrentHead{{{{"cam", statuses_read, 1, {}}}, std::nullopt}};
+    }
+    [[nodiscard]] ChannelTrackers::History history() const override {
+        ChannelTrackers::History status;
+        status.awaits_reports = ++statuses_read < 4;
+        return status;
+    }
+    [[nodiscard]] std::int64_t current_sequence() const override { return statuses_read; }
+    [[nodiscard]] std::vector<HostStatus> hosts() const override { return {}; }
+    [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
+        return {};
+    }
+    void send_head(std::int64_t, const channel::ReleaseName&, const std::optional<channel::Wave>&,
+                   const std::optional<channel::InfoHash>&, bool) const override {
+        ADD_FAILURE();
+    }
+
+    channel::Root channel_root;
+    mutable int heads_read = 0;
+    mutable std::int64_t statuses_read = 0;
+};
+
+TEST(ReadState, ReadsTheHeadOnlyBeforeAndAfterItWaitsForReports) {
+    const StartingTracker tracker;
+    const StopSignal stop;
+    int warnings = 0;
+    const ChannelState state = read_state(tracker, stop, [&](const std::string&) { ++warnings; });
+    EXPECT_EQ(state.current.value().said.head.head.sequence, 4);
+    EXPECT_EQ(tracker.heads_read, 2);
+    EXPECT_EQ(warnings, 1);
+}
+
 }  // namespace
 }  // namespace shoal::client
