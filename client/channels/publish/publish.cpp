@@ -99,20 +99,17 @@ std::optional<Published::Removed> check_removals(const PublishOptions& options,
 
 /// Signs the head again if it is old, ends its staging, or did not reach the trackers. They may find a head
 /// too old that they never had.
-void refresh_head(const Publisher& publisher, CurrentHead& current, bool switches,
-                  const std::string& manifest, bool others) {
+/// @param last_wave  ends the staging; none: the head keeps its wave
+void refresh_head(const Publisher& publisher, CurrentHead& current,
+                  const std::optional<channel::Wave>& last_wave, const std::string& manifest, bool others) {
     SaidHead& said = current.said;
     const channel::Head& head = said.head.head;
     const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
-    if (!old && !switches && current.at_trackers) return;
-    std::optional<channel::Wave> wave = head.wave;
-    std::optional<channel::InfoHash> torrent = head.info_hash;
-    if (switches) {
-        wave = channel::Wave{channel::kBuckets, {}, wave->others};
-        torrent = said.release->release.info_hash_v1;
-    }
+    if (!old && !last_wave && current.at_trackers) return;
+    const std::optional<channel::InfoHash> torrent =
+        last_wave ? said.release->release.info_hash_v1 : head.info_hash;
     const channel::SignedHead again =
-        publisher.sign(head.sequence + 1, head.newest(), std::move(wave), torrent);
+        publisher.sign(head.sequence + 1, head.newest(), last_wave ? last_wave : head.wave, torrent);
     if (current.at_trackers)
         publisher.point(again);
     else
@@ -131,11 +128,17 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     // Where an earlier run was killed after it had published: the same command only seeds.
     if (is_current(current, manifest) && !state.is_superseded()) {
         const channel::Head& head = current->said.head.head;
-        const bool switches = head.staged() && !options.staged;
-        if (switches) announced.previous = head.wave->others;
-        refresh_head(publisher, *current, switches, manifest, others);
+        std::optional<channel::Wave> last_wave;
+        if (head.staged() && !options.staged) {
+            // Staging leaves hosts assigned to a release that they may have rejected. A rollout that has
+            // begun has chosen the release to return to.
+            const bool has_begun = !channel::is_for_nobody(*head.wave);
+            announced.previous = has_begun || in_use == head.newest() ? head.wave->others : in_use;
+            last_wave = channel::Wave{channel::kBuckets, {}, announced.previous};
+        }
+        refresh_head(publisher, *current, last_wave, manifest, others);
         const SaidHead& said = announced.said.emplace(std::move(current->said));
-        return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
+        return result_of(last_wave ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
     }
     const auto removed = check_removals(options, current, manifest, last_manifest);
@@ -272,7 +275,7 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishO
                                       const std::string& manifest) {
     auto current = publisher.current();
     if (current && (current->at_trackers || is_current(current, manifest)))
-        refresh_head(publisher, *current, false, manifest, options.seeding.profile.dht);
+        refresh_head(publisher, *current, std::nullopt, manifest, options.seeding.profile.dht);
     return current;
 }
 
