@@ -113,8 +113,8 @@ shoal_unit_test(client_tests
   SOURCES
     receive/download/download_test.cpp
     receive/download/linger_rule_test.cpp
-    receive/download/lingering_test.cpp
     receive/download/progress_sum_test.cpp
+    receive/download/seed_after_download_test.cpp
     receive/download/tracker_health_test.cpp
     session/dormant/announcer_test.cpp
     session/dormant/idle_torrents_test.cpp

@@ -113,7 +113,6 @@ class Agent final : public DownloadListener {
         if (!stop_.requested()) swarm_.reset();  // it frees the port
     }
 
-    void on_metadata(const ContentFacts&) override {}
     bool on_checking(std::uint64_t bytes_done, std::uint64_t) override {
         if (const auto now = Clock::now(); now >= next_check_report_) {
             next_check_report_ = now + std::chrono::milliseconds(500);
@@ -121,7 +120,6 @@ class Agent final : public DownloadListener {
         }
         return !stop_.requested();
     }
-    void on_resumed(std::uint32_t, std::uint32_t) override {}
     void on_progress(const DownloadProgress& progress) override {
         if (progress.done) return;
         const TorrentStatus& status = progress.status;
@@ -146,7 +144,6 @@ class Agent final : public DownloadListener {
         ++steps_;
         on_waiting({});
     }
-    void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
     void on_done(const DownloadResult& result) override {
         const TreeChanges& changes = replacement_->changes();
         const Outcome outcome = result.already_complete && changes.deleted == 0 ? Outcome::kUnchanged

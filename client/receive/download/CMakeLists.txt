@@ -4,7 +4,6 @@ add_library(shoal_download STATIC
   download_health.cpp
   get_queue.cpp
   linger_rule.cpp
-  lingering.cpp
   progress_sum.cpp
   replaced_files.cpp
   saved_download.cpp

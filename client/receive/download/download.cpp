@@ -175,7 +175,7 @@ void Download::begin_transfer(TimePoint now) {
     content_.wanted_pieces = count_pieces(content_.manifest, destination_.record().file_choices);
     saved_pieces_ = static_cast<std::uint32_t>(std::count(spec.have.begin(), spec.have.end(), true));
     if (!growing() && (begun || saved_pieces_ > 0 || !options_.reuse.empty()))
-        listener_.on_resumed(saved_pieces_, content_.wanted_pieces);
+        listener_.on_resumed(saved_pieces_);
     add_to_swarm(std::move(spec));
     transfer_.start_web_seeds(web_seed_watch_, content_.source.manifest, content_.manifest,
                               std::bind_front(&DownloadListener::on_web_seed_failed, &listener_), now);

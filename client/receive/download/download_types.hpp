@@ -68,11 +68,11 @@ struct DownloadResult {
 class DownloadListener {
   public:
     virtual ~DownloadListener() = default;
-    virtual void on_metadata(const ContentFacts& content) = 0;
+    virtual void on_metadata(const ContentFacts& /*content*/) {}
     /// Content on disk is compared with the manifest. Returning false abandons that (Error kInterrupted).
     virtual bool on_checking(std::uint64_t bytes_done, std::uint64_t bytes_total) = 0;
     /// Once, before the first on_progress, where an earlier run left something.
-    virtual void on_resumed(std::uint32_t pieces_have, std::uint32_t pieces) = 0;
+    virtual void on_resumed(std::uint32_t /*pieces_have*/) {}
     /// Once a second.
     virtual void on_progress(const DownloadProgress& progress) = 0;
     virtual void on_warning(const std::string& message) = 0;
@@ -81,7 +81,7 @@ class DownloadListener {
     /// That process has made progress.
     virtual void on_other_progress() {}
     /// A web seed that was asked for nothing yet, or was good until now. Told once for each reason.
-    virtual void on_web_seed_failed(const std::string& url, const webseed::Finding& finding) = 0;
+    virtual void on_web_seed_failed(const std::string& /*url*/, const webseed::Finding& /*finding*/) {}
     virtual void on_done(const DownloadResult& result) = 0;
 };
 

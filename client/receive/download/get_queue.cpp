@@ -74,9 +74,7 @@ class Get : public DownloadListener {
         report_.checking(content_, bytes_done, bytes_total);
         return !stop_.requested();
     }
-    void on_resumed(std::uint32_t pieces_have, std::uint32_t) override {
-        report_.resumed(content_, pieces_have);
-    }
+    void on_resumed(std::uint32_t pieces_have) override { report_.resumed(content_, pieces_have); }
     void on_progress(const DownloadProgress& progress) override {
         progressed_ = true;
         report_.progress(content_, progress);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "client/content/existing_content.hpp"
@@ -10,20 +11,45 @@
 namespace shoal::client {
 
 void SeedAfterDownload::begin(TorrentId torrent, TimePoint now, TimePoint::duration download_took) {
-    const manifest::Manifest& manifest = claim_.content().manifest;
     torrent_ = torrent;
-    watch_.emplace(claim_.destination().wanted(manifest), claim_.destination().path());
-    lingering_.has_trackers(!manifest.trackers.empty() || !claim_.options().trackers.empty());
-    lingering_.begin(now, download_took);
+    begun_ = last_announce_ = now;
+    download_took_ = download_took;
+    watch_.emplace(claim_.destination().wanted(claim_.content().manifest), claim_.destination().path());
 }
 
 bool SeedAfterDownload::poll(const TorrentStatus& status, TimePoint now) {
+    using std::chrono::milliseconds;
     constexpr std::size_t kFilesPerPoll = 200;
+    constexpr std::chrono::seconds kMaxAnnounceInterval{10};
     if (claim_.is_asked_to_leave()) return false;
     if (const std::string sign = watch_->changed(kFilesPerPoll, false); !sign.empty()) verify(sign);
-    const Lingering::Next next = lingering_.look(status, now);
-    if (next == Lingering::Next::kAskTrackers) swarm_.reannounce(torrent_);
-    return next != Lingering::Next::kLeave;
+    const SeedingGoals& goals = claim_.options().goals;
+    const SwarmInSight peers = count_peers(status);
+    const LingerRule rule(goals, duration_cast<milliseconds>(download_took_));
+    if (rule.may_leave(duration_cast<milliseconds>(now - begun_), peers)) return false;
+    const bool only_the_tracker_sees_some =
+        !goals.any() && status.leechers == 0 && peers.leechers_counted.value_or(0) > 0;
+    if ((only_the_tracker_sees_some || goals.peers_done) && now - last_announce_ >= announce_after_) {
+        last_announce_ = now;
+        announce_after_ = std::min(2 * announce_after_, kMaxAnnounceInterval);
+        swarm_.reannounce(torrent_);
+    }
+    return true;
+}
+
+SwarmInSight SeedAfterDownload::count_peers(const TorrentStatus& status) {
+    // The tracker counts this host too. Connected seeds are counted where there is no tracker.
+    peers_done_ = std::max({peers_done_, status.tracker_seeds.value_or(1) - 1, status.seeds});
+    const bool has_trackers =
+        !claim_.content().manifest.trackers.empty() || !claim_.options().trackers.empty();
+    SwarmInSight peers;
+    peers.leechers_connected = status.leechers;
+    peers.awaiting_tracker = has_trackers && !tracker_answered_;
+    if (tracker_answered_) peers.leechers_counted = status.tracker_leechers;
+    peers.peers_done = peers_done_;
+    if (status.bytes != 0)
+        peers.ratio = static_cast<double>(status.uploaded) / static_cast<double>(status.bytes);
+    return peers;
 }
 
 bool SeedAfterDownload::on_failed(const TorrentFailed& failure, TimePoint now) {

@@ -102,15 +102,13 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
         return names;
     }
 
-    void on_metadata(const ContentFacts&) override {}
     bool on_checking(std::uint64_t, std::uint64_t) override {
         now_ += checking_takes_;
         return true;
     }
-    void on_resumed(std::uint32_t pieces_have, std::uint32_t) override { resumed_ = pieces_have; }
+    void on_resumed(std::uint32_t pieces_have) override { resumed_ = pieces_have; }
     void on_progress(const DownloadProgress& progress) override { progress_ = progress; }
     void on_warning(const std::string& message) override { warnings_.push_back(message); }
-    void on_web_seed_failed(const std::string&, const webseed::Finding&) override {}
     void on_done(const DownloadResult& result) override { result_ = result; }
 
     std::chrono::seconds checking_takes_{0};
