@@ -28,7 +28,6 @@ class FileSet {
     void add(std::string_view path, const EntryStatus& status);
     /// Adds the entries of `other` whose path is accepted.
     void add_if(const FileSet& other, const std::function<bool(std::string_view)>& accept);
-    void add_all(const FileSet& other) { entries_ += other.entries_; }
     [[nodiscard]] bool contains(std::string_view path, const EntryStatus& status) const;
     void add_digest(const std::string& digest) { entries_.append("v " + digest).push_back('\0'); }
     [[nodiscard]] bool contains_digest(const std::string& digest) const {
