@@ -198,54 +198,10 @@ void Destination::commit() {
     linked_ = std::vector<StampedFile>();
 }
 
-bool Destination::recover(const Manifest& manifest, const std::function<void()>& save) {
-    using enum StagingFolder::Delivery;
-    StagingFolder staging = staging_layout();
-    const bool staged = record_.is_staged();
-    if (staged && !is_there(path()) && !is_there(staging.folder())) return false;  // as most torrents begin
-    const auto delivery = staged || record_.is_partial() ? staging.finish_delivery(record_.name) : kNone;
-    // A delivery that replaces nothing leaves no note.
-    std::error_code error;
-    const bool moved =
-        staged && !record_.may_replace() && !fs::exists(content_path(), error) && fs::exists(path(), error);
-    if (delivery == kOver || moved) {
-        delivered_.clear();
-        if (staged) staging.deliver_rest(record_.name);
-        if (const auto files = staging.noted_files(); !staged || !files.empty())
-            note_delivered(manifest, files);
-        commit();
-        save();
-        if (staged || !record_.awaits_files()) staging.remove_leftovers();
-        return true;
-    }
-    if (staged) return delivery == kBegun;  // some files may have been exchanged
-    if (is_there(path())) return false;
-    stage();
-    save();
-    return true;
-}
-
-bool Destination::reconcile(const Manifest& manifest, Match match, std::vector<bool>& have, bool was_done,
-                            const std::function<bool()>& is_shared) {
-    if (!record_.is_owned()) return false;
-    const std::vector<bool> whole = whole_files(manifest, have);
-    const auto placed_are_whole = [&] {
-        for (std::size_t file = 0; file < whole.size(); ++file)
-            if (record_.wants(file) && record_.is_placed(file) && !whole[file]) return false;
-        return true;
-    };
-    if (record_.is_partial()) {
-        stage_missing_files(manifest, std::vector<bool>(whole.size(), true));
-    } else if (was_done && !record_.file_choices.empty()) {
-        // Files that have their sizes at the final path were delivered whole, after the pieces were stored.
-        if (!placed_are_whole() && compare_tree(manifest, match).empty()) have.clear();
-        if (any_set(have)) stage_missing_files(manifest, whole);
-    }
-    if (all_set(have)) return true;
-    if (any_set(have) && was_done && record_.is_partial() && placed_are_whole() && !is_shared())
-        return !record_.awaits_files();
-    if (std::error_code error; fs::exists(path(), error)) distrust();
-    return false;
+void Destination::commit_recovered(const Manifest& manifest, const std::vector<std::string>& files) {
+    delivered_.clear();
+    if (!record_.is_staged() || !files.empty()) note_delivered(manifest, files);
+    commit();
 }
 
 }  // namespace shoal::client

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -18,7 +17,7 @@
 namespace shoal::client {
 
 /// The files of one torrent on this host. It inspects what is at the final path, stages a download beside it,
-/// starts that from an older version, delivers it, and recovers after a crash. Nothing is ever downloaded to
+/// starts that from an older version, and delivers it. Nothing is ever downloaded to
 /// the final path. The manifest is a parameter because a daemon does not keep thousands of them in memory.
 /// The functions throw Error, and are called from one thread.
 class Destination {
@@ -119,20 +118,9 @@ class Destination {
     /// Records the delivery. The session reaches the files through the staging directory until that is
     /// removed.
     void commit();
-
-    // Recovery of a stored record.
-
-    /// Completes a delivery that a crash interrupted, and stages content that has disappeared.
-    /// @param save  stores the record, before the evidence for its change is deleted
-    /// @return whether the stored list of pieces is no longer valid
-    bool recover(const Manifest& manifest, const std::function<void()>& save);
-    /// Compares the files at the final path with the stored pieces, and distrusts what those do not explain.
-    /// @param have       is cleared if it is older than the last delivery
-    /// @param was_done   the wanted files have been complete before
-    /// @param is_shared  returns whether another torrent owns the path too
-    /// @return whether all wanted files are at the final path and need no check
-    bool reconcile(const Manifest& manifest, manifest::Match match, std::vector<bool>& have, bool was_done,
-                   const std::function<bool()>& is_shared);
+    /// The same for the delivery of a process that has crashed.
+    /// @param files  see StagingFolder::noted_files()
+    void commit_recovered(const Manifest& manifest, const std::vector<std::string>& files);
 
   private:
     using Permission = DestinationRecord::Permission;

@@ -11,6 +11,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/receive/staging/link_check.hpp"
+#include "client/receive/stored_destination.hpp"
 #include "client/swarm/torrent_spec.hpp"
 
 namespace shoal::daemon {
@@ -178,10 +179,10 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
         record.have.clear();
         store_.save(record);
     };
-    if (destination.recover(facts, save)) spec.have.clear();
+    if (client::recover_delivery(destination, facts, save)) spec.have.clear();
     const bool was_unverified = record.is_unverified();
-    if (destination.reconcile(facts, torrent.match(), spec.have, record.done_at != 0,
-                              [&] { return other_owner(torrent) != nullptr; })) {
+    if (client::reconcile_pieces(destination, facts, torrent.match(), spec.have, record.done_at != 0,
+                                 [&] { return other_owner(torrent) != nullptr; })) {
         const std::uint64_t mark = record.content_mark;
         start_watch(torrent, facts);
         // The mark shows writes while the daemon was not running, but not modes, links and extra files.

@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "client/receive/stored_destination.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -74,7 +75,8 @@ TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
     DestinationRecord stored = record;
     stored.restore(record.stored());
     EXPECT_FALSE(stored.stored().replaces);
-    EXPECT_TRUE(Destination(stored).recover(parsed, [] {}));
+    Destination restarted(stored);
+    EXPECT_TRUE(recover_delivery(restarted, parsed, [] {}));
     EXPECT_EQ(fs::file_size(folder / "to/show/a"), 2 * kPieceSize);
     EXPECT_EQ(fs::file_size(folder / "to/show.extra/result"), kPieceSize);
 }
@@ -135,8 +137,9 @@ TEST_F(DestinationTest, SavesARecoveredDeliveryBeforeItDeletesTheStagingDirector
     destination.deliver(parsed, {});
     const fs::path staging = destination.exchange_staging()->folder();
     bool saved_in_time = false;
-    EXPECT_TRUE(Destination(record).recover(
-        parsed, [&] { saved_in_time = record.is_owned() && fs::exists(staging); }));
+    Destination restarted(record);
+    EXPECT_TRUE(recover_delivery(restarted, parsed,
+                                 [&] { saved_in_time = record.is_owned() && fs::exists(staging); }));
     EXPECT_TRUE(saved_in_time);
     EXPECT_FALSE(fs::exists(staging));
 }
