@@ -29,7 +29,8 @@ class Get : public DownloadListener {
 
     void begin(Swarm& swarm, TorrentSource source, const DownloadOptions& download_options) {
         content_.name = source.label;
-        download_ = std::make_unique<Download>(swarm, std::move(source), download_options, *this);
+        claim_ = std::make_unique<DownloadClaim>(DownloadContent{std::move(source)}, download_options, *this);
+        download_ = std::make_unique<Download>(swarm, *claim_);
         download_->start(std::chrono::steady_clock::now());
     }
     void drive(const std::vector<Event>& events) {
@@ -73,9 +74,7 @@ class Get : public DownloadListener {
         report_.checking(content_, bytes_done, bytes_total);
         return !stop_.requested();
     }
-    void on_resumed(std::uint32_t pieces_have, std::uint32_t) override {
-        report_.resumed(content_, pieces_have);
-    }
+    void on_resumed(std::uint32_t pieces_have) override { report_.resumed(content_, pieces_have); }
     void on_progress(const DownloadProgress& progress) override {
         progressed_ = true;
         report_.progress(content_, progress);
@@ -119,6 +118,7 @@ class Get : public DownloadListener {
     const GetQueueOptions& options_;
     GetListener& report_;
     const StopSignal& stop_;
+    std::unique_ptr<DownloadClaim> claim_;
     std::unique_ptr<Download> download_;
     std::optional<daemon::DoneHook> hook_;
     ContentFacts content_;
