@@ -22,19 +22,6 @@ void compare_staged(const std::shared_ptr<Flushing::Comparison>& result, const m
 
 }  // namespace
 
-ContentDelivery::ContentDelivery(StateStore& store, client::Swarm& swarm, StateSaver& saver,
-                                 ContentPlaces& places, StagingPool& staging, TorrentOutcomes& outcomes,
-                                 TorrentStarter& starter, const SessionSettings& settings, Clock clock)
-    : store_(store),
-      swarm_(swarm),
-      saver_(saver),
-      places_(places),
-      staging_(staging),
-      outcomes_(outcomes),
-      starter_(starter),
-      settings_(settings),
-      clock_(std::move(clock)) {}
-
 void ContentDelivery::choices_changed(Torrent& torrent) {
     if (!torrent.transfer.is_joined()) return;  // it is told when it joins
     if (auto* const delivery = std::get_if<Delivering>(&torrent.work)) {
@@ -42,26 +29,27 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
         return;
     }
     const auto facts =
-        torrent.owns_place() && !torrent.single_file ? facts_of(store_, torrent) : std::nullopt;
+        torrent.owns_place() && !torrent.single_file ? facts_of(parts_.store, torrent) : std::nullopt;
     if (facts) {
         std::vector<bool> whole;
-        const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.transfer.id());
+        const std::vector<std::uint64_t> done = parts_.swarm.file_progress(torrent.transfer.id());
         for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
             // While it is looked at, nothing is known that was not before.
             const bool looking = torrent.joining() || torrent.checking();
             whole.push_back(looking || (number < done.size() && done[number] == file.size));
         });
         const bool more_staged = torrent.destination.stage_missing_files(*facts, whole);
-        if (torrent.record.awaits_files()) staging_.open(torrent);
+        if (torrent.record.awaits_files()) parts_.staging.open(torrent);
         // Before anything of them is written: a daemon that is killed must know that they are not complete.
-        saver_.write(torrent);
-        if (more_staged) swarm_.place_files(torrent.transfer.id(), torrent.destination.staged_paths(*facts));
+        parts_.saver.write(torrent);
+        if (more_staged)
+            parts_.swarm.place_files(torrent.transfer.id(), torrent.destination.staged_paths(*facts));
     }
-    swarm_.choose_files(torrent.transfer.id(), torrent.record.file_choices);
+    parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
     if (!facts) return;
     if (torrent.record.awaits_files()) return torrent.request_flush();
     torrent.watch.reset();
-    places_.watch(torrent);
+    parts_.places.watch(torrent);
 }
 
 void ContentDelivery::flushed(Torrent& torrent) {
@@ -71,15 +59,15 @@ void ContentDelivery::flushed(Torrent& torrent) {
     // no check is under way, the swarm said so itself.
     const bool chosen = !torrent.record.file_choices.empty();
     const bool looking = torrent.look == Look::kAgain || torrent.look == Look::kJoiningToVerify;
-    if ((chosen || looking) && !places_.has_all_wanted(torrent)) return;
+    if ((chosen || looking) && !parts_.places.has_all_wanted(torrent)) return;
     if (!torrent.record.is_staged()) {
-        if (torrent.record.is_unverified() && !places_.difference(torrent).empty()) return;
+        if (torrent.record.is_unverified() && !parts_.places.difference(torrent).empty()) return;
         if (!torrent.record.awaits_files()) return announce_done(torrent);
         if (torrent.record.is_unverified() || !torrent.destination.has_staging()) return;
     }
     const TorrentRecord& record = torrent.record;
     auto facts = std::make_unique<const manifest::Manifest>(
-        manifest::parse_manifest(store_.manifest(record.number).value_or(""), record.name));
+        manifest::parse_manifest(parts_.store.manifest(record.number).value_or(""), record.name));
     if (!torrent.destination.resume_delivery(*facts) && !deliver(torrent, *facts, std::move(flushing)))
         return;
     std::map<std::uint32_t, std::string> paths;
@@ -88,8 +76,8 @@ void ContentDelivery::flushed(Torrent& torrent) {
             paths[number] = record.name + "/" + file.path;
     });
     torrent.work = Delivering{paths.size(), false, std::move(facts)};
-    record.is_staged() ? swarm_.move(torrent.transfer.id(), record.folder)
-                       : swarm_.place_files(torrent.transfer.id(), paths);
+    record.is_staged() ? parts_.swarm.move(torrent.transfer.id(), record.folder)
+                       : parts_.swarm.place_files(torrent.transfer.id(), paths);
 }
 
 bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manifest& facts,
@@ -98,7 +86,7 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
     if (flushing.comparison && flushing.comparison->done) return false;
     if (!flushing.comparison) {
         flushing.comparison = std::make_shared<Flushing::Comparison>();
-        const bool keeps_old = settings_.options().keep_old || torrent.record.keep_old;
+        const bool keeps_old = parts_.settings.options().keep_old || torrent.record.keep_old;
         starter_.jobs().start(
             torrent.number(),
             std::bind_front(compare_staged, flushing.comparison,
@@ -112,40 +100,42 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
 
 bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts, Flushing flushing) {
     client::Destination& destination = torrent.destination;
-    client::DeliveryOptions options{.keep_old = settings_.options().keep_old,
+    client::DeliveryOptions options{.keep_old = parts_.settings.options().keep_old,
                                     .durable = client::Durable::kLater};
     if (!torrent.record.is_staged()) {
         // The swarm may not have received the choice yet; then the next check finds them.
         if (!destination.compare_awaited(facts).empty()) return false;
-        if (const Torrent* const source = places_.source_at(torrent)) throw source_is_read_only(*source);
+        if (const Torrent* const source = parts_.places.source_at(torrent))
+            throw source_is_read_only(*source);
         if (const auto link = destination.find_link(facts)) throw client::link_error(*link);
     }
     if (const auto obstacle = destination.find_obstacle(facts)) {
-        outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
-                       obstacle->string() +
-                           " appeared while it was downloaded: move it away, or start the torrent again to "
-                           "have it replaced");
+        parts_.outcomes.fail(
+            torrent, TroubleReason::kPlaceTaken,
+            obstacle->string() +
+                " appeared while it was downloaded: move it away, or start the torrent again to "
+                "have it replaced");
         return false;
     }
     if (torrent.record.is_staged()) {
         if (std::error_code error; is_symlink(destination.path(), error))
             throw client::link_error(destination.path());
-        places_.require_replaceable(torrent);
+        parts_.places.require_replaceable(torrent);
         options.before_rename = [&] { take_over_place(torrent); };
     }
     if (awaits_comparison(torrent, facts, flushing)) return false;
     if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
-    if (torrent.record.is_repair()) options.superseded = places_.files_of_other_owners(torrent);
+    if (torrent.record.is_repair()) options.superseded = parts_.places.files_of_other_owners(torrent);
     return destination.deliver(facts, options);
 }
 
 void ContentDelivery::take_over_place(Torrent& torrent) {
     // The owners give up first: a daemon that is killed in between has nobody who writes there.
-    while (Torrent* const owner = places_.other_owner(torrent)) {
+    while (Torrent* const owner = parts_.places.other_owner(torrent)) {
         starter_.leave(*owner);
         owner->destination.displace();
         owner->reset_activity();
-        saver_.write(*owner);
+        parts_.saver.write(*owner);
         // Somebody wanted it so: that is no trouble, but it is told.
         owner->trouble = TroubleKind::kNone;
         owner->trouble_text = ContentPlaces::not_its_own(*owner, torrent).what();
@@ -164,11 +154,11 @@ bool ContentDelivery::content_moved(Torrent& torrent, const Delivering& delivery
         torrent.activity.done = torrent.activity.wanted_done = torrent.activity.wanted = torrent.size;
     }
     if (torrent.record.is_partial())
-        swarm_.place_files(torrent.transfer.id(), torrent.destination.staged_paths(*delivery.facts));
+        parts_.swarm.place_files(torrent.transfer.id(), torrent.destination.staged_paths(*delivery.facts));
     announce_done(torrent, delivery.facts.get());
-    staging_.retire(torrent);
+    parts_.staging.retire(torrent);
     if (!delivery.choices_changed) return torrent.watch != nullptr;
-    staging_.flush_state();  // the staging directory is needed again
+    parts_.staging.flush_state();  // the staging directory is needed again
     choices_changed(torrent);
     return false;
 }
@@ -184,10 +174,10 @@ void ContentDelivery::file_placed(Torrent& torrent, const client::FilePlaced& pl
     torrent.watch.reset();
     log::info("newly selected files delivered", {torrent.log_id(), torrent.log_name()});
     announce_done(torrent);
-    saver_.write(torrent);
+    parts_.saver.write(torrent);
     StagingPool::drop(torrent);
     if (delivery.choices_changed) choices_changed(torrent);
-    places_.watch(torrent);
+    parts_.places.watch(torrent);
 }
 
 void ContentDelivery::abort(Torrent& torrent) {
@@ -199,19 +189,19 @@ void ContentDelivery::abort(Torrent& torrent) {
 void ContentDelivery::announce_done(Torrent& torrent, const manifest::Manifest* facts) {
     const bool first_time = torrent.record.done_at == 0;
     if (first_time) {
-        torrent.record.done_at = clock_();
-        torrent.record.hook_owed = settings_.options().done_hook;
+        torrent.record.done_at = parts_.clock();
+        torrent.record.hook_owed = parts_.settings.options().done_hook;
     }
-    if (!torrent.watch) places_.watch(torrent, facts);
+    if (!torrent.watch) parts_.places.watch(torrent, facts);
     // Before the hidden folder goes, see StagingPool: a daemon that is killed then must find the content
     // where it is. What the session knows follows, in most cases before that is written.
-    saver_.write_soon(torrent);
-    if (!StateSaver::knows_all(torrent)) saver_.save_now(torrent);
+    parts_.saver.write_soon(torrent);
+    if (!StateSaver::knows_all(torrent)) parts_.saver.save_now(torrent);
     if (first_time) log::info("torrent done", {torrent.log_id(), torrent.log_name()});
     if (!torrent.record.hook_owed || std::exchange(torrent.hook_noticed, true)) return;
     if (!first_time)
         log::info("running the pending hook of a completed torrent", {torrent.log_id(), torrent.log_name()});
-    outcomes_.notify(TorrentNotice::Kind::kDone, torrent);
+    parts_.outcomes.notify(TorrentNotice::Kind::kDone, torrent);
 }
 
 }  // namespace shoal::daemon

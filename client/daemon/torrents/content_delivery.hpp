@@ -8,9 +8,7 @@ namespace shoal::daemon {
 /// state. The order of these steps is what lets Destination::recover() work after a crash.
 class ContentDelivery {
   public:
-    ContentDelivery(StateStore& store, client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
-                    StagingPool& staging, TorrentOutcomes& outcomes, TorrentStarter& starter,
-                    const SessionSettings& settings, Clock clock);
+    ContentDelivery(EngineParts& parts, TorrentStarter& starter) : parts_(parts), starter_(starter) {}
 
     /// Applies `record.file_choices`.
     void choices_changed(Torrent& torrent);
@@ -32,15 +30,8 @@ class ContentDelivery {
     void take_over_place(Torrent& torrent);
     void announce_done(Torrent& torrent, const manifest::Manifest* facts = nullptr);
 
-    StateStore& store_;
-    client::Swarm& swarm_;
-    StateSaver& saver_;
-    ContentPlaces& places_;
-    StagingPool& staging_;
-    TorrentOutcomes& outcomes_;
+    EngineParts& parts_;
     TorrentStarter& starter_;
-    const SessionSettings& settings_;
-    Clock clock_;
 };
 
 }  // namespace shoal::daemon

@@ -15,24 +15,11 @@ namespace fs = std::filesystem;
 
 }  // namespace
 
-ContentMover::ContentMover(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
-                           ContentPlaces& places, StagingPool& staging, Removals& removals,
-                           TorrentStarter& starter, Clock clock)
-    : torrents_(torrents),
-      store_(store),
-      swarm_(swarm),
-      saver_(saver),
-      places_(places),
-      staging_(staging),
-      removals_(removals),
-      starter_(starter),
-      clock_(std::move(clock)) {}
-
 void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool move) {
     if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
         throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
     if (const Torrent* const source =
-            move && !torrent.record.is_staged() ? places_.source_at(torrent) : nullptr)
+            move && !torrent.record.is_staged() ? parts_.places.source_at(torrent) : nullptr)
         throw source_is_read_only(*source);
     const bool found_no_room = !torrent.transfer.is_joined() && torrent.trouble == TroubleKind::kLocal &&
                                torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
@@ -55,17 +42,17 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (torrent.record.is_staged() && !move)
         throw Error(ExitCode::kUsage, torrent.record.name, "is still being downloaded",
                     "wait until it is done");
-    torrent.edited_at = clock_();
-    staging_.remove_spares();
+    torrent.edited_at = parts_.clock();
+    parts_.staging.remove_spares();
     if (!move) {
         starter_.leave(torrent);
         if (torrent.record.is_displaced() || torrent.is_source()) torrent.clear_error();
         torrent.record.folder = folder;
-        torrents_.place_changed(torrent);
+        parts_.torrents.place_changed(torrent);
         torrent.record.made_folder = made;
         torrent.destination.start_over(torrent.is_source());
         // At once, and without the bits: nobody knows yet what is there.
-        saver_.write_without_pieces(torrent);
+        parts_.saver.write_without_pieces(torrent);
         return starter_.join(torrent);
     }
     if (const fs::path place = fs::path(folder) / torrent.record.name; client::is_there(place))
@@ -80,29 +67,29 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     torrent.watch.reset();
     // Before it begins: a daemon that is killed on the way looks in both folders.
     torrent.record.moving_to = folder;
-    saver_.write(torrent);
-    staging_.flush_state();
+    parts_.saver.write(torrent);
+    parts_.staging.flush_state();
     torrent.work = std::move(relocating);
-    swarm_.move(torrent.transfer.id(), target);
+    parts_.swarm.move(torrent.transfer.id(), target);
 }
 
 void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::path& folder) {
     TorrentRecord& record = torrent.record;
     move_tree_entries(torrent, record.moving_to);
     client::sync_move(record.folder, record.moving_to);
-    removals_.leave_made_folders(record.folder, record.made_folder);
+    parts_.removals.leave_made_folders(record.folder, record.made_folder);
     record.folder = std::exchange(record.moving_to, {});
     record.made_folder = std::move(move.made_folder);
     log::info("content moved", {torrent.log_name(), {"folder", folder.string()}});
     // At once: a daemon that is killed now must not look where it was.
-    torrents_.place_changed(torrent);
-    saver_.write(torrent);
-    staging_.flush_state();
+    parts_.torrents.place_changed(torrent);
+    parts_.saver.write(torrent);
+    parts_.staging.flush_state();
     StagingPool::drop(torrent);
     torrent.destination.exchange_staging(std::move(move.staging));
     // Content may have become complete during the move.
     const bool unfinished = record.needs_delivery() || record.done_at == 0;
-    if (unfinished && places_.has_all_wanted(torrent)) torrent.request_flush();
+    if (unfinished && parts_.places.has_all_wanted(torrent)) torrent.request_flush();
 }
 
 void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure) {
@@ -112,21 +99,21 @@ void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr
     if (!failure) {
         move_tree_entries(torrent, to);
         torrent.destination.staging_layout().remove_leftovers();
-        removals_.leave_made_folders(record.folder, std::exchange(record.made_folder, {}));
+        parts_.removals.leave_made_folders(record.folder, std::exchange(record.made_folder, {}));
         record.folder = to;
     }
     // Nobody watched it on its way: all of it is read again.
     record.have = {};
     record.content_mark = 0;
-    torrents_.place_changed(torrent);
-    store_.save(record);
+    parts_.torrents.place_changed(torrent);
+    parts_.store.save(record);
     starter_.join(torrent);
     if (failure) std::rethrow_exception(failure);
 }
 
 void ContentMover::move_tree_entries(const Torrent& torrent, const std::string& folder) const {
     if (torrent.record.is_staged() || torrent.record.is_partial()) return;
-    if (const auto facts = facts_of(store_, torrent))
+    if (const auto facts = facts_of(parts_.store, torrent))
         client::move_tree_entries(*facts, torrent.destination.path(), fs::path(folder) / torrent.record.name);
 }
 

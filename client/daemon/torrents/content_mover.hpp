@@ -3,7 +3,6 @@
 #include <exception>
 #include <string>
 
-#include "client/daemon/torrents/removals.hpp"
 #include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
@@ -11,9 +10,7 @@ namespace shoal::daemon {
 /// Gives a torrent another directory at the user's request.
 class ContentMover {
   public:
-    ContentMover(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
-                 ContentPlaces& places, StagingPool& staging, Removals& removals, TorrentStarter& starter,
-                 Clock clock);
+    ContentMover(EngineParts& parts, TorrentStarter& starter) : parts_(parts), starter_(starter) {}
 
     /// See Engine::relocate().
     void relocate(Torrent& torrent, const std::string& folder, bool move);
@@ -26,15 +23,8 @@ class ContentMover {
     /// Completes a move to `folder` with the links and empty directories that the swarm does not know.
     void move_tree_entries(const Torrent& torrent, const std::string& folder) const;
 
-    TorrentTable& torrents_;
-    StateStore& store_;
-    client::Swarm& swarm_;
-    StateSaver& saver_;
-    ContentPlaces& places_;
-    StagingPool& staging_;
-    Removals& removals_;
+    EngineParts& parts_;
     TorrentStarter& starter_;
-    Clock clock_;
 };
 
 }  // namespace shoal::daemon

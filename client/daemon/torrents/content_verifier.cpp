@@ -16,16 +16,6 @@ std::string source_changed(const Torrent& torrent, const std::string& difference
 
 }  // namespace
 
-ContentVerifier::ContentVerifier(client::Swarm& swarm, StateSaver& saver, ContentPlaces& places,
-                                 TorrentOutcomes& outcomes, TorrentStarter& starter,
-                                 ContentDelivery& delivery)
-    : swarm_(swarm),
-      saver_(saver),
-      places_(places),
-      outcomes_(outcomes),
-      starter_(starter),
-      delivery_(delivery) {}
-
 void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
     if (torrent.preparing()) return;  // all of it is looked at after that
@@ -40,11 +30,12 @@ void ContentVerifier::verify(Torrent& torrent) {
     }
     if (!torrent.transfer.is_joined()) starter_.join(torrent);
     if (!torrent.transfer.is_joined()) return;
-    if (!torrent.record.is_unverified() && (!torrent.record.is_staged() || places_.find_link(torrent))) {
+    if (!torrent.record.is_unverified() &&
+        (!torrent.record.is_staged() || parts_.places.find_link(torrent))) {
         // What turns out to be other content is somebody's: it is said, and not written over.
         torrent.destination.distrust();
         torrent.question = AskedByUser{};
-        swarm_.hold(torrent.transfer.id());
+        parts_.swarm.hold(torrent.transfer.id());
     }
     if (auto* const change = std::get_if<SeenToChange>(&torrent.question)) change->also_asked_by_user = true;
     if (torrent.joining())
@@ -54,12 +45,12 @@ void ContentVerifier::verify(Torrent& torrent) {
     // From now on: what is saved before the swarm says so must not be the bits of a check that has not begun.
     // A stopped torrent waits with it until it is started.
     if (torrent.record.started) torrent.activity.state = Torrent::State::kCheckWaiting;
-    saver_.touch_soon(torrent);
+    parts_.saver.touch_soon(torrent);
 }
 
 void ContentVerifier::recheck(Torrent& torrent) {
     torrent.look = Look::kAgain;
-    swarm_.recheck(torrent.transfer.id());
+    parts_.swarm.recheck(torrent.transfer.id());
 }
 
 void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen) {
@@ -68,77 +59,79 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
     torrent.question = SeenToChange{seen, torrent.is_verified_for_user()};
     torrent.destination.distrust();
-    swarm_.hold(torrent.transfer.id());
+    parts_.swarm.hold(torrent.transfer.id());
     // Reading all of a source cannot clear a file that is missing or has another size.
-    if (torrent.is_source() && !places_.difference(torrent).empty()) {
+    if (torrent.is_source() && !parts_.places.difference(torrent).empty()) {
         starter_.leave(torrent);
         torrent.reset_activity();
-        saver_.touch_soon(torrent);
-        return outcomes_.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
+        parts_.saver.touch_soon(torrent);
+        return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
     }
     recheck(torrent);
     torrent.activity.state = Torrent::State::kCheckWaiting;
-    saver_.touch_soon(torrent);
+    parts_.saver.touch_soon(torrent);
 }
 
 void ContentVerifier::content_touched(Torrent& torrent) {
     const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
-    if (const std::string differs = release ? places_.difference(torrent) : ""; !differs.empty())
+    if (const std::string differs = release ? parts_.places.difference(torrent) : ""; !differs.empty())
         return content_changed(torrent, differs);
     torrent.watch.reset();
-    places_.watch(torrent);
+    parts_.places.watch(torrent);
 }
 
 void ContentVerifier::evaluate_check(Torrent& torrent) {
     const bool known = torrent.complete() || torrent.activity.state == Torrent::State::kDownloading;
     if (!known) return;
-    const std::string differs = torrent.complete() ? places_.difference(torrent) : "";
+    const std::string differs = torrent.complete() ? parts_.places.difference(torrent) : "";
     const Question question = std::exchange(torrent.question, {});
     const auto* const change = std::get_if<SeenToChange>(&question);
     if (torrent.complete() && differs.empty()) {
         torrent.destination.accept(true);
         if (change != nullptr)
             log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
-        if (const Torrent* const owner = places_.other_owner(torrent))
+        if (const Torrent* const owner = parts_.places.other_owner(torrent))
             log::info("content is the same as another torrent's",
                       {{"path", torrent.destination.path().string()},
                        torrent.log_id(),
                        {"other", std::to_string(owner->record.number)}});
-        swarm_.approve(torrent.transfer.id());
+        parts_.swarm.approve(torrent.transfer.id());
         if (torrent.record.awaits_files())
             torrent.request_flush();
         else if (!torrent.record.is_staged())
             StagingPool::remove_leftovers(torrent);
-        return saver_.touch(torrent);
+        return parts_.saver.touch(torrent);
     }
     if (torrent.is_source())
-        return outcomes_.fail(torrent, TroubleReason::kContentChanged,
-                              source_changed(torrent, change != nullptr ? change->what : differs));
-    if (differs.empty() && places_.only_lacks_files(torrent)) {
+        return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
+                                    source_changed(torrent, change != nullptr ? change->what : differs));
+    if (differs.empty() && parts_.places.only_lacks_files(torrent)) {
         torrent.destination.accept(false);
         delivery_.choices_changed(torrent);
-        swarm_.approve(torrent.transfer.id());
-        return saver_.touch(torrent);
+        parts_.swarm.approve(torrent.transfer.id());
+        return parts_.saver.touch(torrent);
     }
-    if (torrent.record.may_replace() && !places_.find_link(torrent)) return starter_.begin_update(torrent);
-    if (const Torrent* const owner = places_.other_owner(torrent)) {
-        return outcomes_.fail(
+    if (torrent.record.may_replace() && !parts_.places.find_link(torrent))
+        return starter_.begin_update(torrent);
+    if (const Torrent* const owner = parts_.places.other_owner(torrent)) {
+        return parts_.outcomes.fail(
             torrent, TroubleReason::kPlaceTaken,
             fmt::format("{} is the content of torrent {} ({}): start this one again to "
                         "replace that content when the download is complete, which stops the other torrent",
                         torrent.destination.path().string(), owner->record.number, owner->record.name));
     }
     if (change != nullptr)
-        return outcomes_.fail(torrent, TroubleReason::kContentChanged,
-                              fmt::format("content changed: {}. Restore the old content, or resume the "
-                                          "torrent to download it again and replace the changed files",
-                                          differs.empty() ? change->what : differs));
+        return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
+                                    fmt::format("content changed: {}. Restore the old content, or resume the "
+                                                "torrent to download it again and replace the changed files",
+                                                differs.empty() ? change->what : differs));
     // Somebody else's file under our name: only the user can say that it may be overwritten.
-    outcomes_.fail(torrent, TroubleReason::kPlaceTaken,
-                   fmt::format("{} already exists with different content{}: move it away, or resume the "
-                               "torrent to replace the files that differ once the download is complete",
-                               torrent.destination.content_path().string(),
-                               differs.empty() ? "" : " (" + differs + ")"));
+    parts_.outcomes.fail(
+        torrent, TroubleReason::kPlaceTaken,
+        fmt::format("{} already exists with different content{}: move it away, or resume the "
+                    "torrent to replace the files that differ once the download is complete",
+                    torrent.destination.content_path().string(),
+                    differs.empty() ? "" : " (" + differs + ")"));
 }
 
 void ContentVerifier::joined(Torrent& torrent) {

@@ -10,8 +10,8 @@ namespace shoal::daemon {
 /// Question.
 class ContentVerifier {
   public:
-    ContentVerifier(client::Swarm& swarm, StateSaver& saver, ContentPlaces& places, TorrentOutcomes& outcomes,
-                    TorrentStarter& starter, ContentDelivery& delivery);
+    ContentVerifier(EngineParts& parts, TorrentStarter& starter, ContentDelivery& delivery)
+        : parts_(parts), starter_(starter), delivery_(delivery) {}
 
     /// Carries out the user's request to verify a torrent.
     void verify(Torrent& torrent);
@@ -29,10 +29,7 @@ class ContentVerifier {
   private:
     void recheck(Torrent& torrent);
 
-    client::Swarm& swarm_;
-    StateSaver& saver_;
-    ContentPlaces& places_;
-    TorrentOutcomes& outcomes_;
+    EngineParts& parts_;
     TorrentStarter& starter_;
     ContentDelivery& delivery_;
 };

@@ -18,63 +18,50 @@ constexpr std::int64_t kStateRetry = 5;  // seconds between attempts while the s
 
 SwarmEngine::SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions options, Clock clock,
                          LocalTime local_time)
-    : swarm_(swarm),
-      store_(store),
-      clock_(std::move(clock)),
-      settings_(swarm, session_state_, std::move(local_time)),
-      web_seeds_(torrents_, store, options.web_seeds, outcomes_.guard(), clock_),
-      upkeep_(torrents_, swarm, saver_, queue_, traffic_, outcomes_, settings_, clock_),
-      starter_(torrents_, store, swarm, saver_, queue_, space_, places_, staging_, outcomes_, web_seeds_,
-               settings_, clock_),
-      registry_(torrents_, store, saver_, session_state_, queue_, traffic_, places_, staging_, removals_,
-                outcomes_, starter_, settings_, clock_),
-      mover_(torrents_, store, swarm, saver_, places_, staging_, removals_, starter_, clock_),
-      delivery_(store, swarm, saver_, places_, staging_, outcomes_, starter_, settings_, clock_),
-      verifier_(swarm, saver_, places_, outcomes_, starter_, delivery_),
-      rounds_(torrents_, traffic_, outcomes_.guard(),
-              std::bind_front(&ContentVerifier::content_changed, &verifier_)) {
+    : parts_{swarm, store, std::move(clock), std::move(local_time), options.web_seeds} {
     reconfigure(std::move(options));
 }
 
 void SwarmEngine::load() {
     registry_.load();
-    session_state_.begin(settings_.options().boot);
+    parts_.session_state.begin(parts_.settings.options().boot);
     flush_state();
-    log::info("torrents loaded", {{"count", std::to_string(torrents_.size())}});
+    log::info("torrents loaded", {{"count", std::to_string(parts_.torrents.size())}});
 }
 
 void SwarmEngine::reconfigure(EngineOptions options) {
-    queue_.limit(options.fitting);
-    settings_.reconfigure(std::move(options));
+    parts_.queue.limit(options.fitting);
+    parts_.settings.reconfigure(std::move(options));
 }
 
 void SwarmEngine::tick() {
     ++ticks_;
-    if (ticks_ >= next_activity_) swarm_.request_activity();
-    settings_.apply_limits();
-    traffic_.sample();
-    queue_.tick(ticks_);
+    if (ticks_ >= next_activity_) parts_.swarm.request_activity();
+    parts_.settings.apply_limits();
+    parts_.traffic.sample();
+    parts_.queue.tick(ticks_);
     join_next();
     upkeep_.tick();
-    if (ticks_ % settings_.options().save_every == 0) saver_.save_all();
+    if (ticks_ % parts_.settings.options().save_every == 0) parts_.saver.save_all();
     // What did not fit into the last round.
-    saver_.save_some();
+    parts_.saver.save_some();
     // A killed process loses at most a second of state.
-    saver_.write_gathered();
+    parts_.saver.write_gathered();
     const bool retry = ticks_ % kStateRetry == 0;
-    if (ticks_ % SessionState::kSaveEvery == 0 || (retry && health_.session_behind())) session_state_.save();
-    if (retry && health_.torrents_behind()) saver_.save_all();
+    if (ticks_ % SessionState::kSaveEvery == 0 || (retry && parts_.health.session_behind()))
+        parts_.session_state.save();
+    if (retry && parts_.health.torrents_behind()) parts_.saver.save_all();
     starter_.dial_resolved_peers();
-    web_seeds_.tick();
+    parts_.web_seeds.tick();
     rounds_.tick();
-    removals_.tick(clock_());
+    parts_.removals.tick(parts_.clock());
 }
 
 bool SwarmEngine::join_next() {
     for (const client::FileJobs::Ended& job : starter_.jobs().take()) {
-        Torrent* const torrent = torrents_.find(job.id);
+        Torrent* const torrent = parts_.torrents.find(job.id);
         if (torrent == nullptr) continue;
-        outcomes_.guarded(*torrent, [&] {
+        parts_.outcomes.guarded(*torrent, [&] {
             if (torrent->is<FinishingMove>()) return mover_.resumed_move_ended(*torrent, job.failure);
             if (torrent->is<Copying>()) return starter_.copied(*torrent, job.failure);
             if (!torrent->is<Flushing>()) return;
@@ -86,26 +73,26 @@ bool SwarmEngine::join_next() {
 }
 
 bool SwarmEngine::flush_delivered() {
-    if (staging_.retired() == 0) return false;
-    staging_.flush_state();
-    if (ticks_ >= next_activity_) swarm_.request_activity();  // before the next tick
+    if (parts_.staging.retired() == 0) return false;
+    parts_.staging.flush_state();
+    if (ticks_ >= next_activity_) parts_.swarm.request_activity();  // before the next tick
     return true;
 }
 
 void SwarmEngine::hook_ended(TorrentNumber number) {
-    Torrent* const torrent = torrents_.find(number);
+    Torrent* const torrent = parts_.torrents.find(number);
     if (torrent == nullptr || !std::exchange(torrent->record.hook_owed, false)) return;
     // At once: what is saved as owed runs again.
-    saver_.write(*torrent);
+    parts_.saver.write(*torrent);
 }
 
 void SwarmEngine::handle(const client::Event& event) {
     std::visit(
         [this](const auto& one) {
             if constexpr (requires { one.torrent; }) {
-                Torrent* const torrent = torrents_.of_swarm(one.torrent);
+                Torrent* const torrent = parts_.torrents.of_swarm(one.torrent);
                 // Without one it was removed while the event was under way.
-                if (torrent != nullptr) outcomes_.guarded(*torrent, [&] { on(*torrent, one); });
+                if (torrent != nullptr) parts_.outcomes.guarded(*torrent, [&] { on(*torrent, one); });
             } else {
                 on(one);
             }
@@ -130,8 +117,8 @@ void SwarmEngine::on(const client::ActivityChanged& changed) {
     next_activity_ =
         ticks_ + static_cast<std::int64_t>(std::min(changed.torrents.size() / kNewsATick, kLongestPause));
     for (const client::TorrentActivity& activity : changed.torrents) {
-        Torrent* const torrent = torrents_.of_swarm(activity.torrent);
-        if (torrent != nullptr) outcomes_.guarded(*torrent, [&] { update(*torrent, activity); });
+        Torrent* const torrent = parts_.torrents.of_swarm(activity.torrent);
+        if (torrent != nullptr) parts_.outcomes.guarded(*torrent, [&] { update(*torrent, activity); });
     }
 }
 
@@ -143,33 +130,33 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
         activity.downloaded != torrent.activity.downloaded || activity.uploaded != torrent.activity.uploaded;
     // What it has when it joins is what was saved of it, or is read again.
     const bool as_saved = torrent.joining() && !torrent.transfer.has_reused();
-    if (moved_bytes || (activity.done != torrent.activity.done && !as_saved)) saver_.touch(torrent);
+    if (moved_bytes || (activity.done != torrent.activity.done && !as_saved)) parts_.saver.touch(torrent);
     if (activity.downloaded != torrent.activity.downloaded || activity.state != torrent.activity.state)
         torrent.fed_at = ticks_;
     if (moved_bytes) {
-        torrent.record.active_at = clock_();
+        torrent.record.active_at = parts_.clock();
         const auto down = activity.downloaded - std::min(activity.downloaded, torrent.activity.downloaded);
         const auto up = activity.uploaded - std::min(activity.uploaded, torrent.activity.uploaded);
-        session_state_.count_transfer(down, up);
-        traffic_.count(down, up);
+        parts_.session_state.count_transfer(down, up);
+        parts_.traffic.count(down, up);
     }
     const bool was_complete = torrent.complete();
     torrent.activity = activity;
-    space_.update(torrent);
+    parts_.space.update(torrent);
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
-        web_seeds_.begin(torrent);
+        parts_.web_seeds.begin(torrent);
     if (torrent.look == Look::kAgain && !torrent.checking()) torrent.activity.state = State::kCheckWaiting;
-    torrent.activity_at = clock_();
-    traffic_.update(torrent);
+    torrent.activity_at = parts_.clock();
+    parts_.traffic.update(torrent);
     if (torrent.record.is_unverified() && torrent.look != Look::kAgain) verifier_.evaluate_check(torrent);
-    if (!torrent.watch) places_.watch(torrent);
+    if (!torrent.watch) parts_.places.watch(torrent);
     if (torrent.joining() && activity.state != State::kCheckWaiting) verifier_.joined(torrent);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::BecameDormant&) {
-    queue_.over(torrent);
-    torrent.end_run(clock_());
+    parts_.queue.over(torrent);
+    torrent.end_run(parts_.clock());
     torrent.tracker_times.clear();
     client::TorrentActivity& activity = torrent.activity;
     activity.state = State::kFinished;
@@ -179,8 +166,8 @@ void SwarmEngine::on(Torrent& torrent, const client::BecameDormant&) {
     // Their clocks go on from here, see Torrent::seconds_without_news().
     activity.seconds_seeding = torrent.record.seconds_seeding;
     activity.seconds_active = activity.seconds_seeding + torrent.record.seconds_downloading;
-    torrent.activity_at = clock_();
-    traffic_.update(torrent);
+    torrent.activity_at = parts_.clock();
+    parts_.traffic.update(torrent);
     if (torrent.joining()) verifier_.joined(torrent);
 }
 
@@ -189,10 +176,10 @@ void SwarmEngine::on(Torrent& torrent, const client::MetadataRejected&) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::PieceLayersReceived& received) {
-    const auto bytes = store_.manifest(torrent.record.number);
+    const auto bytes = parts_.store.manifest(torrent.record.number);
     if (!bytes) return;
-    store_.save_manifest(torrent.record.number,
-                         manifest::add_piece_layers(*bytes, received.layers, torrent.record.name));
+    parts_.store.save_manifest(torrent.record.number,
+                               manifest::add_piece_layers(*bytes, received.layers, torrent.record.name));
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::ContentChecked&) {
@@ -200,9 +187,9 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentChecked&) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
-    queue_.over(torrent);
-    space_.release(torrent.number());
-    if (torrent.is_source()) swarm_.request_activity();  // its publisher would wait for the next tick
+    parts_.queue.over(torrent);
+    parts_.space.release(torrent.number());
+    if (torrent.is_source()) parts_.swarm.request_activity();  // its publisher would wait for the next tick
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
     const bool delivered = torrent.record.done_at != 0 && !torrent.record.needs_delivery();
     if (delivered && !untold) return;
@@ -212,30 +199,30 @@ void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
 void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
     if (failed.writes_lost) {
         starter_.forget_pieces(torrent);
-        traffic_.update(torrent);
+        parts_.traffic.update(torrent);
     }
     if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
-        swarm_.retry(torrent.transfer.id());
+        parts_.swarm.retry(torrent.transfer.id());
         return verifier_.content_changed(torrent, failed.path + " " + failed.why);
     }
     // A read that met the very moment of the delivery.
-    if (torrent.is<Delivering>()) return swarm_.retry(torrent.transfer.id());
+    if (torrent.is<Delivering>()) return parts_.swarm.retry(torrent.transfer.id());
     // A delivered release is read-only. A refused write means that a check has found damage in it.
     const bool damaged =
         failed.error_number == EACCES && torrent.record.role == TorrentRole::kRelease && torrent.owns_place();
-    outcomes_.fail(
+    parts_.outcomes.fail(
         torrent,
         failed.content_changed || damaged ? TroubleReason::kContentChanged : reason_of(failed.error_number),
         failed.path.empty() ? failed.why : failed.path + ": " + failed.why);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TrackerAnswered& answered) {
-    torrent.tracker_times[answered.url] = {clock_(), answered.peers};
+    torrent.tracker_times[answered.url] = {parts_.clock(), answered.peers};
     if (torrent.trouble != TroubleKind::kLocal) torrent.clear_error();
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TrackerFailed& failed) {
-    torrent.tracker_times[failed.url].at = clock_();
+    torrent.tracker_times[failed.url].at = parts_.clock();
     if (torrent.trouble == TroubleKind::kLocal) return;
     torrent.trouble = TroubleKind::kTracker;
     torrent.trouble_text = failed.url + ": " + failed.why;
@@ -260,11 +247,11 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
     if (const auto* const delivery = std::get_if<Delivering>(&work)) {
         watched = delivery_.content_moved(torrent, *delivery);
     } else if (auto* const move = std::get_if<Relocating>(&work)) {
-        space_.release(torrent.number());  // of the disk that it has left
+        parts_.space.release(torrent.number());  // of the disk that it has left
         mover_.content_moved(torrent, *move, moved.folder);
     }
-    if (!watched) places_.watch(torrent);
-    saver_.touch(torrent);
+    if (!watched) parts_.places.watch(torrent);
+    parts_.saver.touch(torrent);
     verifier_.delivery_advanced(torrent);
 }
 
@@ -276,36 +263,36 @@ void SwarmEngine::on(Torrent& torrent, const client::FilePlaced& placed) {
 void SwarmEngine::on(Torrent& torrent, const client::MoveFailed& failed) {
     delivery_.abort(torrent);
     torrent.record.moving_to.clear();
-    places_.watch(torrent);
-    saver_.touch_soon(torrent);
-    outcomes_.fail(torrent, reason_of(failed.error_number),
-                   "cannot move the content to its destination: " + failed.why);
+    parts_.places.watch(torrent);
+    parts_.saver.touch_soon(torrent);
+    parts_.outcomes.fail(torrent, reason_of(failed.error_number),
+                         "cannot move the content to its destination: " + failed.why);
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::FilePlaceFailed& failed) {
     delivery_.abort(torrent);
-    outcomes_.fail(torrent, reason_of(failed.error_number),
-                   "cannot move a file to its destination: " + failed.why);
+    parts_.outcomes.fail(torrent, reason_of(failed.error_number),
+                         "cannot move a file to its destination: " + failed.why);
 }
 
 void SwarmEngine::stop(TorrentNumber number) {
-    Torrent& torrent = torrents_.at(number);
+    Torrent& torrent = parts_.torrents.at(number);
     torrent.record.started = false;
     torrent.activity.paused = true;
     torrent.activity.rate_down = torrent.activity.rate_up = 0;
-    traffic_.update(torrent);
-    space_.release(number);
-    if (torrent.transfer.is_joined()) swarm_.pause(torrent.transfer.id());
-    saver_.touch_soon(torrent);
+    parts_.traffic.update(torrent);
+    parts_.space.release(number);
+    if (torrent.transfer.is_joined()) parts_.swarm.pause(torrent.transfer.id());
+    parts_.saver.touch_soon(torrent);
 }
 
 void SwarmEngine::reannounce(TorrentNumber number) {
-    Torrent& torrent = torrents_.at(number);
-    if (torrent.transfer.is_joined()) swarm_.reannounce(torrent.transfer.id());
+    Torrent& torrent = parts_.torrents.at(number);
+    if (torrent.transfer.is_joined()) parts_.swarm.reannounce(torrent.transfer.id());
 }
 
 void SwarmEngine::change(TorrentNumber number, const TorrentChange& change) {
-    Torrent& torrent = torrents_.at(number);
+    Torrent& torrent = parts_.torrents.at(number);
     TorrentSettings& settings = torrent.record.settings;
     if (change.honors_session_limits == false)
         throw Error(ExitCode::kUsage, "honorsSessionLimits", "every torrent honours the session's limits",
@@ -325,51 +312,52 @@ void SwarmEngine::change(TorrentNumber number, const TorrentChange& change) {
     set(settings.idle_minutes, change.idle_minutes);
     set(settings.labels, change.labels);
     set(settings.priority, change.priority);
-    if (change.priority && torrent.is<Queued>()) queue_.wait(torrent);
+    if (change.priority && torrent.is<Queued>()) parts_.queue.wait(torrent);
     if (apply_file_choices(change, torrent.files, torrent.record.file_choices))
         delivery_.choices_changed(torrent);
     if (change.trackers) {
         torrent.record.trackers = *change.trackers;
-        if (torrent.transfer.is_joined()) swarm_.set_trackers(torrent.transfer.id(), torrent.record.trackers);
+        if (torrent.transfer.is_joined())
+            parts_.swarm.set_trackers(torrent.transfer.id(), torrent.record.trackers);
     }
-    torrent.edited_at = clock_();
-    settings_.apply_limits(torrent);
-    saver_.touch_soon(torrent);
+    torrent.edited_at = parts_.clock();
+    parts_.settings.apply_limits(torrent);
+    parts_.saver.touch_soon(torrent);
 }
 
 void SwarmEngine::rename(TorrentNumber number, const std::string&, const std::string&) {
-    throw Error(ExitCode::kUsage, torrents_.at(number).record.name, "paths cannot be renamed here",
+    throw Error(ExitCode::kUsage, parts_.torrents.at(number).record.name, "paths cannot be renamed here",
                 "the content keeps the names of its torrent");
 }
 
 bool SwarmEngine::has_same_tree(TorrentNumber number, const std::string& path) const {
-    const auto facts = facts_of(store_, torrents_.at(number));
+    const auto facts = facts_of(parts_.store, parts_.torrents.at(number));
     return !facts || client::tree_difference(*facts, path, manifest::Match::kExact).empty();
 }
 
 void SwarmEngine::change_session(const SessionChange& change) {
-    settings_.change(change);
+    parts_.settings.change(change);
     if (change.peer_limit_per_torrent)
-        for (const auto& entry : torrents_)
-            outcomes_.guarded(*entry.second, [&] { settings_.apply_limits(*entry.second); });
-    session_state_.save();
+        for (const auto& entry : parts_.torrents)
+            parts_.outcomes.guarded(*entry.second, [&] { parts_.settings.apply_limits(*entry.second); });
+    parts_.session_state.save();
 }
 
 SessionStats SwarmEngine::stats() const {
     SessionStats stats;
-    stats.torrents = static_cast<int>(torrents_.size());
-    for (const auto& [number, torrent] : torrents_) stats.paused += torrent->activity.paused ? 1 : 0;
-    const Rates rates = traffic_.rates();
+    stats.torrents = static_cast<int>(parts_.torrents.size());
+    for (const auto& [number, torrent] : parts_.torrents) stats.paused += torrent->activity.paused ? 1 : 0;
+    const Rates rates = parts_.traffic.rates();
     stats.rate_down = rates.down;
     stats.rate_up = rates.up;
-    stats.active = static_cast<int>(traffic_.busy_count());
-    stats.current = session_state_.current();
-    stats.cumulative = session_state_.cumulative();
+    stats.active = static_cast<int>(parts_.traffic.busy_count());
+    stats.current = parts_.session_state.current();
+    stats.cumulative = parts_.session_state.cumulative();
     return stats;
 }
 
 SessionView SwarmEngine::session() const {
-    SessionView view = settings_.view();
+    SessionView view = parts_.settings.view();
     // Port 0 is any free one, and the usual one may have been taken.
     view.peer_port = peer_port_.value_or(view.peer_port);
     return view;

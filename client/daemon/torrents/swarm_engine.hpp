@@ -35,74 +35,80 @@ class SwarmEngine : public Engine {
     /// Readable when join_next() has something to do that no event tells of.
     [[nodiscard]] int file_descriptor() { return starter_.jobs().file_descriptor(); }
     /// Saves all torrents that changed, in the background; `saved` tells when that is over.
-    void save_all() { saver_.save_all(); }
-    void continue_saving() { saver_.save_some(); }
-    [[nodiscard]] bool saved() const { return saver_.idle(); }
+    void save_all() { parts_.saver.save_all(); }
+    void continue_saving() { parts_.saver.save_some(); }
+    [[nodiscard]] bool saved() const { return parts_.saver.idle(); }
     /// Waits until the disk has the state as it is now. Before anybody is told of a change, and before
     /// anything is deleted that the state before it needs.
-    void flush_state() { staging_.flush_state(); }
+    void flush_state() { parts_.staging.flush_state(); }
     /// The last save, when nothing is added any more. Waits until the disk has the content that came lately,
     /// because the next run believes it.
-    void end_session() { session_state_.save(registry_.sync_recent_content()); }
+    void end_session() { parts_.session_state.save(registry_.sync_recent_content()); }
     /// Each is taken once in a run. One that is done comes again in the next run where the daemon ends before
     /// hook_ended().
-    std::vector<TorrentNotice> take_notices() { return outcomes_.take_notices(); }
+    std::vector<TorrentNotice> take_notices() { return parts_.outcomes.take_notices(); }
     /// The hook of a torrent that is done has run, or there is none any more.
     void hook_ended(TorrentNumber number);
     [[nodiscard]] bool close_requested() const { return close_requested_; }
     /// Why the state folder is behind, for as long as it is; empty: it is not.
-    [[nodiscard]] const std::string& state_trouble() const { return health_.trouble(); }
-    [[nodiscard]] std::uint64_t state_failures() const { return health_.failures(); }
+    [[nodiscard]] const std::string& state_trouble() const { return parts_.health.trouble(); }
+    [[nodiscard]] std::uint64_t state_failures() const { return parts_.health.failures(); }
 
-    [[nodiscard]] std::vector<TorrentNumber> torrents() const override { return torrents_.numbers(); }
+    [[nodiscard]] std::vector<TorrentNumber> torrents() const override { return parts_.torrents.numbers(); }
     [[nodiscard]] std::vector<TorrentNumber> active_since(std::int64_t time) const override {
-        return torrents_.active_since(time);
+        return parts_.torrents.active_since(time);
     }
     [[nodiscard]] std::optional<TorrentNumber> find(std::string_view hash) const override {
-        return torrents_.find_hash(hash);
+        return parts_.torrents.find_hash(hash);
     }
-    [[nodiscard]] TorrentView view(TorrentNumber number) const override { return views_.view(number); }
-    [[nodiscard]] TorrentDetail detail(TorrentNumber number) const override { return views_.detail(number); }
+    [[nodiscard]] TorrentView view(TorrentNumber number) const override { return parts_.views.view(number); }
+    [[nodiscard]] TorrentDetail detail(TorrentNumber number) const override {
+        return parts_.views.detail(number);
+    }
     [[nodiscard]] std::vector<FileView> files(TorrentNumber number) const override {
-        return views_.files(number);
+        return parts_.views.files(number);
     }
     [[nodiscard]] std::vector<PeerView> peers(TorrentNumber number) const override {
-        return views_.peers(number);
+        return parts_.views.peers(number);
     }
     [[nodiscard]] std::vector<TrackerView> trackers(TorrentNumber number) const override {
-        return views_.trackers(number);
+        return parts_.views.trackers(number);
     }
-    [[nodiscard]] SlowView slow(TorrentNumber number) const override { return views_.slow(number); }
+    [[nodiscard]] SlowView slow(TorrentNumber number) const override { return parts_.views.slow(number); }
     [[nodiscard]] std::vector<bool> pieces(TorrentNumber number) const override {
-        return views_.pieces(number);
+        return parts_.views.pieces(number);
     }
     [[nodiscard]] std::vector<int> availability(TorrentNumber number) const override {
-        return views_.availability(number);
+        return parts_.views.availability(number);
     }
     [[nodiscard]] std::string torrent_file(TorrentNumber number) const override {
-        return store_.manifest_file(number);
+        return parts_.store.manifest_file(number);
     }
     [[nodiscard]] bool has_same_tree(TorrentNumber number, const std::string& path) const override;
-    [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override { return removals_.recent(); }
-    [[nodiscard]] std::int64_t now() const override { return clock_(); }
+    [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override {
+        return parts_.removals.recent();
+    }
+    [[nodiscard]] std::int64_t now() const override { return parts_.clock(); }
     AddResult add(const AddRequest& request) override { return registry_.add(request); }
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
         return registry_.add_together(adds);
     }
     std::vector<std::string> start(TorrentNumber number) override {
-        return starter_.start(torrents_.at(number));
+        return starter_.start(parts_.torrents.at(number));
     }
     void stop(TorrentNumber number) override;
-    void verify(TorrentNumber number) override { verifier_.verify(torrents_.at(number)); }
+    void verify(TorrentNumber number) override { verifier_.verify(parts_.torrents.at(number)); }
     void reannounce(TorrentNumber number) override;
     void remove(TorrentNumber number, bool delete_content) override {
         registry_.remove(number, delete_content);
     }
     void change(TorrentNumber number, const TorrentChange& change) override;
     void relocate(TorrentNumber number, const std::string& folder, bool move) override {
-        mover_.relocate(torrents_.at(number), folder, move);
+        mover_.relocate(parts_.torrents.at(number), folder, move);
     }
-    void content_touched(TorrentNumber number) override { verifier_.content_touched(torrents_.at(number)); }
+    void content_touched(TorrentNumber number) override {
+        verifier_.content_touched(parts_.torrents.at(number));
+    }
     bool flush_delivered() override;
     void rename(TorrentNumber number, const std::string& path, const std::string& name) override;
     [[nodiscard]] SessionView session() const override;
@@ -132,35 +138,24 @@ class SwarmEngine : public Engine {
     }
     void on(Torrent& torrent, const client::Flushed&) { delivery_.flushed(torrent); }
     void on(Torrent& torrent, const client::FilePlaced& placed);
-    void on(Torrent& torrent, const client::ResumeDataReady& resume) { saver_.write_soon(torrent, resume); }
-    void on(Torrent& torrent, const client::ResumeDataFailed&) { saver_.no_answer(torrent); }
-    void on(Torrent& torrent, const client::WebSeedFailed& failed) { web_seeds_.failed(torrent, failed); }
+    void on(Torrent& torrent, const client::ResumeDataReady& resume) {
+        parts_.saver.write_soon(torrent, resume);
+    }
+    void on(Torrent& torrent, const client::ResumeDataFailed&) { parts_.saver.no_answer(torrent); }
+    void on(Torrent& torrent, const client::WebSeedFailed& failed) {
+        parts_.web_seeds.failed(torrent, failed);
+    }
     void update(Torrent& torrent, const client::TorrentActivity& activity);
 
-    client::Swarm& swarm_;
-    StateStore& store_;
-    Clock clock_;
-    TorrentTable torrents_;
-    JoinQueue queue_{torrents_};
-    PromisedSpace space_;
-    Traffic traffic_;
-    StateHealth health_;
-    Removals removals_{store_};
-    SessionState session_state_{store_, health_, clock_};
-    SessionSettings settings_;
-    TorrentViews views_{torrents_, traffic_, store_, swarm_, clock_};
-    TorrentOutcomes outcomes_{queue_, space_, swarm_, views_};
-    StateSaver saver_{torrents_, store_, health_, swarm_, outcomes_.guard(), clock_};
-    ContentPlaces places_{torrents_, store_, saver_, swarm_};
-    StagingPool staging_{saver_, queue_};
-    WebSeedRounds web_seeds_;
-    TorrentUpkeep upkeep_;
-    TorrentStarter starter_;
-    TorrentRegistry registry_;
-    ContentMover mover_;
-    ContentDelivery delivery_;
-    ContentVerifier verifier_;
-    ContentRounds rounds_;
+    EngineParts parts_;
+    TorrentUpkeep upkeep_{parts_};
+    TorrentStarter starter_{parts_};
+    TorrentRegistry registry_{parts_, starter_};
+    ContentMover mover_{parts_, starter_};
+    ContentDelivery delivery_{parts_, starter_};
+    ContentVerifier verifier_{parts_, starter_, delivery_};
+    ContentRounds rounds_{parts_.torrents, parts_.traffic, parts_.outcomes.guard(),
+                          std::bind_front(&ContentVerifier::content_changed, &verifier_)};
     std::int64_t ticks_ = 0;
     std::int64_t next_activity_ = 0;  ///< the first tick at which the swarm is asked for activity again
     std::optional<std::uint16_t> peer_port_;  ///< of the first address that the swarm listens on

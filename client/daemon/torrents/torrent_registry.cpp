@@ -43,48 +43,29 @@ bool already_serves(Torrent& torrent, const std::string& folder) {
 
 }  // namespace
 
-TorrentRegistry::TorrentRegistry(TorrentTable& torrents, StateStore& store, StateSaver& saver,
-                                 SessionState& session_state, const JoinQueue& queue, Traffic& traffic,
-                                 ContentPlaces& places, StagingPool& staging, Removals& removals,
-                                 TorrentOutcomes& outcomes, TorrentStarter& starter,
-                                 const SessionSettings& settings, Clock clock)
-    : torrents_(torrents),
-      store_(store),
-      saver_(saver),
-      session_state_(session_state),
-      queue_(queue),
-      traffic_(traffic),
-      places_(places),
-      staging_(staging),
-      removals_(removals),
-      outcomes_(outcomes),
-      starter_(starter),
-      settings_(settings),
-      clock_(std::move(clock)) {}
-
 void TorrentRegistry::load() {
-    store_.remove_orphans();
+    parts_.store.remove_orphans();
     // State files are written through, content is not: where both ended with the machine, the state claims
     // more than there may be.
-    const bool power_failed = session_state_.power_failed(settings_.options().boot);
+    const bool power_failed = parts_.session_state.power_failed(parts_.settings.options().boot);
     // One at a time: what all of them hold for the swarm is more than what stays.
-    for (const TorrentNumber number : store_.torrents()) {
-        session_state_.number_is_taken(number);
+    for (const TorrentNumber number : parts_.store.torrents()) {
+        parts_.session_state.number_is_taken(number);
         load_one(number, power_failed);
     }
-    for (const TorrentNumber number : torrents_.numbers())
-        if (Torrent& torrent = torrents_.at(number); torrent.record.removing) finish_removal(torrent);
+    for (const TorrentNumber number : parts_.torrents.numbers())
+        if (Torrent& torrent = parts_.torrents.at(number); torrent.record.removing) finish_removal(torrent);
 }
 
 bool TorrentRegistry::may_have_lost(const TorrentRecord& record) const {
     const bool growing = record.is_staged() || record.is_partial() || record.done_at == 0;
-    return growing || record.done_at + kWrittenOut >= session_state_.alive_at();
+    return growing || record.done_at + kWrittenOut >= parts_.session_state.alive_at();
 }
 
 bool TorrentRegistry::sync_recent_content() {
     std::map<dev_t, FileSystemSync> file_systems;
     bool all = true;
-    for (const auto& [number, torrent] : torrents_) {
+    for (const auto& [number, torrent] : parts_.torrents) {
         if (!may_have_lost(torrent->record)) continue;
         const FileDescriptor folder = open_directory(torrent->record.folder);
         struct stat info {};
@@ -111,7 +92,7 @@ bool TorrentRegistry::sync_recent_content() {
 }
 
 void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
-    auto record = store_.load(number);
+    auto record = parts_.store.load(number);
     if (!record) return;  // set aside, and logged
     if (power_failed && !record->have.empty() && may_have_lost(*record)) {
         log::warning("verifying content again after an unclean shutdown of the host",
@@ -120,22 +101,22 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     }
     auto torrent = std::make_unique<Torrent>();
     torrent->record = std::move(*record);
-    Torrent& inserted = torrents_.insert(std::move(torrent));
+    Torrent& inserted = parts_.torrents.insert(std::move(torrent));
     // A torrent that fails here stays in the list with its trouble, so that nobody wonders where it went.
     if (inserted.record.removing) return;
-    outcomes_.guarded(inserted, [&] {
-        torrents_.name_hashes(inserted, {inserted.record.hash});
+    parts_.outcomes.guarded(inserted, [&] {
+        parts_.torrents.name_hashes(inserted, {inserted.record.hash});
         std::string manifest_bytes;
         try {
-            manifest_bytes = store_.manifest(number).value_or("");
+            manifest_bytes = parts_.store.manifest(number).value_or("");
             if (!manifest_bytes.empty()) manifest::parse_manifest(manifest_bytes, inserted.record.name);
         } catch (const Error& failure) {
-            store_.set_manifest_aside(number, failure.what());
+            parts_.store.set_manifest_aside(number, failure.what());
             // Where there is a magnet link, peers have the metadata.
             if (inserted.record.magnet.empty()) throw;
             manifest_bytes.clear();
         }
-        upgrade_legacy_torrent(inserted, manifest_bytes, store_);
+        upgrade_legacy_torrent(inserted, manifest_bytes, parts_.store);
         // Pieces are saved while their files are open, and closing those may have failed afterwards.
         if (inserted.record.needs_delivery() &&
             drop_unconfirmed_cache(inserted.destination.staging_layout().content("")))
@@ -151,7 +132,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     std::vector<std::string> hashes;
     std::uint32_t files = 0;
     const bool source = request.role == TorrentRole::kSource;
-    record.folder = request.folder.empty() ? settings_.view().download_folder : request.folder;
+    record.folder = request.folder.empty() ? parts_.settings.view().download_folder : request.folder;
     record.settings.labels = request.labels;
     record.settings.peer_limit = request.peer_limit;
     record.settings.priority = request.priority;
@@ -179,9 +160,9 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     }
     bool duplicate = false;
     for (const std::string& hash : hashes) {
-        const auto known = torrents_.find_hash(hash);
+        const auto known = parts_.torrents.find_hash(hash);
         if (!known) continue;
-        Torrent& other = torrents_.at(*known);
+        Torrent& other = parts_.torrents.at(*known);
         if (!source)
             return {*known, true, !request.watched.empty() && other.record.watched == request.watched};
         std::vector<std::string>& labels = other.record.settings.labels;
@@ -200,11 +181,11 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     // As the protocol names a torrent: v1, or the v2 hash cut to the same length (BEP 52).
     record.hash = (hashes.front().empty() ? hashes.back() : hashes.front()).substr(0, 40);
     if (name.empty()) name = record.hash;
-    record.number = session_state_.take_number();
+    record.number = parts_.session_state.take_number();
     record.name = name;
     record.role = request.role;
-    record.started = !request.paused.value_or(!settings_.view().start_added);
-    record.added_at = clock_();
+    record.started = !request.paused.value_or(!parts_.settings.view().start_added);
+    record.added_at = parts_.clock();
     record.reuse = request.reuse;
     if (request.replace || request.keep_old) torrent->destination.allow_replacing();
     record.keep_old = request.keep_old;
@@ -214,19 +195,19 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     record.made_folder = client::first_missing(record.folder).string();
     make_directories(record.folder);
     if (request.magnet.empty()) torrent->destination.choose(source);
-    if (request.own_place && record.is_staged() && !record.may_replace()) places_.require_own(*torrent);
-    Torrent& added = torrents_.insert(std::move(torrent));
+    if (request.own_place && record.is_staged() && !record.may_replace()) parts_.places.require_own(*torrent);
+    Torrent& added = parts_.torrents.insert(std::move(torrent));
     // One that joins at once has files that its record tells of.
-    const bool waits = !request.first && request.magnet.empty() && queue_.full(added);
+    const bool waits = !request.first && request.magnet.empty() && parts_.queue.full(added);
     const bool with_others = waits && added_together_ != nullptr;
     try {
         if (with_others)
-            store_.save_soon(added.record, request.manifest);
+            parts_.store.save_soon(added.record, request.manifest);
         else if (request.magnet.empty())
-            store_.save(added.record, request.manifest);
+            parts_.store.save(added.record, request.manifest);
         else
-            store_.save(added.record);
-        torrents_.name_hashes(added, {added.record.hash});
+            parts_.store.save(added.record);
+        parts_.torrents.name_hashes(added, {added.record.hash});
         if (request.first)
             starter_.join(added, request.manifest);
         else
@@ -236,11 +217,11 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         starter_.leave(added);
         if (added.destination.has_staging()) added.destination.staging().remove_if_unused();
         forget(added);
-        store_.remove(number);
+        parts_.store.remove(number);
         throw;
     }
     if (with_others) added_together_->push_back(added.number());
-    session_state_.count_files(added.files);
+    parts_.session_state.count_files(added.files);
     log::info("torrent added", {added.log_id(), added.log_name(), {"hash", added.record.hash}});
     return {added.record.number, duplicate};
 }
@@ -252,57 +233,58 @@ std::map<TorrentNumber, std::string> TorrentRegistry::add_together(const std::fu
     added_together_ = nullptr;
     std::map<TorrentNumber, std::string> unsaved;
     try {
-        store_.write_gathered();
+        parts_.store.write_gathered();
     } catch (const Error& failure) {
         for (const TorrentNumber number : added) {
             unsaved[number] = failure.what();
-            store_.remove(number);
-            forget(torrents_.at(number));
+            parts_.store.remove(number);
+            forget(parts_.torrents.at(number));
         }
     }
     return unsaved;
 }
 
 void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
-    Torrent& torrent = torrents_.at(number);
-    staging_.remove_spares();
+    Torrent& torrent = parts_.torrents.at(number);
+    parts_.staging.remove_spares();
     starter_.jobs().cancel(number);
     // What was there before the torrent is not its content, and what another has too stays for that one.
-    const bool shared = !torrent.record.is_staged() &&
-                        (places_.other_owner(torrent) != nullptr || places_.source_at(torrent) != nullptr);
+    const bool shared = !torrent.record.is_staged() && (parts_.places.other_owner(torrent) != nullptr ||
+                                                        parts_.places.source_at(torrent) != nullptr);
     const bool own = !torrent.record.is_unverified() || std::holds_alternative<AskedByUser>(torrent.question);
     const bool deletes =
         delete_content && torrent.has_metadata && own && !shared && !torrent.record.is_displaced();
     // First what a restart would read: a torrent that was removed must not come back, and what is left of its
     // content then must still go.
-    if (!deletes || !note_removal(torrent)) store_.remove(number);
-    if (deletes) staging_.flush_state();
-    if (delete_content) removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
+    if (!deletes || !note_removal(torrent)) parts_.store.remove(number);
+    if (deletes) parts_.staging.flush_state();
+    if (delete_content) parts_.removals.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
     log::info("torrent removed", {{"id", std::to_string(number)},
                                   {"torrent", torrent.record.name},
                                   {"with content", deletes ? "yes" : "no"}});
-    removals_.remember(number, clock_());
+    parts_.removals.remember(number, parts_.clock());
     if (deletes) {
-        if (const auto facts = facts_of(store_, torrent))
+        if (const auto facts = facts_of(parts_.store, torrent))
             !torrent.transfer.is_joined()
                 ? remove_content(torrent, *facts)
                 : client::remove_tree_entries(*facts, torrent.destination.content_path());
         // Nobody has opened it yet where the torrent still waits for its turn.
         if (!torrent.destination.has_staging() && torrent.record.needs_delivery())
             StagingPool::remove_leftovers(torrent);
-        removals_.finish(number, torrent.destination.content_path(), torrent.destination.exchange_staging());
+        parts_.removals.finish(number, torrent.destination.content_path(),
+                               torrent.destination.exchange_staging());
     }
     const bool delivered = torrent.is<Delivering>();
     starter_.leave(torrent, deletes);
     if (delivered) StagingPool::drop(torrent);  // nothing of it is left there
     forget(torrent);
-    removals_.look();
+    parts_.removals.look();
 }
 
 bool TorrentRegistry::note_removal(Torrent& torrent) {
     torrent.record.removing = true;
     try {
-        store_.save(torrent.record);
+        parts_.store.save(torrent.record);
         return true;
     } catch (const Error&) {
         return false;  // a full disk must not keep anybody from making room
@@ -322,24 +304,24 @@ void TorrentRegistry::remove_content(Torrent& torrent, const manifest::Manifest&
 }
 
 void TorrentRegistry::finish_removal(Torrent& torrent) {
-    const auto facts = facts_of(store_, torrent);
-    if (facts && places_.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
+    const auto facts = facts_of(parts_.store, torrent);
+    if (facts && parts_.places.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
     try {
         if (torrent.record.needs_delivery()) torrent.destination.staging_layout().remove_leftovers();
         sync_folder(torrent.record.folder);
-        store_.remove(torrent.number());
+        parts_.store.remove(torrent.number());
         log::info("torrent removed", {torrent.log_id(), {"with content", "yes"}});
     } catch (const Error& failure) {
         log::error("torrent cannot be removed", {torrent.log_id(), {"why", failure.what()}});
     }
-    removals_.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
+    parts_.removals.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
     forget(torrent);
 }
 
 void TorrentRegistry::forget(const Torrent& torrent) {
-    saver_.forget(torrent.number());
-    traffic_.forget(torrent.number());
-    torrents_.erase(torrent);
+    parts_.saver.forget(torrent.number());
+    parts_.traffic.forget(torrent.number());
+    parts_.torrents.erase(torrent);
 }
 
 }  // namespace shoal::daemon

@@ -3,7 +3,6 @@
 #include <map>
 #include <vector>
 
-#include "client/daemon/torrents/removals.hpp"
 #include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
@@ -11,10 +10,7 @@ namespace shoal::daemon {
 /// Loads, adds and removes torrents, and keeps the TorrentTable and the StateStore in agreement.
 class TorrentRegistry {
   public:
-    TorrentRegistry(TorrentTable& torrents, StateStore& store, StateSaver& saver, SessionState& session_state,
-                    const JoinQueue& queue, Traffic& traffic, ContentPlaces& places, StagingPool& staging,
-                    Removals& removals, TorrentOutcomes& outcomes, TorrentStarter& starter,
-                    const SessionSettings& settings, Clock clock);
+    TorrentRegistry(EngineParts& parts, TorrentStarter& starter) : parts_(parts), starter_(starter) {}
 
     /// Loads the stored torrents, and finishes the removals that a kill interrupted.
     void load();
@@ -37,19 +33,8 @@ class TorrentRegistry {
     /// Destroys `torrent`.
     void forget(const Torrent& torrent);
 
-    TorrentTable& torrents_;
-    StateStore& store_;
-    StateSaver& saver_;
-    SessionState& session_state_;
-    const JoinQueue& queue_;
-    Traffic& traffic_;
-    ContentPlaces& places_;
-    StagingPool& staging_;
-    Removals& removals_;
-    TorrentOutcomes& outcomes_;
+    EngineParts& parts_;
     TorrentStarter& starter_;
-    const SessionSettings& settings_;
-    Clock clock_;
     std::vector<TorrentNumber>* added_together_ = nullptr;  ///< the torrents that add_together() has to save
 };
 

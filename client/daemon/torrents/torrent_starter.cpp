@@ -51,27 +51,10 @@ void permit_repair(Torrent& torrent) {
 
 }  // namespace
 
-TorrentStarter::TorrentStarter(TorrentTable& torrents, StateStore& store, client::Swarm& swarm,
-                               StateSaver& saver, JoinQueue& queue, PromisedSpace& space,
-                               ContentPlaces& places, StagingPool& staging, TorrentOutcomes& outcomes,
-                               WebSeedRounds& web_seeds, const SessionSettings& settings, Clock clock)
-    : torrents_(torrents),
-      store_(store),
-      swarm_(swarm),
-      saver_(saver),
-      queue_(queue),
-      space_(space),
-      places_(places),
-      staging_(staging),
-      outcomes_(outcomes),
-      web_seeds_(web_seeds),
-      settings_(settings),
-      clock_(std::move(clock)) {}
-
 std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
     const TorrentNumber number = torrent.number();
     if (torrent.record.is_displaced()) {
-        if (const Torrent* const owner = places_.other_owner(torrent))
+        if (const Torrent* const owner = parts_.places.other_owner(torrent))
             throw ContentPlaces::not_its_own(torrent, *owner);
         // Nobody has it any more. What lies there now is looked at before anything is written.
         torrent.record.have = {};
@@ -91,7 +74,7 @@ std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
     if (is_out()) {
         // What it was to start from may be gone.
         if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
-        const std::string manifest = store_.manifest(number).value_or("");
+        const std::string manifest = parts_.store.manifest(number).value_or("");
         // Thousands may have found no room, and are started by one request.
         if (torrent.record.is_staged())
             join_in_turn(torrent, manifest);
@@ -106,61 +89,62 @@ std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
         torrent.clear_error();
         torrent.record.started = true;
         torrent.activity.paused = false;
-        saver_.touch_soon(torrent);
+        parts_.saver.touch_soon(torrent);
         return {};
     }
     const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
-    const auto link = in_doubt ? places_.find_link(torrent) : std::nullopt;
+    const auto link = in_doubt ? parts_.places.find_link(torrent) : std::nullopt;
     if (link && !(torrent.checking() && torrent.record.is_unverified())) throw client::link_error(*link);
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
     // A check fails at an entry of the wrong type, and would never end.
     const bool updates = !link && torrent.record.is_unverified() && !torrent.is_source() &&
-                         (!torrent.checking() || (was_failed && places_.has_wrong_type(torrent)));
-    if (updates) places_.require_replaceable(torrent);
+                         (!torrent.checking() || (was_failed && parts_.places.has_wrong_type(torrent)));
+    if (updates) parts_.places.require_replaceable(torrent);
     torrent.clear_error();
     if (updates) {
         torrent.record.started = true;
-        torrent.started_at = clock_();
-        std::vector<std::string> replaced = places_.doubtful_files(torrent);
+        torrent.started_at = parts_.clock();
+        std::vector<std::string> replaced = parts_.places.doubtful_files(torrent);
         begin_update(torrent);
         return replaced;
     }
     // Something has the name of what is complete, and it was said so.
     const bool undelivered =
-        torrent.has_metadata && torrent.record.needs_delivery() && places_.has_all_wanted(torrent);
+        torrent.has_metadata && torrent.record.needs_delivery() && parts_.places.has_all_wanted(torrent);
     std::vector<std::string> replaced;
     if (was_failed && undelivered) {
-        replaced = places_.doubtful_files(torrent);
+        replaced = parts_.places.doubtful_files(torrent);
         permit_repair(torrent);
     }
-    if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = clock_();
+    if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = parts_.clock();
     torrent.record.started = true;
     torrent.record.goal_met = false;
     const bool grows = in_doubt && torrent.record.is_staged() && !undelivered;
-    if (const auto facts = grows && !space_.has(number) ? facts_of(store_, torrent) : std::nullopt) {
+    if (const auto facts =
+            grows && !parts_.space.has(number) ? facts_of(parts_.store, torrent) : std::nullopt) {
         auto need = find_room(torrent, *facts, true);
         if (!need) {
-            saver_.touch_soon(torrent);
+            parts_.saver.touch_soon(torrent);
             return {};
         }
-        space_.promise(number, std::move(*need));
+        parts_.space.promise(number, std::move(*need));
     }
     torrent.activity.paused = false;
     if (torrent.record.is_unverified())
-        swarm_.retry_held(torrent.transfer.id());
+        parts_.swarm.retry_held(torrent.transfer.id());
     else
-        swarm_.retry(torrent.transfer.id());
+        parts_.swarm.retry(torrent.transfer.id());
     // The session reverts a selection for which it could not copy data to or from the parts file.
     if (was_failed && !torrent.record.file_choices.empty())
-        swarm_.choose_files(torrent.transfer.id(), torrent.record.file_choices);
-    web_seeds_.begin(torrent);
+        parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
+    parts_.web_seeds.begin(torrent);
     if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
-    saver_.touch_soon(torrent);
+    parts_.saver.touch_soon(torrent);
     return replaced;
 }
 
 void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {
-    torrents_.name_hashes(torrent, {facts.info_hash_v1, facts.info_hash_v2});
+    parts_.torrents.name_hashes(torrent, {facts.info_hash_v1, facts.info_hash_v2});
     torrent.has_metadata = true;
     torrent.is_private = facts.is_private;
     torrent.pieces = facts.piece_count;
@@ -174,19 +158,19 @@ void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& fact
 
 std::optional<PromisedSpace::Need> TorrentStarter::find_room(Torrent& torrent,
                                                              const manifest::Manifest& facts, bool begun) {
-    auto answer = space_.ask(torrent, facts, begun);
+    auto answer = parts_.space.ask(torrent, facts, begun);
     const Error* const shortage = std::get_if<Error>(&answer);
     // What an earlier look found is past, whatever this one finds.
     if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
     if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
     if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
-    outcomes_.fail(torrent, TroubleReason::kDiskFull, shortage->what());
+    parts_.outcomes.fail(torrent, TroubleReason::kDiskFull, shortage->what());
     return std::nullopt;
 }
 
 void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_bytes) {
     TorrentRecord& record = torrent.record;
-    if (manifest_bytes.empty() || record.is_displaced() || !queue_.full(torrent))
+    if (manifest_bytes.empty() || record.is_displaced() || !parts_.queue.full(torrent))
         return join(torrent, manifest_bytes);
     const manifest::Manifest facts = manifest::parse_manifest(manifest_bytes, record.name);
     take_facts(torrent, facts);
@@ -200,20 +184,20 @@ void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_
                      : record.is_unverified() ? State::kCheckWaiting
                                               : State::kDownloading;
     torrent.work = Queued{manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string()};
-    queue_.wait(torrent);
+    parts_.queue.wait(torrent);
 }
 
 bool TorrentStarter::join_waiting() {
-    if (staging_.retired() >= settings_.options().fitting) staging_.flush_state();
+    if (parts_.staging.retired() >= parts_.settings.options().fitting) parts_.staging.flush_state();
     for (int joins = 0; joins < kJoinsAtOnce; ++joins) {
-        Torrent* const torrent = queue_.next();
+        Torrent* const torrent = parts_.queue.next();
         if (torrent == nullptr) {
-            if (!queue_.has_waiting()) staging_.remove_spares();
+            if (!parts_.queue.has_waiting()) parts_.staging.remove_spares();
             return false;
         }
-        outcomes_.guarded(*torrent, [&] {
+        parts_.outcomes.guarded(*torrent, [&] {
             std::string manifest = std::move(std::get<Queued>(torrent->work).manifest);
-            if (manifest.empty()) manifest = store_.manifest(torrent->number()).value_or("");
+            if (manifest.empty()) manifest = parts_.store.manifest(torrent->number()).value_or("");
             join(*torrent, manifest);
         });
     }
@@ -226,7 +210,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     torrent.activity = {};
     if (record.is_displaced()) {
         torrent.activity.paused = true;
-        if (const auto facts = facts_of(store_, torrent)) take_facts(torrent, *facts);
+        if (const auto facts = facts_of(parts_.store, torrent)) take_facts(torrent, *facts);
         torrent.trouble_text =
             Error(ExitCode::kFailed, torrent.destination.path().string(), "belongs to another torrent now",
                   "remove one of them, or give one of them another directory")
@@ -254,7 +238,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
             throw Error(ExitCode::kFailed, record.name, "its .torrent is missing from the state directory",
                         "add it again");
         spec.magnet = record.magnet;
-        torrents_.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
+        parts_.torrents.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
     } else {
         facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
@@ -263,11 +247,11 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
             return begin_source_check(torrent, manifest_bytes);
         torrent.earlier_source.reset();
         spec.manifest = manifest_bytes;
-        spec.read_manifest = store_.manifest_reader(record.number);
+        spec.read_manifest = parts_.store.manifest_reader(record.number);
         // Bits of other content say nothing about this one.
         if (record.have.size() == facts.piece_count) spec.have = record.have;
         spec.swarm_state = record.swarm_state;
-        const bool begun = places_.inspect(torrent, facts, spec);
+        const bool begun = parts_.places.inspect(torrent, facts, spec);
         // A copy may share its blocks with the older version, so what is needed shows only after it.
         const bool copies = starts_from_older(torrent, facts);
         if (record.is_staged() && record.started && !copies && !client::all_set(spec.have)) {
@@ -275,7 +259,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
             if (!need) return;
         }
         if (record.needs_delivery())
-            staging_.open(torrent);
+            parts_.staging.open(torrent);
         else if (!record.is_unverified())
             StagingPool::remove_leftovers(torrent);
         if (torrent.destination.has_staging() && !client::all_set(spec.have))
@@ -285,33 +269,33 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     }
     spec.seconds_seeding = record.seconds_seeding;
     spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
-    settings_.set_limits(spec, record.settings);
-    torrent.transfer.join(swarm_, spec, manifest_bytes.empty() ? nullptr : &facts);
-    torrents_.join(torrent);
-    if (record.started) queue_.joined(torrent, queue_.last_tick());
-    if (need) space_.promise(record.number, std::move(*need));
+    parts_.settings.set_limits(spec, record.settings);
+    torrent.transfer.join(parts_.swarm, spec, manifest_bytes.empty() ? nullptr : &facts);
+    parts_.torrents.join(torrent);
+    if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
+    if (need) parts_.space.promise(record.number, std::move(*need));
     torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
     lookup_.start(record.number, std::move(hosts));
-    torrent.activity_at = clock_();
-    torrent.fed_at = queue_.last_tick();
-    if (record.started) torrent.started_at = clock_();
+    torrent.activity_at = parts_.clock();
+    torrent.fed_at = parts_.queue.last_tick();
+    if (record.started) torrent.started_at = parts_.clock();
     torrent.activity.paused = !record.started;
-    if (!record.trackers.empty()) swarm_.set_trackers(torrent.transfer.id(), record.trackers);
-    if (record.started && !spec.dormant) web_seeds_.begin(torrent);
+    if (!record.trackers.empty()) parts_.swarm.set_trackers(torrent.transfer.id(), record.trackers);
+    if (record.started && !spec.dormant) parts_.web_seeds.begin(torrent);
 }
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
     if (!torrent.transfer.is_joined()) return;
     jobs_.cancel(torrent.number());
-    queue_.over(torrent);
-    space_.release(torrent.number());
+    parts_.queue.over(torrent);
+    parts_.space.release(torrent.number());
     torrent.watch.reset();
-    torrents_.leave(torrent);
+    parts_.torrents.leave(torrent);
     torrent.transfer.leave(delete_content);
-    torrent.end_run(clock_());
+    torrent.end_run(parts_.clock());
     torrent.work = Settled{};
     torrent.question = {};
 }
@@ -321,27 +305,27 @@ void TorrentStarter::forget_pieces(Torrent& torrent) {
     // The next join finishes an interrupted move, as it does after a restart.
     if (!torrent.record.moving_to.empty()) torrent.destination.exchange_staging();
     torrent.reset_activity();
-    saver_.write_without_pieces(torrent);
+    parts_.saver.write_without_pieces(torrent);
 }
 
 void TorrentStarter::begin_update(Torrent& torrent) {
     TorrentRecord& record = torrent.record;
-    if (const auto link = places_.find_link(torrent)) throw client::link_error(*link);
-    places_.require_replaceable(torrent);
+    if (const auto link = parts_.places.find_link(torrent)) throw client::link_error(*link);
+    parts_.places.require_replaceable(torrent);
     leave(torrent);
     record.have = {};
     record.swarm_state = {};
     permit_repair(torrent);
     torrent.destination.stage();
     // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
-    store_.save(record);
+    parts_.store.save(record);
     log::info("update begun", {torrent.log_id(), torrent.log_name(), {"from", record.reuse}});
     join(torrent);
 }
 
 client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& record) const {
     const Torrent* best = nullptr;
-    for (const auto& [number, other] : torrents_) {
+    for (const auto& [number, other] : parts_.torrents) {
         const TorrentRecord& theirs = other->record;
         const bool usable = theirs.role == record.role && !theirs.is_staged() && other->has_metadata &&
                             other->record.wants_all() && (theirs.done_at != 0 || other->watch);
@@ -351,8 +335,8 @@ client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& reco
         if (other->destination.path() == record.reuse) break;
     }
     if (best == nullptr) return {};
-    client::EarlierRelease earlier{store_.manifest(best->number()).value_or(""), best->destination.path(),
-                                   std::nullopt};
+    client::EarlierRelease earlier{parts_.store.manifest(best->number()).value_or(""),
+                                   best->destination.path(), std::nullopt};
     const client::ContentWatch* watch =
         best->watch && best->owns_place() ? best->watch.get() : best->last_watch.get();
     if (watch != nullptr && !earlier.manifest.empty()) earlier.verified = *watch;
@@ -398,7 +382,7 @@ void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure)
     const auto prepared = std::get<Copying>(std::exchange(torrent.work, Settled{})).prepared;
     if (failure) std::rethrow_exception(failure);
     torrent.record.reuse.clear();
-    store_.save(torrent.record);
+    parts_.store.save(torrent.record);
     torrent.record.have = torrent.transfer.start_from(std::move(*prepared));
     join(torrent);
     // Until the swarm reports, its publisher would take it for a download.
@@ -449,17 +433,17 @@ void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataR
     torrent.destination.choose(torrent.is_source());
     // The place before the manifest: a daemon that is killed in between asks for the metadata again, and one
     // that comes back with it knows that nothing may be downloaded under the final name.
-    store_.save(torrent.record);
-    store_.save_manifest(torrent.record.number, metadata.manifest);
+    parts_.store.save(torrent.record);
+    parts_.store.save_manifest(torrent.record.number, metadata.manifest);
     join(torrent, metadata.manifest);
-    saver_.touch(torrent);
+    parts_.saver.touch(torrent);
 }
 
 void TorrentStarter::dial_resolved_peers() {
     for (const PeerLookup::Found& found : lookup_.take()) {
-        Torrent* const torrent = torrents_.find(found.first);
+        Torrent* const torrent = parts_.torrents.find(found.first);
         if (torrent == nullptr || !torrent->transfer.is_joined()) continue;
-        outcomes_.guarded(*torrent, [&] { swarm_.dial(torrent->transfer.id(), found.second); });
+        parts_.outcomes.guarded(*torrent, [&] { parts_.swarm.dial(torrent->transfer.id(), found.second); });
     }
 }
 

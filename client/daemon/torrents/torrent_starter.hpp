@@ -5,29 +5,22 @@
 #include <vector>
 
 #include "client/content/file_jobs.hpp"
-#include "client/daemon/torrents/content_places.hpp"
+#include "client/daemon/torrents/engine_parts.hpp"
 #include "client/daemon/torrents/peer_lookup.hpp"
-#include "client/daemon/torrents/session_settings.hpp"
-#include "client/daemon/torrents/staging_pool.hpp"
-#include "client/daemon/torrents/torrent_outcomes.hpp"
-#include "client/daemon/torrents/web_seed_rounds.hpp"
 
 namespace shoal::daemon {
 
 /// Prepares torrents for the swarm, adds them to it and takes them out of it.
 class TorrentStarter {
   public:
-    TorrentStarter(TorrentTable& torrents, StateStore& store, client::Swarm& swarm, StateSaver& saver,
-                   JoinQueue& queue, PromisedSpace& space, ContentPlaces& places, StagingPool& staging,
-                   TorrentOutcomes& outcomes, WebSeedRounds& web_seeds, const SessionSettings& settings,
-                   Clock clock);
+    explicit TorrentStarter(EngineParts& parts) : parts_(parts) {}
 
     /// Carries out the user's request to start a torrent, which also permits it to repair its content.
     /// @return the existing files that this request has newly permitted it to replace if they differ
     std::vector<std::string> start(Torrent& torrent);
     /// A torrent that does not fit on its disk stays out of the swarm, with that as its error.
     void join(Torrent& torrent, const std::string& manifest_bytes);
-    void join(Torrent& torrent) { join(torrent, store_.manifest(torrent.number()).value_or("")); }
+    void join(Torrent& torrent) { join(torrent, parts_.store.manifest(torrent.number()).value_or("")); }
     /// The same, when the JoinQueue permits it.
     void join_in_turn(Torrent& torrent, const std::string& manifest_bytes);
     /// Lets some waiting torrents join. Returns whether more could join at once.
@@ -62,18 +55,7 @@ class TorrentStarter {
     /// Continues a move that a kill interrupted. ContentMover::resumed_move_ended() takes the result.
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 
-    TorrentTable& torrents_;
-    StateStore& store_;
-    client::Swarm& swarm_;
-    StateSaver& saver_;
-    JoinQueue& queue_;
-    PromisedSpace& space_;
-    ContentPlaces& places_;
-    StagingPool& staging_;
-    TorrentOutcomes& outcomes_;
-    WebSeedRounds& web_seeds_;
-    const SessionSettings& settings_;
-    Clock clock_;
+    EngineParts& parts_;
     PeerLookup lookup_;
     client::FileJobs jobs_;
 };

@@ -14,39 +14,28 @@ constexpr std::size_t kIdleAtOnce = 2000;  // of 20,000 torrents each has its tu
 
 }  // namespace
 
-TorrentUpkeep::TorrentUpkeep(TorrentTable& torrents, client::Swarm& swarm, StateSaver& saver,
-                             const JoinQueue& queue, const Traffic& traffic, TorrentOutcomes& outcomes,
-                             const SessionSettings& settings, Clock clock)
-    : torrents_(torrents),
-      swarm_(swarm),
-      saver_(saver),
-      queue_(queue),
-      traffic_(traffic),
-      outcomes_(outcomes),
-      settings_(settings),
-      clock_(std::move(clock)) {}
-
 void TorrentUpkeep::tick() {
-    for (const TorrentNumber number : queue_.under_way()) {
-        Torrent* const torrent = torrents_.find(number);
-        if (torrent != nullptr) outcomes_.guarded(*torrent, [&] { ask_for_peers(*torrent); });
+    for (const TorrentNumber number : parts_.queue.under_way()) {
+        Torrent* const torrent = parts_.torrents.find(number);
+        if (torrent != nullptr) parts_.outcomes.guarded(*torrent, [&] { ask_for_peers(*torrent); });
     }
-    if (queue_.last_tick() % kRoundEvery == 0) poll_round();
+    if (parts_.queue.last_tick() % kRoundEvery == 0) poll_round();
 }
 
 void TorrentUpkeep::poll_round() {
-    std::erase_if(wanting_peers_, [this](TorrentNumber number) { return torrents_.find(number) == nullptr; });
-    std::vector<TorrentNumber> numbers = traffic_.busy();
+    std::erase_if(wanting_peers_,
+                  [this](TorrentNumber number) { return parts_.torrents.find(number) == nullptr; });
+    std::vector<TorrentNumber> numbers = parts_.traffic.busy();
     numbers.insert(numbers.end(), wanting_peers_.begin(), wanting_peers_.end());
-    for (std::size_t left = std::min(torrents_.size(), kIdleAtOnce); left > 0; --left) {
-        last_polled_ = torrents_.next_after(last_polled_).number();
+    for (std::size_t left = std::min(parts_.torrents.size(), kIdleAtOnce); left > 0; --left) {
+        last_polled_ = parts_.torrents.next_after(last_polled_).number();
         numbers.push_back(last_polled_);
     }
     std::sort(numbers.begin(), numbers.end());
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
     for (const TorrentNumber number : numbers) {
-        Torrent& one = torrents_.at(number);
-        outcomes_.guarded(one, [&] {
+        Torrent& one = parts_.torrents.at(number);
+        parts_.outcomes.guarded(one, [&] {
             check_goal(one);
             ask_for_peers(one);
             const bool settled = one.complete() && one.owns_place() && one.trouble != TroubleKind::kLocal;
@@ -60,22 +49,22 @@ void TorrentUpkeep::poll_round() {
 void TorrentUpkeep::check_goal(Torrent& torrent) {
     if (!torrent.transfer.is_joined() || !torrent.complete() || torrent.activity.paused) return;
     const SeedGoal goal =
-        seed_goal(torrent.record.settings, settings_.view(), settings_.options().seed_seconds);
+        seed_goal(torrent.record.settings, parts_.settings.view(), parts_.settings.options().seed_seconds);
     if (goal.empty()) return;
     SeedProgress progress;
     progress.uploaded = torrent.uploaded();
     progress.downloaded = torrent.downloaded();
     progress.size = torrent.size;
-    progress.seconds_seeding = torrent.seconds_seeding(clock_());
+    progress.seconds_seeding = torrent.seconds_seeding(parts_.clock());
     progress.seconds_idle =
-        clock_() - std::max({torrent.record.active_at, torrent.started_at, torrent.record.done_at});
+        parts_.clock() - std::max({torrent.record.active_at, torrent.started_at, torrent.record.done_at});
     if (!goal_met(goal, progress)) return;
     log::info("seeding goal met", {torrent.log_id(), torrent.log_name()});
     torrent.record.goal_met = true;
     torrent.record.started = false;
     torrent.activity.paused = true;
-    swarm_.pause(torrent.transfer.id());
-    saver_.touch(torrent);
+    parts_.swarm.pause(torrent.transfer.id());
+    parts_.saver.touch(torrent);
 }
 
 void TorrentUpkeep::ask_for_peers(Torrent& torrent) {
@@ -83,10 +72,10 @@ void TorrentUpkeep::ask_for_peers(Torrent& torrent) {
         wanting_peers_.insert(torrent.number());
     } else {
         wanting_peers_.erase(torrent.number());
-        torrent.fed_at = queue_.last_tick();
+        torrent.fed_at = parts_.queue.last_tick();
     }
     // Ticks and not the clock, which may be set.
-    const std::chrono::seconds without_progress(queue_.last_tick() - torrent.fed_at);
+    const std::chrono::seconds without_progress(parts_.queue.last_tick() - torrent.fed_at);
     torrent.transfer.ask_for_peers(without_progress, torrent.trouble == TroubleKind::kTracker);
 }
 

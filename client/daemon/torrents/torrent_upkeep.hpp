@@ -2,9 +2,7 @@
 
 #include <set>
 
-#include "client/daemon/torrents/session_settings.hpp"
-#include "client/daemon/torrents/state_saver.hpp"
-#include "client/daemon/torrents/torrent_outcomes.hpp"
+#include "client/daemon/torrents/engine_parts.hpp"
 
 namespace shoal::daemon {
 
@@ -12,9 +10,7 @@ namespace shoal::daemon {
 /// and chosen files that need no download. Active torrents are polled in every round, and idle ones in turn.
 class TorrentUpkeep {
   public:
-    TorrentUpkeep(TorrentTable& torrents, client::Swarm& swarm, StateSaver& saver, const JoinQueue& queue,
-                  const Traffic& traffic, TorrentOutcomes& outcomes, const SessionSettings& settings,
-                  Clock clock);
+    explicit TorrentUpkeep(EngineParts& parts) : parts_(parts) {}
 
     /// Call it once a second, after JoinQueue::tick().
     void tick();
@@ -25,14 +21,7 @@ class TorrentUpkeep {
     /// Announces again if a download has received nothing for a while.
     void ask_for_peers(Torrent& torrent);
 
-    TorrentTable& torrents_;
-    client::Swarm& swarm_;
-    StateSaver& saver_;
-    const JoinQueue& queue_;
-    const Traffic& traffic_;
-    TorrentOutcomes& outcomes_;
-    const SessionSettings& settings_;
-    Clock clock_;
+    EngineParts& parts_;
     std::set<TorrentNumber> wanting_peers_;  ///< polled in every round, although they are idle
     TorrentNumber last_polled_ = 0;          ///< of the idle ones
 };
