@@ -24,10 +24,7 @@ void compare_staged(const std::shared_ptr<Flushing::Comparison>& result, const m
 
 void ContentDelivery::choices_changed(Torrent& torrent) {
     if (!torrent.transfer.is_joined()) return;  // it is told when it joins
-    if (auto* const delivery = std::get_if<Delivering>(&torrent.work)) {
-        delivery->choices_changed = true;
-        return;
-    }
+    if (torrent.defer_choices()) return;
     const auto facts =
         torrent.owns_place() && !torrent.single_file ? facts_of(parts_.store, torrent) : std::nullopt;
     if (facts) {
@@ -54,11 +51,11 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
 
 void ContentDelivery::flushed(Torrent& torrent) {
     if (!torrent.transfer.flushed() || !torrent.is<Flushing>()) return;
-    Flushing flushing = std::get<Flushing>(std::exchange(torrent.work, Settled{}));
+    Flushing flushing = std::get<Flushing>(torrent.end_work());
     // Others were chosen meanwhile: it is told again when these are there too. Where nobody ever chose, and
     // no check is under way, the swarm said so itself.
     const bool chosen = !torrent.record.file_choices.empty();
-    const bool looking = torrent.look == Look::kAgain || torrent.look == Look::kJoiningToVerify;
+    const bool looking = torrent.rechecking() || torrent.recheck_deferred();
     if ((chosen || looking) && !parts_.places.has_all_wanted(torrent)) return;
     if (!torrent.record.is_staged()) {
         if (torrent.record.is_unverified() && !parts_.places.difference(torrent).empty()) return;
@@ -75,7 +72,7 @@ void ContentDelivery::flushed(Torrent& torrent) {
         if (!record.is_staged() && record.wants(number) && !record.is_placed(number))
             paths[number] = record.name + "/" + file.path;
     });
-    torrent.work = Delivering{paths.size(), false, std::move(facts)};
+    torrent.begin_delivery({paths.size(), false, std::move(facts)});
     record.is_staged() ? parts_.swarm.move(torrent.transfer.id(), record.folder)
                        : parts_.swarm.place_files(torrent.transfer.id(), paths);
 }
@@ -94,7 +91,7 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
                             torrent.destination.staging_layout().content(torrent.record.name),
                             torrent.destination.path(), keeps_old));
     }
-    torrent.work = flushing;
+    torrent.await_comparison(flushing);
     return true;
 }
 
@@ -165,11 +162,8 @@ bool ContentDelivery::content_moved(Torrent& torrent, const Delivering& delivery
 
 void ContentDelivery::file_placed(Torrent& torrent, const client::FilePlaced& placed) {
     // Ignore files that went the other way, into the staging directory.
-    auto* const active = std::get_if<Delivering>(&torrent.work);
-    if (active == nullptr || active->files == 0 || !placed.path.starts_with(torrent.record.name + "/"))
-        return;
-    if (--active->files > 0) return;
-    const Delivering delivery = std::get<Delivering>(std::exchange(torrent.work, Settled{}));
+    if (!placed.path.starts_with(torrent.record.name + "/") || !torrent.count_placed_file()) return;
+    const Delivering delivery = std::get<Delivering>(torrent.end_work());
     torrent.destination.commit();
     torrent.watch.reset();
     log::info("newly selected files delivered", {torrent.log_id(), torrent.log_name()});
@@ -181,7 +175,7 @@ void ContentDelivery::file_placed(Torrent& torrent, const client::FilePlaced& pl
 }
 
 void ContentDelivery::abort(Torrent& torrent) {
-    const Work ended = std::exchange(torrent.work, Settled{});
+    const Work ended = torrent.end_work();
     const auto* const delivery = std::get_if<Delivering>(&ended);
     if (delivery != nullptr && delivery->choices_changed) choices_changed(torrent);
 }

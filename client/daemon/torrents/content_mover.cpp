@@ -69,7 +69,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     torrent.record.moving_to = folder;
     parts_.saver.write(torrent);
     parts_.staging.flush_state();
-    torrent.work = std::move(relocating);
+    torrent.begin_relocation(std::move(relocating));
     parts_.swarm.move(torrent.transfer.id(), target);
 }
 
@@ -93,7 +93,7 @@ void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::p
 }
 
 void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure) {
-    torrent.work = Settled{};
+    torrent.end_work();
     TorrentRecord& record = torrent.record;
     const std::string to = std::exchange(record.moving_to, {});
     if (!failure) {

@@ -34,12 +34,12 @@ void ContentVerifier::verify(Torrent& torrent) {
         (!torrent.record.is_staged() || parts_.places.find_link(torrent))) {
         // What turns out to be other content is somebody's: it is said, and not written over.
         torrent.destination.distrust();
-        torrent.question = AskedByUser{};
+        torrent.doubt_for_user();
         parts_.swarm.hold(torrent.transfer.id());
     }
-    if (auto* const change = std::get_if<SeenToChange>(&torrent.question)) change->also_asked_by_user = true;
+    torrent.user_awaits_result();
     if (torrent.joining())
-        torrent.look = Look::kJoiningToVerify;
+        torrent.defer_recheck();
     else
         recheck(torrent);
     // From now on: what is saved before the swarm says so must not be the bits of a check that has not begun.
@@ -49,7 +49,7 @@ void ContentVerifier::verify(Torrent& torrent) {
 }
 
 void ContentVerifier::recheck(Torrent& torrent) {
-    torrent.look = Look::kAgain;
+    torrent.begin_recheck();
     parts_.swarm.recheck(torrent.transfer.id());
 }
 
@@ -57,7 +57,7 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     log::warning("content changed while it was served",
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
-    torrent.question = SeenToChange{seen, torrent.is_verified_for_user()};
+    torrent.doubt_after_change(seen);
     torrent.destination.distrust();
     parts_.swarm.hold(torrent.transfer.id());
     // Reading all of a source cannot clear a file that is missing or has another size.
@@ -84,12 +84,10 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     const bool known = torrent.complete() || torrent.activity.state == Torrent::State::kDownloading;
     if (!known) return;
     const std::string differs = torrent.complete() ? parts_.places.difference(torrent) : "";
-    const Question question = std::exchange(torrent.question, {});
-    const auto* const change = std::get_if<SeenToChange>(&question);
+    const std::optional<std::string> change = torrent.end_doubt();
     if (torrent.complete() && differs.empty()) {
         torrent.destination.accept(true);
-        if (change != nullptr)
-            log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
+        if (change) log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
         if (const Torrent* const owner = parts_.places.other_owner(torrent))
             log::info("content is the same as another torrent's",
                       {{"path", torrent.destination.path().string()},
@@ -104,7 +102,7 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     }
     if (torrent.is_source())
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
-                                    source_changed(torrent, change != nullptr ? change->what : differs));
+                                    source_changed(torrent, change.value_or(differs)));
     if (differs.empty() && parts_.places.only_lacks_files(torrent)) {
         torrent.destination.accept(false);
         delivery_.choices_changed(torrent);
@@ -120,11 +118,11 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
                         "replace that content when the download is complete, which stops the other torrent",
                         torrent.destination.path().string(), owner->record.number, owner->record.name));
     }
-    if (change != nullptr)
+    if (change)
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
                                     fmt::format("content changed: {}. Restore the old content, or resume the "
                                                 "torrent to download it again and replace the changed files",
-                                                differs.empty() ? change->what : differs));
+                                                differs.empty() ? *change : differs));
     // Somebody else's file under our name: only the user can say that it may be overwritten.
     parts_.outcomes.fail(
         torrent, TroubleReason::kPlaceTaken,
@@ -135,9 +133,8 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
 }
 
 void ContentVerifier::joined(Torrent& torrent) {
-    const Look before = std::exchange(torrent.look, Look::kOver);
     // Where it did not believe what was saved, it checks everything anyway.
-    if (before == Look::kJoiningToVerify && !torrent.checking()) verify(torrent);
+    if (torrent.end_joining() && !torrent.checking()) verify(torrent);
 }
 
 void ContentVerifier::delivery_advanced(Torrent& torrent) {

@@ -6,8 +6,7 @@
 
 namespace shoal::daemon {
 
-/// Has the swarm check content that may not be the torrent's own, and acts on the result. See Look and
-/// Question.
+/// Has the swarm check content that may not be the torrent's own, and acts on the result.
 class ContentVerifier {
   public:
     ContentVerifier(EngineParts& parts, TorrentStarter& starter, ContentDelivery& delivery)

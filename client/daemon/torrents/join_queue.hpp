@@ -38,8 +38,8 @@ class JoinQueue {
     /// Has this one to wait?
     [[nodiscard]] bool full(const Torrent& torrent) const;
     [[nodiscard]] bool has_waiting() const;
-    /// Torrent::work says so too, and where it does not any more, its place in the queue counts for nothing.
-    /// Again after its priority was changed.
+    /// Torrent::work() says so too, and where it does not any more, its place in the queue counts for
+    /// nothing. Again after its priority was changed.
     void wait(const Torrent& torrent);
     void joined(const Torrent& torrent, std::int64_t tick);
     void over(const Torrent& torrent);

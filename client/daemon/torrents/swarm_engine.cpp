@@ -146,10 +146,10 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
         parts_.web_seeds.begin(torrent);
-    if (torrent.look == Look::kAgain && !torrent.checking()) torrent.activity.state = State::kCheckWaiting;
+    if (torrent.rechecking() && !torrent.checking()) torrent.activity.state = State::kCheckWaiting;
     torrent.activity_at = parts_.clock();
     parts_.traffic.update(torrent);
-    if (torrent.record.is_unverified() && torrent.look != Look::kAgain) verifier_.evaluate_check(torrent);
+    if (torrent.record.is_unverified() && !torrent.rechecking()) verifier_.evaluate_check(torrent);
     if (!torrent.watch) parts_.places.watch(torrent);
     if (torrent.joining() && activity.state != State::kCheckWaiting) verifier_.joined(torrent);
 }
@@ -180,10 +180,6 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceLayersReceived& receiv
     if (!bytes) return;
     parts_.store.save_manifest(torrent.record.number,
                                manifest::add_piece_layers(*bytes, received.layers, torrent.record.name));
-}
-
-void SwarmEngine::on(Torrent& torrent, const client::ContentChecked&) {
-    if (torrent.look == Look::kAgain) torrent.look = Look::kOver;
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
@@ -242,7 +238,7 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
-    Work work = std::exchange(torrent.work, {});
+    Work work = torrent.end_work();
     bool watched = false;
     if (const auto* const delivery = std::get_if<Delivering>(&work)) {
         watched = delivery_.content_moved(torrent, *delivery);

@@ -123,7 +123,7 @@ class SwarmEngine : public Engine {
     static void on(const client::ItemReceived&) {}  // ChannelFollowers takes these
     static void on(Torrent& torrent, const client::MetadataRejected& rejected);
     void on(Torrent& torrent, const client::PieceLayersReceived& received);
-    static void on(Torrent& torrent, const client::ContentChecked& checked);
+    static void on(Torrent& torrent, const client::ContentChecked&) { torrent.end_recheck(); }
     void on(Torrent& torrent, const client::Finished& finished);
     void on(Torrent& torrent, const client::TorrentFailed& failed);
     void on(Torrent& torrent, const client::TrackerAnswered& answered);

@@ -12,14 +12,39 @@ void Torrent::clear_error() {
     trouble_text.clear();
 }
 
+void Torrent::prepare(Work work) {
+    work_ = std::move(work);
+    activity.state = State::kCheckWaiting;
+    activity.paused = !record.started;
+}
+
 bool Torrent::await_flush() {
     if (!is<Settled>() && !is<Flushing>()) return false;
-    if (is<Settled>()) work = Flushing{};
+    if (is<Settled>()) work_ = Flushing{};
     return true;
 }
 
 void Torrent::request_flush() {
     if (transfer.is_joined() && await_flush()) transfer.flush();
+}
+
+bool Torrent::defer_choices() {
+    auto* const delivery = std::get_if<Delivering>(&work_);
+    if (delivery != nullptr) delivery->choices_changed = true;
+    return delivery != nullptr;
+}
+
+bool Torrent::count_placed_file() {
+    auto* const delivery = std::get_if<Delivering>(&work_);
+    return delivery != nullptr && delivery->files > 0 && --delivery->files == 0;
+}
+
+void Torrent::end_recheck() {
+    if (rechecking()) check_ = Check::kOver;
+}
+
+void Torrent::user_awaits_result() {
+    if (doubt_.change) doubt_.asked_by_user = true;
 }
 
 void Torrent::reset_activity() {
@@ -35,14 +60,9 @@ manifest::Match Torrent::match() const {
     if (record.role == TorrentRole::kRelease || (record.may_replace() && !record.is_repair()))
         return record.wants_all() ? Match::kExact : Match::kTree;
     // A user who changes a mode or a link after the download does not stop the seeding by that.
-    const bool asked = is_verified_for_user() ||
+    const bool asked = doubt_.asked_by_user ||
                        (trouble == TroubleKind::kLocal && trouble_reason == TroubleReason::kPlaceTaken);
     return record.done_at == 0 || asked ? Match::kTree : Match::kBytes;
-}
-
-bool Torrent::is_verified_for_user() const {
-    const auto* const change = std::get_if<SeenToChange>(&question);
-    return change != nullptr ? change->also_asked_by_user : std::holds_alternative<AskedByUser>(question);
 }
 
 bool Torrent::checking() const {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -26,23 +27,6 @@ using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
 
 using client::for_each_file;
 using client::kUnwanted;
-
-/// Has the swarm looked at what lies in the files? Until then its activity does not tell of them.
-///
-/// | from | on | to |
-/// | --- | --- | --- |
-/// | kOver | the torrent joins the swarm | kJoining |
-/// | kJoining | the user wants it verified | kJoiningToVerify |
-/// | kJoining | its activity tells of the files | kOver |
-/// | kJoiningToVerify | its activity tells of the files | kAgain |
-/// | kOver | the user wants it verified, or served content has changed | kAgain |
-/// | kAgain | ContentChecked | kOver |
-enum class Look {
-    kOver,
-    kJoining,          ///< it ignores being told to check
-    kJoiningToVerify,  ///< the same, and it is told once it has joined
-    kAgain,            ///< told to check all of it; what comes of its activity may be from before
-};
 
 // What the daemon does with the content beside what the swarm does by itself, see Work.
 
@@ -78,37 +62,16 @@ struct Relocating {
     std::unique_ptr<client::StagingFolder> staging;
 };
 
-/// | from | on | to |
-/// | --- | --- | --- |
-/// | Settled | it is added or loaded, and many are under way | Queued |
-/// | Queued | it joins | Settled |
-/// | Settled | it joins, and has older content to start from | Copying |
-/// | Copying | the copy is made, or fails | Settled |
-/// | Settled | it joins, and was on its way to another folder | FinishingMove |
-/// | FinishingMove | it is there, or back | Settled |
-/// | Settled | every wanted piece is verified, or other files are wanted | Flushing |
-/// | Flushing | the last answer: something is complete and not in its place | Delivering |
-/// | Flushing | the last answer: else | Settled |
-/// | Delivering | the swarm has the final names, or a file cannot take its place | Settled |
-/// | Settled, Flushing | the user moves it | Relocating |
-/// | Relocating | it is there, or cannot be moved | Settled |
-/// | each but Queued, Copying and FinishingMove | it leaves the swarm | Settled |
 using Work = std::variant<Settled, Queued, Copying, FinishingMove, Flushing, Delivering, Relocating>;
-
-// Why content is looked at as if it were somebody else's, where the torrent had it already.
-// The end of the check answers.
-
-struct AskedByUser {};
-struct SeenToChange {
-    std::string what;
-    bool also_asked_by_user = false;
-};
-using Question = std::variant<std::monostate, AskedByUser, SeenToChange>;
 
 /// One torrent of the daemon: what is saved of it, what the swarm says of it, and what is under way.
 /// TorrentTable has them all; the parts of SwarmEngine change them. `record.have` and `record.swarm_state`
 /// are empty while the torrent runs: the swarm has them, and tells them when they are to be saved.
-struct Torrent {
+///
+/// It has three state machines: its Work, the swarm's check of its files, and the reason for that check. Only
+/// the methods of their transitions change them.
+class Torrent {
+  public:
     using State = client::TorrentActivity::State;
 
     Torrent() = default;
@@ -119,9 +82,6 @@ struct Torrent {
     client::Transfer transfer{destination};
     client::TorrentActivity activity;
     std::int64_t activity_at = 0;
-    Look look = Look::kOver;
-    Work work;
-    Question question;
     bool verify_after_delivery = false;  ///< the user asked for it while the work was Delivering
     bool has_metadata = false;
     bool is_private = false;
@@ -136,8 +96,8 @@ struct Torrent {
     TroubleKind trouble = TroubleKind::kNone;
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::string trouble_text;
-    std::unique_ptr<client::ContentWatch> watch;  /// The watch that noticed a change. It still shows which of
-                                                  /// the other files are as they were verified.
+    std::unique_ptr<client::ContentWatch> watch;
+    /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
     /// For a source that was just added: an earlier one, whose unchanged files need not be read.
     std::shared_ptr<const client::EarlierRelease> earlier_source;
@@ -155,30 +115,66 @@ struct Torrent {
     [[nodiscard]] log::Field log_id() const { return {"id", std::to_string(record.number)}; }
     [[nodiscard]] log::Field log_name() const { return {"torrent", record.name}; }
     void clear_error();
-    /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.
-    bool await_flush();
-    /// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
-    void request_flush();
     /// Shows it as stopped and without content, after it has left the swarm.
     void reset_activity();
-    template <typename Kind>
-    [[nodiscard]] bool is() const {
-        return std::holds_alternative<Kind>(work);
-    }
-    /// Are its files made ready before it joins the swarm?
-    [[nodiscard]] bool preparing() const { return is<Copying>() || is<FinishingMove>(); }
-    [[nodiscard]] bool joining() const { return look == Look::kJoining || look == Look::kJoiningToVerify; }
     [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
     /// How closely what is in its place must match the manifest to count as its content.
     [[nodiscard]] manifest::Match match() const;
-    /// Whether a user waits for the result of the current check.
-    [[nodiscard]] bool is_verified_for_user() const;
     [[nodiscard]] bool checking() const;
     [[nodiscard]] bool complete() const;
     /// Is there something that only its peers can give?
     [[nodiscard]] bool wants_peers() const;
     /// Is what lies in its place its own content, to be read and written?
     [[nodiscard]] bool owns_place() const;
+
+    // Its work. Each kind begins from Settled unless its method says otherwise, and ends there.
+    void enqueue(std::string manifest) { work_ = Queued{std::move(manifest)}; }
+    void begin_copy(std::shared_ptr<client::ReusedContent> result) { prepare(Copying{std::move(result)}); }
+    void begin_finishing_move() { prepare(FinishingMove{}); }
+    /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.
+    bool await_flush();
+    /// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
+    void request_flush();
+    /// Returns to Flushing until the comparison has ended.
+    void await_comparison(Flushing flushing) { work_ = std::move(flushing); }
+    void begin_delivery(Delivering delivery) { work_ = std::move(delivery); }
+    /// Records that other files were chosen during a delivery. Returns false if it is not Delivering.
+    bool defer_choices();
+    /// Counts a file that has its final name. Returns whether the delivery was waiting only for this one.
+    bool count_placed_file();
+    /// May interrupt Flushing.
+    void begin_relocation(Relocating move) { work_ = std::move(move); }
+    /// Makes it Settled, and returns the work that has ended.
+    Work end_work() { return std::exchange(work_, Settled{}); }
+    [[nodiscard]] const Work& work() const { return work_; }
+    template <typename Kind>
+    [[nodiscard]] bool is() const {
+        return std::holds_alternative<Kind>(work_);
+    }
+    /// Are its files made ready before it joins the swarm?
+    [[nodiscard]] bool preparing() const { return is<Copying>() || is<FinishingMove>(); }
+
+    // The swarm's check. While it is joining or rechecking, its activity does not describe its files.
+    /// @param checks  whether the swarm was told to check all of the content as it joins
+    void begin_joining(bool checks) { check_ = has_metadata && !checks ? Check::kJoining : Check::kOver; }
+    /// The swarm ignores a request to check a joining torrent, so the request has to wait.
+    void defer_recheck() { check_ = Check::kJoiningToVerify; }
+    /// Returns whether a check was deferred.
+    bool end_joining() { return std::exchange(check_, Check::kOver) == Check::kJoiningToVerify; }
+    void begin_recheck() { check_ = Check::kAgain; }
+    void end_recheck();
+    [[nodiscard]] bool joining() const { return check_ == Check::kJoining || recheck_deferred(); }
+    [[nodiscard]] bool recheck_deferred() const { return check_ == Check::kJoiningToVerify; }
+    [[nodiscard]] bool rechecking() const { return check_ == Check::kAgain; }
+
+    // Why content that it had already is checked as if it were somebody else's.
+    void doubt_for_user() { doubt_ = {.asked_by_user = true}; }
+    void doubt_after_change(std::string what) { doubt_.change = std::move(what); }
+    /// If a change is being checked, records that the user waits for the result too.
+    void user_awaits_result();
+    /// Returns the change that had been noticed, if there was one.
+    std::optional<std::string> end_doubt() { return std::exchange(doubt_, {}).change; }
+    [[nodiscard]] bool doubted_only_by_user() const { return doubt_.asked_by_user && !doubt_.change; }
 
     // What it did, of this run and those before.
     [[nodiscard]] std::uint64_t downloaded() const;
@@ -194,6 +190,20 @@ struct Torrent {
     void keep_totals();
     /// Idle torrents send no news; while they are not paused their clock runs on.
     [[nodiscard]] std::int64_t seconds_without_news(std::int64_t now) const;
+
+  private:
+    enum class Check { kOver, kJoining, kJoiningToVerify, kAgain };
+    struct Doubt {
+        bool asked_by_user = false;
+        std::optional<std::string> change{};
+    };
+
+    /// Begins work that precedes joining the swarm, and shows the torrent as waiting for its check.
+    void prepare(Work work);
+
+    Work work_;
+    Check check_ = Check::kOver;
+    Doubt doubt_;
 };
 
 /// Runs a step of one torrent. What the step throws becomes that torrent's error, and nobody else's.

@@ -251,7 +251,7 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     // What was there before the torrent is not its content, and what another has too stays for that one.
     const bool shared = !torrent.record.is_staged() && (parts_.places.other_owner(torrent) != nullptr ||
                                                         parts_.places.source_at(torrent) != nullptr);
-    const bool own = !torrent.record.is_unverified() || std::holds_alternative<AskedByUser>(torrent.question);
+    const bool own = !torrent.record.is_unverified() || torrent.doubted_only_by_user();
     const bool deletes =
         delete_content && torrent.has_metadata && own && !shared && !torrent.record.is_displaced();
     // First what a restart would read: a torrent that was removed must not come back, and what is left of its

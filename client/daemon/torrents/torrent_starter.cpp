@@ -183,7 +183,7 @@ void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_
     activity.state = complete                 ? State::kFinished
                      : record.is_unverified() ? State::kCheckWaiting
                                               : State::kDownloading;
-    torrent.work = Queued{manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string()};
+    torrent.enqueue(manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string());
     parts_.queue.wait(torrent);
 }
 
@@ -196,9 +196,8 @@ bool TorrentStarter::join_waiting() {
             return false;
         }
         parts_.outcomes.guarded(*torrent, [&] {
-            std::string manifest = std::move(std::get<Queued>(torrent->work).manifest);
-            if (manifest.empty()) manifest = parts_.store.manifest(torrent->number()).value_or("");
-            join(*torrent, manifest);
+            const std::string manifest = std::get<Queued>(torrent->work()).manifest;
+            manifest.empty() ? join(*torrent) : join(*torrent, manifest);
         });
     }
     return true;
@@ -206,7 +205,7 @@ bool TorrentStarter::join_waiting() {
 
 void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     TorrentRecord& record = torrent.record;
-    if (torrent.is<Queued>()) torrent.work = Settled{};
+    if (torrent.is<Queued>()) torrent.end_work();
     torrent.activity = {};
     if (record.is_displaced()) {
         torrent.activity.paused = true;
@@ -274,7 +273,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     parts_.torrents.join(torrent);
     if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
     if (need) parts_.space.promise(record.number, std::move(*need));
-    torrent.look = torrent.has_metadata && !spec.check ? Look::kJoining : Look::kOver;
+    torrent.begin_joining(spec.check);
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
@@ -296,8 +295,8 @@ void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
     parts_.torrents.leave(torrent);
     torrent.transfer.leave(delete_content);
     torrent.end_run(parts_.clock());
-    torrent.work = Settled{};
-    torrent.question = {};
+    torrent.end_work();
+    torrent.end_doubt();
 }
 
 void TorrentStarter::forget_pieces(Torrent& torrent) {
@@ -348,9 +347,7 @@ void TorrentStarter::prepare(Torrent& torrent, client::ReuseJob job) {
     jobs_.start(torrent.number(), [prepared, job = std::move(job)](const client::FileJobs::Stopped& stopped) {
         *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
     });
-    torrent.work = Copying{prepared};
-    torrent.activity.state = State::kCheckWaiting;
-    torrent.activity.paused = !torrent.record.started;
+    torrent.begin_copy(prepared);
 }
 
 void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
@@ -379,7 +376,7 @@ void TorrentStarter::begin_source_check(Torrent& torrent, const std::string& man
 }
 
 void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure) {
-    const auto prepared = std::get<Copying>(std::exchange(torrent.work, Settled{})).prepared;
+    const auto prepared = std::get<Copying>(torrent.end_work()).prepared;
     if (failure) std::rethrow_exception(failure);
     torrent.record.reuse.clear();
     parts_.store.save(torrent.record);
@@ -408,9 +405,7 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
                                 to = record.moving_to](const client::FileJobs::Stopped& stopped) {
         client::finish_move(files, from, to, stopped);
     });
-    torrent.work = FinishingMove{};
-    torrent.activity.state = State::kCheckWaiting;
-    torrent.activity.paused = !record.started;
+    torrent.begin_finishing_move();
 }
 
 void TorrentStarter::drop_held_blocks(Torrent& torrent) {

@@ -23,12 +23,12 @@ class JoinQueueTest : public testing::Test {
     }
     Torrent& add_waiting(TorrentPriority priority = kNormal) {
         Torrent& torrent = add(priority);
-        torrent.work = Queued{};
+        torrent.enqueue({});
         queue_.wait(torrent);
         return torrent;
     }
     void join(Torrent& torrent) {
-        torrent.work = Settled{};
+        torrent.end_work();
         queue_.joined(torrent, 0);
     }
     void join_many(std::size_t count) {

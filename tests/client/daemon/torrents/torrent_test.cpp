@@ -54,5 +54,48 @@ TEST(Torrent, ItsClockRunsWithoutNewsButNotWhilePaused) {
     EXPECT_EQ(torrent.seconds_seeding(900), 20) << "a clock that was set back";
 }
 
+TEST(Torrent, IsNotFlushedWhileItsContentMoves) {
+    Torrent torrent;
+    EXPECT_TRUE(torrent.await_flush());
+    torrent.begin_relocation({});
+    EXPECT_FALSE(torrent.await_flush());
+    EXPECT_TRUE(std::holds_alternative<Relocating>(torrent.end_work()));
+    EXPECT_TRUE(torrent.is<Settled>());
+}
+
+TEST(Torrent, ADeliveryEndsWithItsLastFileAndRemembersNewChoices) {
+    Torrent torrent;
+    EXPECT_FALSE(torrent.defer_choices());
+    EXPECT_FALSE(torrent.count_placed_file());
+    torrent.begin_delivery({2, false, nullptr});
+    EXPECT_TRUE(torrent.defer_choices());
+    EXPECT_FALSE(torrent.count_placed_file());
+    EXPECT_TRUE(torrent.count_placed_file());
+    EXPECT_TRUE(std::get<Delivering>(torrent.end_work()).choices_changed);
+}
+
+TEST(Torrent, ADeferredCheckOutlastsTheEndOfAnEarlierOne) {
+    Torrent torrent;
+    torrent.has_metadata = true;
+    torrent.begin_joining(false);
+    torrent.defer_recheck();
+    torrent.end_recheck();
+    EXPECT_TRUE(torrent.joining());
+    EXPECT_TRUE(torrent.end_joining());
+    EXPECT_FALSE(torrent.joining());
+}
+
+TEST(Torrent, TheUserStillAwaitsTheResultAfterAChangeIsNoticed) {
+    Torrent torrent;
+    torrent.record.done_at = 1;
+    torrent.doubt_for_user();
+    EXPECT_TRUE(torrent.doubted_only_by_user());
+    torrent.doubt_after_change("a is missing");
+    EXPECT_FALSE(torrent.doubted_only_by_user());
+    EXPECT_EQ(torrent.match(), manifest::Match::kTree);
+    EXPECT_EQ(torrent.end_doubt(), "a is missing");
+    EXPECT_EQ(torrent.match(), manifest::Match::kBytes);
+}
+
 }  // namespace
 }  // namespace shoal::daemon
