@@ -62,6 +62,7 @@ struct Relocating {
     std::unique_ptr<client::StagingFolder> staging;
 };
 
+/// Queued, Copying and FinishingMove come before the torrent joins the swarm. The others end when it leaves.
 using Work = std::variant<Settled, Queued, Copying, FinishingMove, Flushing, Delivering, Relocating>;
 
 /// One torrent of the daemon: what is saved of it, what the swarm says of it, and what is under way.

@@ -49,10 +49,31 @@ void permit_repair(Torrent& torrent) {
         torrent.destination.allow_repair();
 }
 
+/// Returns whether the torrent is neither in the swarm nor on its way into it.
+bool is_out(const Torrent& torrent) {
+    return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
+}
+
+/// Returns whether the torrent may still have to write content.
+bool may_download(const Torrent& torrent) {
+    return !torrent.complete() && torrent.has_metadata && !torrent.is_source();
+}
+
 }  // namespace
 
 std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
-    const TorrentNumber number = torrent.number();
+    discard_stale_state(torrent);
+    if (is_out(torrent) && !rejoin(torrent)) return {};
+    if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
+    // It is being copied, or its turn has not come: what is to come is saved with it.
+    torrent.clear_error();
+    torrent.record.started = true;
+    torrent.activity.paused = false;
+    parts_.saver.touch_soon(torrent);
+    return {};
+}
+
+void TorrentStarter::discard_stale_state(Torrent& torrent) {
     if (torrent.record.is_displaced()) {
         if (const Torrent* const owner = parts_.places.other_owner(torrent))
             throw ContentPlaces::not_its_own(torrent, *owner);
@@ -68,46 +89,45 @@ std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
         leave(torrent);
         torrent.destination.set_linked({});
     }
-    const auto is_out = [&] {
-        return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
-    };
-    if (is_out()) {
-        // What it was to start from may be gone.
-        if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
-        const std::string manifest = parts_.store.manifest(number).value_or("");
-        // Thousands may have found no room, and are started by one request.
-        if (torrent.record.is_staged())
-            join_in_turn(torrent, manifest);
-        else
-            join(torrent, manifest);
-        if (is_out()) return {};  // there is still no room
+}
+
+bool TorrentStarter::rejoin(Torrent& torrent) {
+    // What it was to start from may be gone.
+    if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
+    // Thousands may have found no room, and are started by one request.
+    if (torrent.record.is_staged())
+        join_in_turn(torrent, parts_.store.manifest(torrent.number()).value_or(""));
+    else
+        join(torrent);
+    return !is_out(torrent);
+}
+
+bool TorrentStarter::needs_update(const Torrent& torrent) const {
+    // Content is never replaced through a link, nor while the check runs that shows whether it differs.
+    const bool unverified = torrent.record.is_unverified();
+    if (const auto link = may_download(torrent) ? parts_.places.find_link(torrent) : std::nullopt) {
+        if (torrent.checking() && unverified) return false;
+        throw client::link_error(*link);
     }
-    // Said again by the user, what lies in its place may be replaced, but never through a link, and not while
-    // the check runs that tells whether there is something to say.
-    // It is being copied, or its turn has not come: what is to come is saved with it.
-    if (!torrent.transfer.is_joined()) {
-        torrent.clear_error();
-        torrent.record.started = true;
-        torrent.activity.paused = false;
-        parts_.saver.touch_soon(torrent);
-        return {};
-    }
-    const bool in_doubt = !torrent.complete() && torrent.has_metadata && !torrent.is_source();
-    const auto link = in_doubt ? parts_.places.find_link(torrent) : std::nullopt;
-    if (link && !(torrent.checking() && torrent.record.is_unverified())) throw client::link_error(*link);
-    const bool was_failed = torrent.trouble == TroubleKind::kLocal;
+    if (!unverified || torrent.is_source()) return false;
     // A check fails at an entry of the wrong type, and would never end.
-    const bool updates = !link && torrent.record.is_unverified() && !torrent.is_source() &&
-                         (!torrent.checking() || (was_failed && parts_.places.has_wrong_type(torrent)));
-    if (updates) parts_.places.require_replaceable(torrent);
+    return !torrent.checking() ||
+           (torrent.trouble == TroubleKind::kLocal && parts_.places.has_wrong_type(torrent));
+}
+
+std::vector<std::string> TorrentStarter::start_update(Torrent& torrent) {
+    parts_.places.require_replaceable(torrent);
     torrent.clear_error();
-    if (updates) {
-        torrent.record.started = true;
-        torrent.started_at = parts_.clock();
-        std::vector<std::string> replaced = parts_.places.doubtful_files(torrent);
-        begin_update(torrent);
-        return replaced;
-    }
+    torrent.record.started = true;
+    torrent.started_at = parts_.clock();
+    std::vector<std::string> replaced = parts_.places.doubtful_files(torrent);
+    begin_update(torrent);
+    return replaced;
+}
+
+std::vector<std::string> TorrentStarter::resume(Torrent& torrent) {
+    const bool was_failed = torrent.trouble == TroubleKind::kLocal;
+    torrent.clear_error();
     // Something has the name of what is complete, and it was said so.
     const bool undelivered =
         torrent.has_metadata && torrent.record.needs_delivery() && parts_.places.has_all_wanted(torrent);
@@ -119,16 +139,8 @@ std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
     if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = parts_.clock();
     torrent.record.started = true;
     torrent.record.goal_met = false;
-    const bool grows = in_doubt && torrent.record.is_staged() && !undelivered;
-    if (const auto facts =
-            grows && !parts_.space.has(number) ? facts_of(parts_.store, torrent) : std::nullopt) {
-        auto need = find_room(torrent, *facts, true);
-        if (!need) {
-            parts_.saver.touch_soon(torrent);
-            return {};
-        }
-        parts_.space.promise(number, std::move(*need));
-    }
+    parts_.saver.touch_soon(torrent);
+    if (!undelivered && !reserve_space(torrent)) return {};
     torrent.activity.paused = false;
     if (torrent.record.is_unverified())
         parts_.swarm.retry_held(torrent.transfer.id());
@@ -139,8 +151,18 @@ std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
         parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
     parts_.web_seeds.begin(torrent);
     if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
-    parts_.saver.touch_soon(torrent);
     return replaced;
+}
+
+bool TorrentStarter::reserve_space(Torrent& torrent) {
+    const bool grows = may_download(torrent) && torrent.record.is_staged();
+    if (!grows || parts_.space.has(torrent.number())) return true;
+    const auto facts = facts_of(parts_.store, torrent);
+    if (!facts) return true;
+    auto need = find_room(torrent, *facts, true);
+    if (!need) return false;
+    parts_.space.promise(torrent.number(), std::move(*need));
+    return true;
 }
 
 void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {

@@ -44,6 +44,18 @@ class TorrentStarter {
     void copied(Torrent& torrent, const std::exception_ptr& failure);
 
   private:
+    // The steps of start().
+    /// Makes a torrent begin again if what it knows of its files cannot be trusted.
+    void discard_stale_state(Torrent& torrent);
+    /// Returns false if the torrent still does not fit on its disk.
+    bool rejoin(Torrent& torrent);
+    /// Returns whether other content is at its destination. Throws Error if a link leads out of that.
+    [[nodiscard]] bool needs_update(const Torrent& torrent) const;
+    std::vector<std::string> start_update(Torrent& torrent);
+    std::vector<std::string> resume(Torrent& torrent);
+    /// Returns false, and stops the torrent, if the rest of its download does not fit on its disk.
+    bool reserve_space(Torrent& torrent);
+
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
     /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
     std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
