@@ -20,11 +20,32 @@ json failure_json(const std::string& torrent, const std::string& why) {
 
 json to_json(const remote::Added& added) {
     if (!added.refused.empty()) return failure_json(added.torrent, added.refused);
-    return {{"source", added.torrent},
-            {"id", added.id},
-            {"name", added.name},
-            {"info_hash", added.hash},
-            {"duplicate", added.duplicate}};
+    json result{{"source", added.torrent},
+                {"id", added.id},
+                {"name", added.name},
+                {"info_hash", added.hash},
+                {"duplicate", added.duplicate}};
+    if (!added.merged) return result;
+    json ignored = json::array();
+    for (const auto& [url, why] : added.merged->ignored) ignored.push_back({{"url", url}, {"why", why}});
+    result["merged"] = {{"trackers", added.merged->trackers},
+                        {"web_seeds", added.merged->web_seeds},
+                        {"metadata", added.merged->metadata},
+                        {"ignored", ignored}};
+    return result;
+}
+
+void print_added(const remote::Added& added, const std::string& prefix) {
+    fmt::print("{}{} {} {}\n", prefix, added.duplicate ? "already present" : "added", added.id,
+               printable(added.name));
+    if (!added.merged) return;
+    if (added.merged->metadata) fmt::print("{}  merged metadata\n", prefix);
+    for (const std::string& url : added.merged->trackers)
+        fmt::print("{}  merged tracker {}\n", prefix, printable(url));
+    for (const std::string& url : added.merged->web_seeds)
+        fmt::print("{}  merged web seed {}\n", prefix, printable(url));
+    for (const auto& [url, why] : added.merged->ignored)
+        print_warning(fmt::format("{}{} is not used: {}", prefix, printable(url), printable(why)));
 }
 
 void run_add(const AddCommand& options) {
@@ -52,8 +73,7 @@ void run_add(const AddCommand& options) {
             if (!one.refused.empty())
                 fail(Error(ExitCode::kFailed, host_prefix(host) + one.refused, ""), single && host.empty());
             else if (!options.json)
-                fmt::print("{}{} {} {}\n", host_prefix(host), one.duplicate ? "already present" : "added",
-                           one.id, printable(one.name));
+                print_added(one, host_prefix(host));
         }
     }
     if (options.json) print_json(list);

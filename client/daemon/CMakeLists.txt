@@ -45,8 +45,10 @@ add_library(shoal_swarm_engine STATIC
   torrents/state_saver.cpp
   torrents/swarm_engine.cpp
   torrents/torrent.cpp
+  torrents/torrent_merger.cpp
   torrents/torrent_outcomes.cpp
   torrents/torrent_registry.cpp
+  torrents/torrent_sources.cpp
   torrents/torrent_starter.cpp
   torrents/torrent_table.cpp
   torrents/torrent_upkeep.cpp

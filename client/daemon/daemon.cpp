@@ -109,8 +109,12 @@ std::string outcome_of(const HookResult& result) {
     return result.exit_code == 0 ? "ok" : "failed";
 }
 
-DaemonOptions with_session_id(DaemonOptions options) {
+DaemonOptions with_derived_options(DaemonOptions options) {
     options.engine.session.rpc_session_id = options.control.rules.session_id;
+    options.engine.is_foreign_tracker = [access = options.fleet](const std::string& url) {
+        const auto fleet = access.current();
+        return fleet && fleet->announce_url(url).empty();
+    };
     return options;
 }
 
@@ -119,7 +123,7 @@ DaemonOptions with_session_id(DaemonOptions options) {
 class Daemon::Parts {
   public:
     Parts(DaemonOptions options, std::function<DaemonOptions()> reload)
-        : options_(with_session_id(std::move(options))),
+        : options_(with_derived_options(std::move(options))),
           reload_(std::move(reload)),
           store_(options_.state_folder, kLockPatience),
           swarm_(client::open_swarm(options_.profile)),
@@ -268,6 +272,7 @@ class Daemon::Parts {
         try {
             DaemonOptions fresh = reload_();
             fresh.engine.session.rpc_session_id = options_.control.rules.session_id;
+            fresh.engine.is_foreign_tracker = options_.engine.is_foreign_tracker;
             engine_.reconfigure(fresh.engine);
             fresh.control.rules.session_id = options_.control.rules.session_id;
             control_.set_rules(fresh.control.rules);
@@ -355,7 +360,7 @@ class Daemon::Parts {
         const AddResult added = engine_.add(request);
         engine_.flush_state();  // before the file is put away
         // Killed between that and putting the file away, we meet it again.
-        if (added.duplicate && !added.same_file)
+        if (added.duplicate && !added.same_file && !added.merged.any())
             throw Error(ExitCode::kFailed, name, "the daemon already has this torrent",
                         "its ID is " + std::to_string(added.number));
     };

@@ -85,6 +85,17 @@ json add_batch(Rpc& client, const std::vector<AddCall>& calls, std::size_t first
     return answers;
 }
 
+Merged merged_of(const json& answer) {
+    Merged merged;
+    answer.at("trackers").get_to(merged.trackers);
+    answer.at("web_seeds").get_to(merged.web_seeds);
+    answer.at("metadata").get_to(merged.metadata);
+    for (const json& ignored : answer.at("ignored"))
+        merged.ignored.emplace_back(ignored.at("url").get<std::string>(),
+                                    ignored.at("why").get<std::string>());
+    return merged;
+}
+
 }  // namespace
 
 std::vector<AddCall> add_requests(const AddOptions& options, const RefusedTorrent& refused) {
@@ -120,6 +131,7 @@ Added added_of(const json& answer) {
     added.id = torrent.at("id");
     added.name = torrent.at("name");
     added.hash = torrent.at("hashString");
+    if (torrent.contains("shoalMerged")) added.merged = merged_of(torrent.at("shoalMerged"));
     return added;
 }
 

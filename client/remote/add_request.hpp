@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "client/remote/rpc_client.hpp"
@@ -34,6 +35,14 @@ struct AddCall {
 using RefusedTorrent = std::function<void(const std::string& torrent, const Error& error)>;
 std::vector<AddCall> add_requests(const AddOptions& options, const RefusedTorrent& refused = {});
 
+/// What a duplicate has added to the torrent that the daemon had.
+struct Merged {
+    std::vector<std::string> trackers;
+    std::vector<std::string> web_seeds;
+    bool metadata = false;
+    std::vector<std::pair<std::string, std::string>> ignored;  ///< each URL that is not used, and why
+};
+
 /// What a daemon made of one torrent.
 struct Added {
     std::string torrent;  ///< as the user named it; added_of() leaves it empty
@@ -41,7 +50,8 @@ struct Added {
     std::string name;
     std::string hash;
     bool duplicate = false;
-    std::string refused;  ///< which one it is, and why it is not there; empty: it is
+    std::optional<Merged> merged;  ///< absent if nothing was new, or the daemon does not merge
+    std::string refused;           ///< which one it is, and why it is not there; empty: it is
 };
 /// From the arguments of torrent-add's answer.
 Added added_of(const nlohmann::json& answer);

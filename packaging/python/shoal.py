@@ -190,7 +190,7 @@ class Daemon:
 
     def add(self, source: Union[str, os.PathLike[str]], *, folder: str = "", labels: Iterable[str] = (), paused: bool = False,
             replace: bool = False, keep_old: bool = False, reuse: str = "") -> Torrent:
-        """Adds a torrent. A torrent that the daemon already has is not changed.
+        """Adds a torrent. One that the daemon already has only gains new trackers, web seeds and metadata.
 
         source: a local .torrent file, a URL that the daemon fetches, or a magnet link
         folder: the download directory on the daemon's host; by default the daemon's own

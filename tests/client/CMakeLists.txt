@@ -88,6 +88,7 @@ shoal_unit_test(torrents_tests
     daemon/torrents/session_state_test.cpp
     daemon/torrents/staging_pool_test.cpp
     daemon/torrents/state_health_test.cpp
+    daemon/torrents/torrent_merger_test.cpp
     daemon/torrents/torrent_table_test.cpp
     daemon/torrents/torrent_test.cpp
     daemon/torrents/traffic_test.cpp)

@@ -55,10 +55,26 @@ struct AddRequest {
     std::function<TorrentChange(std::uint32_t files)> choose;
 };
 
+/// What a torrent that the daemon had already has gained by being added again.
+struct Merged {
+    struct Ignored {
+        std::string url;
+        std::string why;
+    };
+
+    std::vector<std::string> trackers;
+    std::vector<std::string> web_seeds;
+    bool metadata = false;
+    std::vector<Ignored> ignored;  ///< new trackers and web seeds that it may not use
+
+    [[nodiscard]] bool any() const { return metadata || !trackers.empty() || !web_seeds.empty(); }
+};
+
 struct AddResult {
     TorrentNumber number = 0;
-    bool duplicate = false;  ///< it was there already; only a source changes it
+    bool duplicate = false;  ///< it was there already
     bool same_file = false;  ///< the duplicate came from the same file of the watch folder
+    Merged merged{};         ///< only for the role kDownload
 };
 
 /// The torrents and the session, as the control protocol sees them. Called from one thread. A torrent that is

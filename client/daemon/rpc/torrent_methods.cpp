@@ -180,6 +180,15 @@ json brief(const Engine& engine, TorrentNumber torrent) {
     return {{"id", view.number}, {"name", view.name}, {"hashString", view.hash}};
 }
 
+json merged_json(const Merged& merged) {
+    json ignored = json::array();
+    for (const auto& [url, why] : merged.ignored) ignored.push_back({{"url", url}, {"why", why}});
+    return {{"trackers", merged.trackers},
+            {"web_seeds", merged.web_seeds},
+            {"metadata", merged.metadata},
+            {"ignored", ignored}};
+}
+
 json torrent_add(Engine& engine, const json& arguments) {
     AddRequest request;
     const auto filename = text_argument(arguments, "filename");
@@ -207,6 +216,8 @@ json torrent_add(Engine& engine, const json& arguments) {
     if (source) request.role = TorrentRole::kSource;
     const AddResult added = engine.add(request);
     json answer{{added.duplicate ? "torrent-duplicate" : "torrent-added", brief(engine, added.number)}};
+    if (added.merged.any() || !added.merged.ignored.empty())
+        answer["torrent-duplicate"]["shoalMerged"] = merged_json(added.merged);
     if (source) answer["source"] = true;  // older daemons ignore the argument
     return answer;
 }

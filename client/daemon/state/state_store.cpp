@@ -252,6 +252,8 @@ void StateStore::take_swarm_state(TorrentRecord& record) {
 }
 
 void StateStore::save_manifest(TorrentNumber torrent, const std::string& bytes) {
+    // A manifest that is still gathered would overwrite this one.
+    if (gathered_manifests_.contains(torrent)) write_gathered();
     database_->at_once([&] { database_->save_manifest(torrent, bytes); });
 }
 

@@ -22,6 +22,8 @@ struct EngineOptions {
     webseed::Rules web_seeds;          ///< where they may be asked
     std::size_t fitting = SIZE_MAX;    ///< torrents under way that there are open files for
     std::string boot;                  ///< differs after each start of the machine; empty: not known
+    /// Returns whether a closed fleet forbids announces to this URL. May be null.
+    std::function<bool(const std::string& url)> is_foreign_tracker;
 };
 
 /// The configured settings with the control port's changes applied. Sends the swarm the rate and peer limits

@@ -134,7 +134,7 @@ class SwarmEngine : public Engine {
     void on(Torrent& torrent, const client::FilePlaceFailed& failed);
     void on(Torrent& torrent, const client::BecameDormant& dormant);
     void on(Torrent& torrent, const client::MetadataReceived& got) {
-        starter_.metadata_received(torrent, got);
+        starter_.take_metadata(torrent, client::Transfer::validate(got, torrent.record.name), got.manifest);
     }
     void on(Torrent& torrent, const client::Flushed&) { delivery_.flushed(torrent); }
     void on(Torrent& torrent, const client::FilePlaced& placed);

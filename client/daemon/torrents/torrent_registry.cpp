@@ -163,8 +163,11 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         const auto known = parts_.torrents.find_hash(hash);
         if (!known) continue;
         Torrent& other = parts_.torrents.at(*known);
-        if (!source)
-            return {*known, true, !request.watched.empty() && other.record.watched == request.watched};
+        if (!source) {
+            const bool same_file = !request.watched.empty() && other.record.watched == request.watched;
+            const bool merges = request.role == TorrentRole::kDownload;
+            return {*known, true, same_file, merges ? merger_.merge(other, request) : Merged{}};
+        }
         std::vector<std::string>& labels = other.record.settings.labels;
         for (const std::string& label : request.labels)
             if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);

@@ -3,7 +3,7 @@
 #include <map>
 #include <vector>
 
-#include "client/daemon/torrents/torrent_starter.hpp"
+#include "client/daemon/torrents/torrent_merger.hpp"
 
 namespace shoal::daemon {
 
@@ -35,6 +35,7 @@ class TorrentRegistry {
 
     EngineParts& parts_;
     TorrentStarter& starter_;
+    TorrentMerger merger_{parts_, starter_};
     std::vector<TorrentNumber>* added_together_ = nullptr;  ///< the torrents that add_together() has to save
 };
 

@@ -439,8 +439,8 @@ void TorrentStarter::drop_held_blocks(Torrent& torrent) {
     join(torrent);
 }
 
-void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataReceived& metadata) {
-    const manifest::Manifest facts = client::Transfer::validate(metadata, torrent.record.name);
+void TorrentStarter::take_metadata(Torrent& torrent, const manifest::Manifest& facts,
+                                   const std::string& manifest_bytes) {
     leave(torrent);
     if (torrent.record.file_choices.empty()) {
         const client::Magnet magnet = client::parse_magnet(torrent.record.magnet);
@@ -451,8 +451,8 @@ void TorrentStarter::metadata_received(Torrent& torrent, const client::MetadataR
     // The place before the manifest: a daemon that is killed in between asks for the metadata again, and one
     // that comes back with it knows that nothing may be downloaded under the final name.
     parts_.store.save(torrent.record);
-    parts_.store.save_manifest(torrent.record.number, metadata.manifest);
-    join(torrent, metadata.manifest);
+    parts_.store.save_manifest(torrent.record.number, manifest_bytes);
+    join(torrent, manifest_bytes);
     parts_.saver.touch(torrent);
 }
 

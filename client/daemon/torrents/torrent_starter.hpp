@@ -32,7 +32,8 @@ class TorrentStarter {
     void begin_update(Torrent& torrent);
     /// Joins again with whole pieces only, because blocks of the older version were wrong.
     void drop_held_blocks(Torrent& torrent);
-    void metadata_received(Torrent& torrent, const client::MetadataReceived& metadata);
+    /// Lets a torrent that was added by its magnet link go on to the content.
+    void take_metadata(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest_bytes);
     /// Connects to the peers of magnet links whose names have been resolved. Call it once a second.
     void dial_resolved_peers();
     /// Finds the complete torrent with this record's role and one of its labels that a new release should

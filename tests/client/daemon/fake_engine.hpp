@@ -33,6 +33,7 @@ class FakeEngine : public Engine {
     SessionChange last_session_change;
     std::int64_t clock = 1'700'000'000;
     std::map<TorrentNumber, std::string> unsaved;  ///< of those that are added together
+    Merged merged;                                 ///< the answer for a duplicate
     mutable int detail_calls = 0;
     mutable int slow_calls = 0;
 
@@ -97,7 +98,7 @@ class FakeEngine : public Engine {
         added.push_back(request);
         if (request.manifest == "bad") throw Error(ExitCode::kBadTorrent, "metainfo", "not a torrent");
         for (const auto& [number, torrent] : table)
-            if (torrent.view.name == request.manifest) return {number, true};
+            if (torrent.view.name == request.manifest) return {number, true, false, merged};
         const TorrentNumber number = table.empty() ? 1 : table.rbegin()->first + 1;
         Torrent& torrent = insert(number, request.manifest + request.magnet);
         torrent.view.files = 2;

@@ -179,6 +179,17 @@ TEST_F(RpcCallTest, ADuplicateIsNamedAsSuch) {
     EXPECT_THAT(engine.table.at(1).last_change.wanted, IsEmpty()) << "a duplicate stays as it was";
 }
 
+TEST_F(RpcCallTest, ADuplicateReportsWhatWasMergedOnlyIfSomethingWasNew) {
+    const json request{{"metainfo", encode_base64("one")}};
+    ask("torrent-add", request);
+    EXPECT_FALSE(ask("torrent-add", request)["torrent-duplicate"].contains("shoalMerged"));
+    engine.merged.web_seeds = {"http://files/"};
+    engine.merged.ignored = {{"http://other/announce", "private"}};
+    EXPECT_EQ(ask("torrent-add", request)["torrent-duplicate"]["shoalMerged"], json::parse(R"({
+        "trackers": [], "web_seeds": ["http://files/"], "metadata": false,
+        "ignored": [{"url": "http://other/announce", "why": "private"}]})"));
+}
+
 TEST_F(RpcCallTest, RefusesWhatCannotBeAdded) {
     EXPECT_THAT(refused("torrent-add", json::object()), HasSubstr("no filename or metainfo"));
     EXPECT_THAT(refused("torrent-add", {{"metainfo", "@@"}}), HasSubstr("not base64"));
