@@ -85,11 +85,17 @@ Rows all_rows(const Replies<Rows>& replies) {
 }
 
 json daemon_state(Rpc& client) {
-    const json session = client.call("session-get", {{"fields", {"version", "download-dir", "config-dir"}}});
+    const json session =
+        client.call("session-get", {{"fields", {"version", "shoal-version", "download-dir", "config-dir"}}});
     const json stats = client.call("session-stats", json::object());
     const json space = client.call("free-space", {{"path", session.at("download-dir")}});
     const json& total = stats.at("cumulative-stats");
-    return {{"version", session.at("version")},
+    // Without shoal-version, the daemon is Transmission or a release of shoal whose version has this form
+    // already.
+    const std::string version = session.contains("shoal-version")
+                                    ? session.at("shoal-version").get<std::string>() + " (shoal)"
+                                    : session.at("version").get<std::string>();
+    return {{"version", version},
             {"download_folder", session.at("download-dir")},
             {"state_folder", session.at("config-dir")},
             {"free_bytes", space.at("size-bytes")},

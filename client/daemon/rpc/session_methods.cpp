@@ -98,11 +98,13 @@ json fixed_json(const SessionView& session) {
                 {"rpc-version-semver", "5.3.0"},
                 {"script-torrent-done-enabled", !session.done_hook.empty()},
                 {"script-torrent-done-filename", session.done_hook},
+                {"shoal-version", version()},
                 {"trash-original-torrent-files", session.trash_originals},
                 {"units", units()},
                 {"port-forwarding-enabled", session.map_ports},
                 {"utp-enabled", session.utp},
-                {"version", fmt::format("{} (shoal)", version())}});
+                // Clients refuse old versions of Transmission. This is the first with our RPC version.
+                {"version", fmt::format("4.0.0 (shoal {})", version())}});
     return all;
 }
 

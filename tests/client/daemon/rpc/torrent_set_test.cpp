@@ -135,6 +135,7 @@ TEST_F(SetTest, SessionGetAnswersWhatClientsAskOnConnect) {
         EXPECT_TRUE(session.contains(name)) << name;
     }
     EXPECT_EQ(session["rpc-version"], 17);
+    EXPECT_EQ(session["version"], "4.0.0 (shoal " + session["shoal-version"].get<std::string>() + ")");
 }
 
 TEST_F(SetTest, SessionGetHonoursItsFields) {
