@@ -179,7 +179,12 @@ void Report::done(const ContentFacts& content, const DownloadResult& result) {
                             {"downloaded", result.downloaded},
                             {"elapsed", in_seconds(result.elapsed)},
                             {"rate", static_cast<std::uint64_t>(speed)},
-                            {"already_complete", result.already_complete}}));
+                            {"already_complete", result.already_complete},
+                            {"networks", result.cards}}));
+    if (!result.cards.empty() && result.cards.front().network != network_) {
+        network_ = result.cards.front().network;
+        tell("the transfer used " + describe(result.cards));
+    }
     const std::string path = printable(result.path.string());
     if (result.already_complete)
         tell(fmt::format("{}: already complete, {} verified", path, format_size(result.bytes)));

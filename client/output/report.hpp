@@ -87,6 +87,7 @@ class Report final : public GetListener {
     bool json_;
     bool quiet_;
     std::size_t torrents_;
+    std::string network_;  ///< the one that was named last
     ProgressSum sum_;
     LiveLines line_;
     std::chrono::steady_clock::time_point last_check_{};

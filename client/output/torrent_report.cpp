@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "client/output/print.hpp"
+#include "client/swarm/card_use.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -44,6 +45,8 @@ void show_daemon(const json& state) {
          fmt::format("{}: {} transferring, {} paused", count("torrents"), count("active"), count("paused")));
     line("down", fmt::format("{}, {} total", rate(count("rate_down")), size_of(state, "downloaded")));
     line("up", fmt::format("{}, {} total", rate(count("rate_up")), size_of(state, "uploaded")));
+    if (const std::vector<CardUse> cards = state.value("networks", json::array()); !cards.empty())
+        line("network", describe(cards));
     line("content", fmt::format("{} ({} free)", state.at("download_folder").get<std::string>(),
                                 size_of(state, "free_bytes")));
     line("state", state.at("state_folder"));

@@ -106,6 +106,7 @@ json daemon_state(Rpc& client) {
             {"rate_up", stats.at("uploadSpeed")},
             {"downloaded", total.at("downloadedBytes")},
             {"uploaded", total.at("uploadedBytes")},
+            {"networks", stats.value("shoal-networks", json::array())},
             {"seconds_up", stats.at("current-stats").at("secondsActive")}};
 }
 

@@ -48,7 +48,14 @@ add_library(shoal_session_plugins STATIC
   membership/member_proof.cpp
   membership/member_tls.cpp
   membership/tracker_urls.cpp
+  paths/allowed_addresses.cpp
+  paths/card_list.cpp
+  paths/card_traffic.cpp
+  paths/fast_paths.cpp
   paths/host_cards.cpp
+  paths/path_liveness.cpp
+  paths/path_probe.cpp
+  paths/path_table.cpp
   small_torrents/first_dial.cpp
   small_torrents/known_supplier.cpp
   small_torrents/one_piece_peer.cpp

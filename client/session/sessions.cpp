@@ -9,6 +9,8 @@
 #include "client/session/internals/certificate_lookup.hpp"
 #include "client/session/listen_settings.hpp"
 #include "client/session/membership/member_check.hpp"
+#include "client/session/paths/allowed_addresses.hpp"
+#include "client/session/paths/fast_paths.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/torrent/start_session.hpp"
 #include "client/session/trust.hpp"
@@ -48,6 +50,10 @@ Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::ato
       main_(start_main(refused)) {
     fan_out_.attach(main_);
     add_plugins(main_);
+    // A stranger must not make this host connect to addresses of its private networks.
+    if (network_.trusts_manifests) main_.add_extension(fast_paths(profile_, cards_));
+    if (network_.trusts_manifests && !profile_.peers_from.empty())
+        main_.add_extension(allowed_addresses(profile_, cards_));
     if (stripes_) stripes_->attach(main_, disk_);
 }
 
@@ -89,6 +95,8 @@ void Sessions::add_plugins(lt::session& session) const {
     reset_peer_classes(session, network_);
     session.set_ip_filter(filter_for(profile_.peers_from));
     add_torrent_plugins(session, network_, profile_.encryption, news_);
+    session.add_extension(
+        [one = card_traffic_](const lt::torrent_handle&, lt::client_data_t) { return one; });
 }
 
 std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
@@ -116,6 +124,10 @@ lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refus
     add_member_tls(params);
     for (const auto& plugin : params.extensions)
         if (const auto refusal = std::dynamic_pointer_cast<UtpRefusal>(plugin)) utp_refusal_ = refusal;
+    if (const auto refusal = utp_refusal_.lock())
+        refusal->append_to_resets([cards = cards_](std::string_view payload, const IpAddress& from) {
+            return answer_card_request(payload, from, cards->current()->cards);
+        });
     disk_ = disk::use_disk_io(params, disk_times_);
     params.settings.set_int(lt::settings_pack::connections_limit,
                             session_limit(network_, network_.session_connections, open_files_allowed()));

@@ -14,6 +14,7 @@
 #include "client/session/interop/utp_refusal.hpp"
 #include "client/session/membership/member_keys.hpp"
 #include "client/session/membership/member_tls.hpp"
+#include "client/session/paths/card_traffic.hpp"
 #include "client/session/paths/host_cards.hpp"
 #include "client/session/stripes/stripe_sessions.hpp"
 #include "client/session/torrent_plugins.hpp"
@@ -37,6 +38,7 @@ class Sessions {
     /// Null if the sessions are open to everyone.
     [[nodiscard]] const std::shared_ptr<MemberKeys>& members() const { return members_; }
     [[nodiscard]] const HostCards& cards() const { return *cards_; }
+    [[nodiscard]] std::vector<CardUse> card_use() const { return card_traffic_->totals(); }
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
@@ -76,6 +78,7 @@ class Sessions {
     const SessionProfile profile_;
     const NetworkProfile& network_;
     std::shared_ptr<HostCards> cards_ = std::make_shared<HostCards>(profile_);
+    std::shared_ptr<CardTraffic> card_traffic_ = std::make_shared<CardTraffic>(cards_);
     std::shared_ptr<MemberKeys> members_;
     std::vector<std::shared_ptr<MemberTls>> member_tls_;  ///< one for each session, or none
     std::weak_ptr<UtpRefusal> utp_refusal_;

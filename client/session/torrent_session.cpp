@@ -303,6 +303,8 @@ class TorrentSession final : public Swarm {
         return {times.piece_hash.counts(), times.write.counts()};
     }
 
+    std::vector<CardUse> card_use() const override { return sessions_.card_use(); }
+
     std::vector<PeerDetail> peer_details(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return {};
         return sessions_.with_stripes(torrents_.at(torrent), peers_of(torrents_.at(torrent)));
@@ -449,10 +451,7 @@ class TorrentSession final : public Swarm {
 
     /// Peers that the user named would otherwise wait for libtorrent's next round of connecting.
     void dial_now(const lt::torrent_handle& torrent) {
-        on_network_thread(session_, [&] {
-            const lt::torrent_status status = torrent.status({});
-            if (!status.errc && !(status.flags & lt::torrent_flags::paused)) DialNow::dial(torrent);
-        });
+        on_network_thread(session_, [&] { DialNow::dial_if_running(torrent); });
     }
 
     void poll_layers(std::vector<Event>& events) {

@@ -1,11 +1,12 @@
 #include "client/swarm/network_cards.hpp"
 
-#include <fmt/format.h>
 #include <net/if_arp.h>
 
 #include <algorithm>
 #include <fstream>
 #include <system_error>
+
+#include "client/swarm/card_use.hpp"
 
 namespace shoal::client {
 namespace {
@@ -93,11 +94,7 @@ bool has_several_interfaces(const std::vector<Card>& cards) {
 }
 
 std::string describe(const Card& card) {
-    const std::string speed = card.mbit == 0 ? ""
-                              : card.mbit < 1000
-                                  ? fmt::format(", {} Mbit/s", card.mbit)
-                                  : fmt::format(", {:g} Gbit/s", static_cast<double>(card.mbit) / 1000);
-    return fmt::format("{} ({}{})", card.interface, card.subnet().to_string(), speed);
+    return describe(CardUse{card.interface, card.subnet().to_string(), card.mbit});
 }
 
 std::int64_t link_speed(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,

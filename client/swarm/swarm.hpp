@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "client/swarm/card_use.hpp"
 #include "client/swarm/events.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "client/swarm/torrent_activity.hpp"
@@ -107,6 +108,8 @@ class Swarm {
     [[nodiscard]] virtual std::vector<PeerDetail> peer_details(TorrentId torrent) const = 0;
     /// Since the session's start.
     [[nodiscard]] virtual DiskCounts disk_counts() const = 0;
+    /// Since the session's start, the busiest card first. It is empty on a machine with only one card.
+    [[nodiscard]] virtual std::vector<CardUse> card_use() const = 0;
     [[nodiscard]] virtual std::vector<TrackerDetail> tracker_details(TorrentId torrent) const = 0;
     /// Bytes of each file that are there, padding left out.
     [[nodiscard]] virtual std::vector<std::uint64_t> file_progress(TorrentId torrent) const = 0;

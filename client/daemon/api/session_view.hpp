@@ -3,6 +3,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
+
+#include "client/swarm/card_use.hpp"
 
 namespace shoal::daemon {
 
@@ -72,6 +75,7 @@ struct SessionStats {
     std::uint64_t rate_up = 0;
     SessionTotals current;
     SessionTotals cumulative;  ///< over all runs of this state folder
+    std::vector<client::CardUse> cards;
 };
 
 }  // namespace shoal::daemon

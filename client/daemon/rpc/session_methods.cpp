@@ -150,6 +150,7 @@ json session_stats(Engine& engine, const json&) {
             {"pausedTorrentCount", stats.paused},
             {"torrentCount", stats.torrents},
             {"uploadSpeed", stats.rate_up},
+            {"shoal-networks", stats.cards},
             {"cumulative-stats", totals_json(stats.cumulative)},
             {"current-stats", totals_json(stats.current)}};
 }

@@ -349,6 +349,7 @@ SessionStats SwarmEngine::stats() const {
     stats.active = static_cast<int>(parts_.traffic.busy_count());
     stats.current = parts_.session_state.current();
     stats.cumulative = parts_.session_state.cumulative();
+    stats.cards = parts_.swarm.card_use();
     return stats;
 }
 

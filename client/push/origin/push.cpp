@@ -77,7 +77,8 @@ class Push {
         for (const std::string& warning : old_agent_warnings(hosts_, job_.facts.name))
             report_.warning(warning);
         if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
-        report_.summary(hosts_, origin_.server().uploaded(), Clock::now());
+        const std::uint64_t uploaded = origin_.server().uploaded();
+        report_.summary(hosts_, uploaded, origin_.server().card_use(), Clock::now());
         throw_failures(hosts_);
     }
 

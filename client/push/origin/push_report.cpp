@@ -309,7 +309,7 @@ void PushReport::partial_summary(const std::vector<HostStatus>& hosts) {
 }
 
 void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
-                         Clock::time_point now) {
+                         const std::vector<CardUse>& cards, Clock::time_point now) {
     flush();
     warn_about_isolation(hosts, uploaded);
     const Totals totals = add_up(hosts, content_.bytes);
@@ -322,12 +322,14 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t upl
                             {"downloaded", totals.downloaded},
                             {"elapsed", seconds_at(now)},
                             {"uploaded", uploaded},
+                            {"networks", cards},
                             {"hashed_after", seconds_at(hashed_.value_or(now))},
                             {"dry_run", style_.dry_run}});
     if (!style_.quiet && uploaded > 0 && hosts.size() > 1)
         print_line(fmt::format("the origin sent {:.2f} copies ({})",
                                static_cast<double>(uploaded) / static_cast<double>(content_.bytes),
                                format_size(uploaded)));
+    if (!style_.quiet && !cards.empty()) print_line("the origin used " + describe(cards));
     const std::string tunnelled = names_of(hosts, [](const HostStatus& host) { return host.tunnelled; });
     if (!style_.quiet && !tunnelled.empty())
         print_line(printable("the origin had no direct connection to " + tunnelled + ", and used a tunnel"));

@@ -9,6 +9,7 @@
 
 #include "client/content/content_facts.hpp"
 #include "client/push/origin/host_status.hpp"
+#include "client/swarm/card_use.hpp"
 #include "common/base/rate_meter.hpp"
 #include "common/posix/live_lines.hpp"
 
@@ -35,8 +36,9 @@ class PushReport {
     /// The host is done or has failed. The text of a failure waits briefly for equal ones.
     void host_finished(const HostStatus& host, Clock::time_point now);
     void warning(const std::string& message);
-    /// @param uploaded  by the origin
-    void summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded, Clock::time_point now);
+    /// @param uploaded, cards  of the origin
+    void summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
+                 const std::vector<CardUse>& cards, Clock::time_point now);
     /// For a push that has ended early: says which hosts have finished, and what happened there.
     void partial_summary(const std::vector<HostStatus>& hosts);
     /// Erases the progress display, and prints the failures that wait.

@@ -90,11 +90,21 @@ void SourceServer::look_for(std::size_t host, Probe probe) {
     });
 }
 
+std::vector<CardUse> SourceServer::card_use() const {
+    const Lock lock(mutex_);
+    return cards_;
+}
+
 std::uint64_t SourceServer::uploaded() {
     const auto updated = std::make_shared<std::promise<void>>();
     const std::future<void> done = updated->get_future();
     post([this, updated] {
         uploaded_ = seeder_.status().uploaded;
+        if (!torrents_.empty()) {
+            std::vector<CardUse> cards = seeder_.swarm().card_use();
+            const Lock lock(mutex_);
+            cards_ = std::move(cards);
+        }
         updated->set_value();
     });
     done.wait_for(std::chrono::seconds(2));

@@ -56,6 +56,8 @@ class SourceServer final : private SeedListener {
     [[nodiscard]] Clock::duration stalled_for(Clock::time_point now) const { return now - responded_.load(); }
     /// Waits briefly for the current number of bytes, and otherwise returns the last known one.
     std::uint64_t uploaded();
+    /// As it was at the last call of uploaded() that was answered.
+    [[nodiscard]] std::vector<CardUse> card_use() const;
 
   private:
     void post(std::function<void()> task);
@@ -89,6 +91,7 @@ class SourceServer final : private SeedListener {
     std::vector<std::function<void()>> tasks_ SHOAL_GUARDED_BY(mutex_);
     News news_ SHOAL_GUARDED_BY(mutex_);
     std::vector<Endpoint> listening_ SHOAL_GUARDED_BY(mutex_);
+    std::vector<CardUse> cards_ SHOAL_GUARDED_BY(mutex_);
     std::atomic<bool> stopping_ = false;
     std::atomic<bool> rechecking_ = false;
     std::atomic<std::uint64_t> uploaded_ = 0;

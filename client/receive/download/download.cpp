@@ -296,7 +296,7 @@ void Download::on_flushed(TimePoint now) {
     if (!deliver(now)) return;
     serve(now);
     listener_.on_done({destination_.path(), content_.wanted_bytes,
-                       duration_cast<milliseconds>(now - started_), downloaded, false});
+                       duration_cast<milliseconds>(now - started_), downloaded, false, swarm_.card_use()});
     tick(now);
 }
 

@@ -10,6 +10,7 @@
 
 #include "client/content/content_facts.hpp"
 #include "client/receive/download/linger_rule.hpp"
+#include "client/swarm/card_use.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/torrent_status.hpp"
 #include "client/webseed/web_seed_look.hpp"
@@ -62,6 +63,7 @@ struct DownloadResult {
     std::chrono::milliseconds elapsed{0};
     std::uint64_t downloaded = 0;   ///< bytes of content received in this run
     bool already_complete = false;  ///< it was there before, and is right
+    std::vector<CardUse> cards{};   ///< of all torrents of the session
 };
 
 /// Told what happens, in order, by the thread that drives the Download.

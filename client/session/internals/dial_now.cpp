@@ -2,7 +2,9 @@
 
 #include <cstdint>
 #include <libtorrent/aux_/session_settings.hpp>
+#include <libtorrent/peer_info.hpp>
 #include <libtorrent/torrent.hpp>
+#include <libtorrent/torrent_status.hpp>
 
 namespace shoal::client {
 
@@ -16,6 +18,19 @@ void DialNow::dial(const lt::torrent_handle& torrent) {
         native->m_connect_boost_counter = static_cast<std::uint8_t>(
             native->session().settings().get_int(lt::settings_pack::torrent_connect_boost));
     torrent.resume();
+}
+
+void DialNow::dial_if_running(const lt::torrent_handle& torrent) {
+    const lt::torrent_status status = torrent.status({});
+    if (!status.errc && !(status.flags & lt::torrent_flags::paused)) dial(torrent);
+}
+
+void DialNow::connect(const lt::torrent_handle& torrent, const lt::tcp::endpoint& peer) {
+    const auto native = torrent.native_handle();
+    if (native == nullptr || native->is_aborted()) return;
+    // libtorrent dials the peers of a tracker first.
+    torrent.connect_peer(peer, lt::peer_info::tracker, {});
+    if (native->state() != lt::torrent_status::checking_files) dial_if_running(torrent);
 }
 
 }  // namespace shoal::client

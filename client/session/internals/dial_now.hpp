@@ -1,6 +1,7 @@
 #pragma once
 
 #include <libtorrent/extensions.hpp>
+#include <libtorrent/socket.hpp>
 #include <libtorrent/torrent_handle.hpp>
 
 namespace shoal::client {
@@ -12,6 +13,10 @@ class DialNow : public libtorrent::torrent_plugin {
   public:
     /// For a running torrent that has this plugin, on its network thread.
     static void dial(const libtorrent::torrent_handle& torrent);
+    /// The same for a torrent in any state. One that is paused or has an error does not connect.
+    static void dial_if_running(const libtorrent::torrent_handle& torrent);
+    /// Adds a peer and dials it, unless the torrent has been removed.
+    static void connect(const libtorrent::torrent_handle& torrent, const libtorrent::tcp::endpoint& peer);
 
     bool on_pause() override { return dialling_; }
 

@@ -152,6 +152,11 @@ void UtpRefusal::on_alert(const lt::alert* alert) {
     }
 }
 
+void UtpRefusal::append_to_resets(Appendix appendix) {
+    const Lock lock(mutex_);
+    appendix_ = std::move(appendix);
+}
+
 void UtpRefusal::release_ports() {
     const Lock lock(mutex_);
     sockets_.clear();
@@ -195,11 +200,13 @@ std::optional<Endpoint> UtpRefusal::refuse_until_one_waits(int socket) {
         auto* const address = reinterpret_cast<sockaddr*>(&from);
         const ssize_t got = ::recvfrom(socket, bytes.data(), bytes.size(), 0, address, &size);
         if (got < 0) return std::nullopt;
-        const auto syn = UtpSyn::parse({bytes.data(), static_cast<std::size_t>(got)});
+        const std::string_view packet(bytes.data(), static_cast<std::size_t>(got));
+        const auto syn = UtpSyn::parse(packet);
         if (!syn) continue;
         const auto now =
             std::chrono::duration_cast<std::chrono::microseconds>(Clock::now().time_since_epoch());
-        const std::string reset = utp_reset(*syn, now);
+        std::string reset = utp_reset(*syn, now);
+        if (appendix_) reset += appendix_(packet.substr(kHeader), to_endpoint(from).address);
         ::sendto(socket, reset.data(), reset.size(), 0, address, size);
         if (syn->old_libutp) return to_endpoint(from);
     }

@@ -73,6 +73,11 @@ class UtpRefusal : public libtorrent::plugin {
     std::shared_ptr<libtorrent::torrent_plugin> new_torrent(const libtorrent::torrent_handle& torrent,
                                                             libtorrent::client_data_t) override;
 
+    /// Returns the bytes to send behind a RESET, given those behind the header of the SYN.
+    using Appendix = std::function<std::string(std::string_view payload, const IpAddress& from)>;
+    /// The function runs on this object's thread.
+    void append_to_resets(Appendix appendix);
+
     /// Closes its sockets, so that the session can open the same ports again. For any thread.
     void release_ports();
 
@@ -91,6 +96,7 @@ class UtpRefusal : public libtorrent::plugin {
     std::function<bool(const IpAddress&)> may_dial_;
     Mutex mutex_;
     std::vector<FileDescriptor> sockets_ SHOAL_GUARDED_BY(mutex_);
+    Appendix appendix_ SHOAL_GUARDED_BY(mutex_);
     std::jthread thread_;
 };
 

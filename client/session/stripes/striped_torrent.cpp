@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "client/session/paths/fast_paths.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/wire.hpp"
@@ -180,7 +181,7 @@ void StripedTorrent::start(bool complete) {
 }
 
 void StripedTorrent::negotiate(Peer& peer, bool complete) {
-    if (peer.connection.is_disconnecting()) return;
+    if (peer.connection.is_disconnecting() || may_move_soon(peer.connection)) return;
     if (set_->covers(peer.host, peer.offer && peer.offer->complete))
         return hang_up(peer.connection, lt::errors::duplicate_peer_id);
     if (!std::exchange(peer.offered, true)) {
