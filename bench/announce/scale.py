@@ -35,10 +35,10 @@ def main(arguments):
         time.sleep(2)
         live = tracker.peers()
         resident = tracker.resident_bytes()
-        tracker.kill()
+        tracker.running.kill()
         file_bytes = sum(path.stat().st_size for path in folder.glob("swarms.db*"))
         with trackers.shoal_tracker(folder, "--interval", "10m", port=tracker.port) as again:
-            answer = again.get(f"/announce?info_hash={trackers.escaped(1)}&peer_id=-SC0001-000000000000&port=1&left=1")
+            answer = again.fetch(f"/announce?info_hash={trackers.escaped(1)}&peer_id=-SC0001-000000000000&port=1&left=1").body
             restart = time.monotonic() - again.started
             restart_cpu = again.cpu_seconds()
             restored = again.peers() - 1

@@ -1,7 +1,6 @@
 """The trackers under measurement, and the little that the scripts of this folder need to talk to them."""
 
 import pathlib
-import signal
 import socket
 import subprocess
 import time
@@ -9,8 +8,10 @@ import time
 from harness import machine
 from harness.command import Failure
 from shoal_testing.clients.trackers import opentracker_command
-from shoal_testing.processes import free_port
+from shoal_testing.processes import Background, free_port
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program, tool
+from shoal_testing.web import WebClient
 
 FIRST_CPU = ("taskset", "-c", "0")  # for a tracker; the load has the second
 SWARMS = 1000
@@ -27,15 +28,15 @@ def escaped(torrent):
     return "".join(f"%{byte:02x}" for byte in info_hash(torrent))
 
 
-class Server:
-    """A tracker on 127.0.0.1 from its start to kill() or the end of its `with` block. Ready on return."""
+class Server(WebClient):
+    """A tracker on 127.0.0.1 from its start to the end of its `with` block. `start()` returns its Background. Ready on return."""
 
-    def __init__(self, name, command, cwd, port):
+    def __init__(self, name, start, port):
+        super().__init__(port)
         self.name = name
-        self.port = port
         self.started = time.monotonic()
-        self.process = subprocess.Popen(command, cwd=cwd, stdout=subprocess.DEVNULL,
-                                        stderr=subprocess.DEVNULL, start_new_session=True)
+        self.running = start()
+        self.process = self.running.process
         while time.monotonic() < self.started + 60:
             try:
                 socket.create_connection(("127.0.0.1", self.port), 1).close()
@@ -50,33 +51,10 @@ class Server:
         return self
 
     def __exit__(self, *_):
-        self.process.send_signal(signal.SIGTERM)
-        try:
-            self.process.wait(10)
-        except subprocess.TimeoutExpired:
-            self.kill()
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
-
-    def get(self, path):
-        """The body of one GET, on its own connection."""
-        with socket.create_connection(("127.0.0.1", self.port), 60) as connection:
-            connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
-            answer = b""
-            while part := connection.recv(1 << 16):
-                answer += part
-        return answer.partition(b"\r\n\r\n")[2]
-
-    def metric(self, name):
-        for line in self.get("/metrics").decode().splitlines():
-            if line.split(" ")[0] == name:
-                return float(line.split(" ")[1])
-        raise KeyError(name)
+        self.running.stop(timeout=10)
 
     def peers(self):
-        return sum(int(self.metric(f'shoal_tracker_peers{{state="{state}"}}')) for state in ("seed", "leecher"))
+        return sum(self.metric(f'shoal_tracker_peers{{state="{state}"}}') for state in ("seed", "leecher"))
 
     def load(self, mode, seconds, torrents=SWARMS, peers=PEERS):
         """Announces as fast as it answers. `mode`: close, keep or udp. Over UDP and with 0 seconds each peer announces once."""
@@ -103,11 +81,11 @@ class Server:
 
 def shoal_tracker(folder, *options, port=None, database="swarms.db", prefix=()):
     port = port or free_port()
-    return Server("shoal-tracker", [*prefix, program("shoal-tracker"), "--listen", f"127.0.0.1:{port}", "--db", database, *options],
-                  folder, port)
+    return Server("shoal-tracker", lambda: Tracker(*options, listen=[f"127.0.0.1:{port}"], db=database, prefix=prefix, wait=False,
+                                                   cwd=folder, start_new_session=True), port)
 
 
 def opentracker(folder, torrents, prefix=()):
     port = free_port()
-    return Server("opentracker", [*prefix, *opentracker_command(folder, [info_hash(torrent).hex() for torrent in torrents], "127.0.0.1", port)],
-                  folder, port)
+    command = [*prefix, *opentracker_command(folder, [info_hash(torrent).hex() for torrent in torrents], "127.0.0.1", port)]
+    return Server("opentracker", lambda: Background(command, folder / "opentracker.log", cwd=folder, start_new_session=True), port)

@@ -22,7 +22,7 @@ The clients of the field are in `shoal_testing.clients`, for tests too. A bench 
     sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
     from harness import command, options, results, table  # noqa: E402
-    from shoal_testing.clients.daemons import ShoalDaemon  # noqa: E402
+    from shoal_testing.programs import Daemon, Tracker  # noqa: E402
 
 
     def main(arguments):

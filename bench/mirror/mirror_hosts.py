@@ -5,6 +5,7 @@ import os
 import pathlib
 import tempfile
 from collections.abc import Iterator
+from typing import Any
 
 from harness import guard
 from harness.testbed.conditions import Conditions
@@ -12,6 +13,7 @@ from shoal_testing import namespaces
 from shoal_testing.hub import Hub
 from shoal_testing.network import Host, Network
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program, tool
 
 MIRROR = "127.0.0.1:9180"
@@ -40,9 +42,11 @@ class Site:
     def start_mirrors(self, upstream: str, *options: str) -> list[Background]:
         """Starts a closed fleet in which the upstream has the name `up`, and returns its daemons."""
         run([program("shoal"), "init", "--tracker", f"http://{self.server.address}:6969/announce", "-o", self.folder / "fleet"], self.server, check=True)
-        self._start(self.server, program("shoal-tracker"), "--db", ":memory:").wait_for("listening")
-        daemons = [self._start(host, program("shoal"), "daemon", "--state-dir", f"state{host.number}", "--mirror-upstream", f"up={upstream}", *options)
-                   for host in self.hosts]
+        self.stack.enter_context(Tracker(**self._options(self.server, "shoal-tracker")))
+        daemons: list[Background] = [
+            self.stack.enter_context(Daemon(f"state{host.number}", None, "--mirror-upstream", f"up={upstream}", *options, wait=False,
+                                            **self._options(host, "shoal")))
+            for host in self.hosts]
         for daemon in daemons:
             daemon.wait_for("mirror port")
         return daemons
@@ -60,15 +64,12 @@ class Site:
         paths = "".join(f"{kind}_temp_path nginx; " for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         (self.folder / "nginx.conf").write_text("daemon off; master_process off; pid nginx.pid; error_log stderr; events {} "
                                                 f"http {{ access_log off; sendfile on; {paths} server {{ listen 127.0.0.1:80; root .; }} }}")
-        self._start(host, tool("nginx"), "-p", str(self.folder), "-c", "nginx.conf")
+        self.stack.enter_context(Background([tool("nginx"), "-p", self.folder, "-c", "nginx.conf"], **self._options(host, "nginx")))
         wait_until((self.folder / "nginx.pid").exists, "nginx listens")
 
-    def _start(self, host: Host, *words: str) -> Background:
+    def _options(self, host: Host, name: str) -> dict[str, Any]:
         environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
-        log = self.folder / f"{os.path.basename(words[0])}{host.number}.log"
-        started = Background(words, log, host, cwd=self.folder, env=environment)
-        self.stack.enter_context(started)
-        return started
+        return {"log": self.folder / f"{name}{host.number}.log", "host": host, "cwd": self.folder, "env": environment}
 
 
 @contextlib.contextmanager

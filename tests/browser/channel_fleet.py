@@ -1,6 +1,5 @@
 """A channel with hosts that nobody has, for tests of the page."""
 
-import http.client
 import json
 import pathlib
 import subprocess
@@ -38,10 +37,7 @@ class ChannelFleet:
     def report(self, number, state, newest, sequence, current, why="", labels=(), **figures):
         body = {"host": f"{number:016x}", "name": f"node{number:03}", "labels": list(labels), "state": state, "why": why, "current": current,
                 "newest": newest, "sequence": sequence, "interval": 300, **figures}
-        client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=20)
-        client.request("PUT", "/api/v1/channels/camera/latest?host", json.dumps(body), {"Content-Type": "application/json"})
-        assert client.getresponse().status == 200
-        client.close()
+        assert self.tracker.request("/api/v1/channels/camera/latest?host", "PUT", json.dumps(body), {"Content-Type": "application/json"}).status == 200
 
     def roll_out(self, hosts=300):
         """Release 2 has reached its first wave, where two hosts could not use it. Every fifth of the others is

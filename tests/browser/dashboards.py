@@ -10,17 +10,17 @@ import pathlib
 import sys
 import tempfile
 import time
-import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 from chromium import Chromium  # noqa: E402
-from shoal_testing import namespaces  # noqa: E402
 from shoal_testing.clients import make_torrent  # noqa: E402
 from shoal_testing.content import large_file  # noqa: E402
 from shoal_testing.network import Network  # noqa: E402
 from shoal_testing.processes import Background, run  # noqa: E402
+from shoal_testing.programs import Daemon, Tracker  # noqa: E402
 from shoal_testing.tools import program, tool  # noqa: E402
+from shoal_testing.web import bearer  # noqa: E402
 
 TOKEN = "token-of-the-pictures"
 LINK = {"hall-1": "tbf rate 24mbit burst 64kb latency 100ms", "hall-2": "tbf rate 12mbit burst 64kb latency 100ms"}
@@ -34,18 +34,13 @@ class Fleet:
         self.announce = f"http://{self.head.address}:6969/announce"
         self.running = []
 
-    def start(self, host, name, *arguments):
-        program_ = Background(arguments, self.folder / f"{name}.log", host)
-        self.running.append(program_)
-        return program_
-
     def start_all(self):
-        self.start(self.head, "tracker", program("shoal-tracker"), "--db", self.folder / "swarms.db", "--interval", "5s", "--admin-token", TOKEN,
-                   "--site", "hall-1=10.77.0.0/29", "--site", "hall-2=10.77.0.8/29").wait_for("listening")
+        self.tracker = Tracker("--interval", "5s", "--admin-token", TOKEN, "--site", "hall-1=10.77.0.0/29", "--site", "hall-2=10.77.0.8/29",
+                               db=self.folder / "swarms.db", host=self.head)
+        self.running.append(self.tracker)
         for number, host in enumerate(self.hosts):
-            self.start(host, f"host-{number}", program("shoal"), "daemon", "--state-dir", self.folder / f"state-{number}", "--download-dir",
-                       self.folder / f"content-{number}", "--no-dht", "--metrics-listen", "0.0.0.0:9190", "--on-done",
-                       "false" if number == 4 else "true").wait_for("control port")
+            self.running.append(Daemon(self.folder / f"state-{number}", self.folder / f"content-{number}", "--no-dht", "--metrics-listen",
+                                       "0.0.0.0:9190", "--on-done", "false" if number == 4 else "true", host=host))
         addresses = json.dumps({f"node{number + 1}": f"{host.address}:9190" for number, host in enumerate(self.hosts)})
         config = self.folder / "prometheus.yml"
         # Names instead of addresses, as an operator's targets have them.
@@ -53,17 +48,16 @@ class Fleet:
                 {"job_name": "shoal", "static_configs": [{"targets": [address], "labels": {"instance": name}}
                                                          for name, address in json.loads(addresses).items()]}]
         config.write_text(json.dumps({"global": {"scrape_interval": "2s"}, "scrape_configs": jobs}))
-        self.start(self.head, "prometheus", tool("prometheus"), f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
-                   "--web.listen-address=127.0.0.1:9090").wait_for("Server is ready")
+        self.running.append(Background([tool("prometheus"), f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
+                                        "--web.listen-address=127.0.0.1:9090"], self.folder / "prometheus.log", self.head))
+        self.running[-1].wait_for("Server is ready")
 
     def publish(self, origin, name, size, label, followers):
         """A file of the host `origin` for the others."""
         content = large_file(self.folder / f"content-{origin}" / name, size)
         torrent = self.folder / f"{name}.torrent"
         make_torrent(content, torrent, "--announce", self.announce, "--piece-size", "512KiB")
-        with namespaces.inside(self.head.namespace):
-            request = urllib.request.Request("http://127.0.0.1:6969/api/v1/torrents", torrent.read_bytes(), {"Authorization": f"Bearer {TOKEN}"})
-            urllib.request.urlopen(request, timeout=20).close()
+        self.tracker.fetch("/api/v1/torrents", "POST", torrent.read_bytes(), bearer(TOKEN))
         for number in (origin, *followers):
             run([program("shoal"), "add", torrent, "--label", label], self.hosts[number]).check_returncode()
 

@@ -2,7 +2,6 @@
 
 import contextlib
 import hashlib
-import http.client
 import json
 import os
 import random
@@ -13,7 +12,8 @@ import unittest
 
 from channel_fleet import ChannelFleet
 from chromium import Chromium
-from tracker_program import Tracker
+from shoal_testing.programs import Tracker
+from shoal_testing.web import bearer
 
 TOKEN = "a-long-admin-token"
 GIB = 1 << 30
@@ -70,13 +70,8 @@ class Page(unittest.TestCase):
 
     def register(self, name, size):
         info_hash = hashlib.sha1(name.encode()).digest()
-        client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=20)
-        client.request("POST", "/api/v1/torrents", json.dumps({"info_hash": info_hash.hex(), "name": name, "size": size}),
-                       {"Authorization": f"Bearer {TOKEN}"})
-        answer = client.getresponse()
-        answer.read()
-        client.close()
-        self.assertEqual(answer.status, 201)
+        body = json.dumps({"info_hash": info_hash.hex(), "name": name, "size": size})
+        self.assertEqual(self.tracker.request("/api/v1/torrents", "POST", body, bearer(TOKEN)).status, 201)
         return info_hash
 
     def announce(self, number, info_hash, left, **fields):
@@ -309,11 +304,8 @@ class Page(unittest.TestCase):
 
     def test_a_hybrid_torrent_is_one_card(self):
         both = [letter * 20 for letter in (b"a", b"b")]
-        client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=20)
-        client.request("POST", "/api/v1/torrents", json.dumps({"info_hashes": [one.hex() for one in both], "name": "model.bin", "size": 1000}),
-                       {"Authorization": f"Bearer {TOKEN}"})
-        self.assertEqual(client.getresponse().status, 201)
-        client.close()
+        body = json.dumps({"info_hashes": [one.hex() for one in both], "name": "model.bin", "size": 1000})
+        self.assertEqual(self.tracker.request("/api/v1/torrents", "POST", body, bearer(TOKEN)).status, 201)
         for info_hash in both:  # as clients do that know both versions
             self.announce(1, info_hash, 500)
         self.open()

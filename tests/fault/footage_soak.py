@@ -24,6 +24,7 @@ sys.path.insert(0, str(ROOT / "tests" / "support"))
 
 from shoal_testing.network import Network  # noqa: E402
 from shoal_testing.processes import PATIENCE, Background, run, wait_until  # noqa: E402
+from shoal_testing.programs import Daemon, Tracker  # noqa: E402
 from shoal_testing.tools import program, tool  # noqa: E402
 
 MIB = 1 << 20
@@ -71,9 +72,7 @@ class Fleet:
         assert done.returncode == 0, done.stderr
 
     def daemon(self, name, host):
-        daemon = self.start(name, host, program("shoal"), "daemon", "--state-dir", f"{name}.state")
-        daemon.wait_for("control port")
-        return daemon
+        return self.stack.enter_context(Daemon(f"{name}.state", None, log=self.folder / f"{name}.log", host=host, **self.options))
 
 
 class Recorder:
@@ -171,8 +170,7 @@ class Soak:
         self.network.shape_all([(host, link(LINK_BITS), link(LINK_BITS)) for host in self.network.hosts])
         self.fleet = fleet = Fleet(stack, folder)
         fleet.shoal(origin, "init", "--tracker", f"http://{origin.address}:6969/announce", "-o", "etc")
-        self.programs = {"tracker": fleet.start("tracker", origin, program("shoal-tracker"), "--db", "tracker.db")}
-        self.programs["tracker"].wait_for("listening")
+        self.programs = {"tracker": stack.enter_context(Tracker(db="tracker.db", log=folder / "tracker.log", host=origin, **fleet.options))}
         self.programs["origin"] = fleet.daemon("origin", origin)
         self.recorder = Recorder(fleet, options)
         self.programs["watcher"] = fleet.start("watcher", origin, program("shoal"), "publish", "camera", self.recorder.source, "--watch",

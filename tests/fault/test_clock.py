@@ -7,7 +7,8 @@ import time
 import unittest
 
 from shoal_testing.clients import make_torrent
-from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.processes import run, wait_until
+from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 
 ALONE = ["--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"]
@@ -22,11 +23,9 @@ class ClockSetBack(unittest.TestCase):
         make_torrent(content, torrent)
         shift.write_text(str(2 * YEAR))
         library = pathlib.Path(program("shoal")).with_name("libshifted_clock.so")
-        daemon = Background([program("shoal"), "daemon", "--state-dir", folder / "state", "--download-dir", folder, *ALONE,
-                             "--rpc-listen", "127.0.0.1:0", "--limit-up", "500kB/s"], folder / "log",
-                            env={**os.environ, "LD_PRELOAD": str(library), "CLOCK_SHIFT": str(shift)})
-        self.addCleanup(daemon.stop)
-        rpc = daemon.wait_for(r"control port address=(\S+)").group(1)
+        daemon = self.enterContext(Daemon(folder / "state", folder, "--limit-up", "500kB/s",
+                                          environment={"LD_PRELOAD": str(library), "CLOCK_SHIFT": str(shift)}))
+        rpc = daemon.rpc_address
         peer = daemon.wait_for(r"listening for peers address=(\S+)").group(1)
 
         shift.write_text("0")

@@ -7,7 +7,8 @@ import pathlib
 import tempfile
 import unittest
 
-from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.processes import run, wait_until
+from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 
 
@@ -21,14 +22,10 @@ class Growth(unittest.TestCase):
         self.folder = pathlib.Path(temporary.name)
         # The address sanitizer, where there is one, would keep what was freed.
         sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=0:detect_stack_use_after_return=0"
-        self.daemon = Background([program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.folder / "downloads",
-                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0"], self.folder / "log",
-                                 env={**os.environ, "ASAN_OPTIONS": sanitizer})
-        self.addCleanup(self.daemon.stop)
-        self.rpc = self.daemon.wait_for(r"control port address=(\S+)").group(1)
+        self.daemon = self.enterContext(Daemon(self.folder / "state", self.folder / "downloads", environment={"ASAN_OPTIONS": sanitizer}))
 
     def call(self, *words):
-        done = run([program("shoal"), *words, "--rpc", self.rpc])
+        done = run([program("shoal"), *words, "--rpc", self.daemon.rpc_address])
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 

@@ -10,6 +10,7 @@ import unittest
 
 from shoal_testing.clients import make_torrent
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 
 ALONE = ["--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"]
@@ -56,9 +57,8 @@ class ReadErrors(unittest.TestCase):
         seed = self.enterContext(Background([program("shoal"), "seed", self.torrent, self.content, *ALONE], self.folder / "seed.log"))
         peer = seed.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
         target = self.folder / "copy"
-        args = [program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", target, *ALONE, "--rpc-listen", "127.0.0.1:0"]
-        daemon = self.enterContext(Background(args, self.folder / "log", env=self.failing(target)))
-        rpc = ["--rpc", daemon.wait_for(r"control port address=(\S+)").group(1)]
+        daemon = self.enterContext(Daemon(self.folder / "state", target, env=self.failing(target)))
+        rpc = ["--rpc", daemon.rpc_address]
         magnet = json.loads(run([program("torrentgen"), "show", self.torrent, "--json"]).stdout)["magnet"]
         self.assertEqual(run([program("shoal"), "add", f"{magnet}&x.pe={peer}", *rpc]).returncode, 0)
         daemon.wait_for("torrent stopped.*Input/output error")
@@ -69,14 +69,13 @@ class ReadErrors(unittest.TestCase):
 
     def test_a_daemon_leaves_its_state_where_it_is(self):
         state, saved = self.folder / "state", self.folder / "saved"
-        args = [program("shoal"), "daemon", "--state-dir", state, "--download-dir", self.folder, *ALONE, "--rpc-listen", "127.0.0.1:0"]
-        with Background(args, self.folder / "log") as daemon:
-            added = run([program("shoal"), "add", self.torrent, "--rpc", daemon.wait_for(r"control port address=(\S+)").group(1)])
+        with Daemon(state, self.folder) as daemon:
+            added = run([program("shoal"), "add", self.torrent, "--rpc", daemon.rpc_address])
             self.assertEqual(added.returncode, 0, added.stderr)
         state.rename(saved)
         for every in range(1, 100):  # each read of its start in turn is the first that fails
             shutil.copytree(saved, state)
-            with Background(args, self.folder / "log", env=self.failing(state, every)) as daemon:
+            with Daemon(state, self.folder, env=self.failing(state, every), wait=False) as daemon:
                 wait_until(lambda: daemon.process.poll() is not None or "control port" in daemon.output(), "an end or a start")
             self.assertNotIn("set aside", daemon.output(), every)
             if "control port" in daemon.output():

@@ -1,6 +1,5 @@
 """One swarm over IPv4 and IPv6 at once: aria2, Transmission and shoal, each with one family or with both."""
 
-import json
 import pathlib
 import shutil
 import tempfile
@@ -30,7 +29,7 @@ class BothFamilies(unittest.TestCase):
         self.info_hash = clients.make_torrent(
             self.content, self.torrent, "-a", clients.announce_url(self.hub), "-a",
             f"http://[{self.hub.address6}]:{clients.TRACKER_PORT}/announce")
-        self.keep(clients.shoal_tracker(self.folder, self.hub))
+        self.tracker = self.keep(clients.shoal_tracker(self.folder, self.hub))
 
     def keep(self, process):
         self.addCleanup(process.stop)
@@ -57,14 +56,11 @@ class BothFamilies(unittest.TestCase):
 
     def peers(self):
         """What the tracker knows: the set of address families of each peer, by its host's number."""
-        url = f"http://{self.hub.address}:{clients.TRACKER_PORT}/api/v1/torrents/{self.info_hash}"
-        answer = run([tool("curl"), "--silent", "--fail", url], host=self.hub)
-        self.assertEqual(answer.returncode, 0, answer.stderr)
         number = {}
         for host in (self.seed_host, *self.hosts):
             number[host.address] = number[f"[{host.address6}]"] = host.number
         known = {}
-        for peer in json.loads(answer.stdout)["peers"]:
+        for peer in self.tracker.fetch(f"/api/v1/torrents/{self.info_hash}").json()["peers"]:
             for address in peer["addresses"]:
                 host = address.rsplit(":", 1)[0]
                 self.assertIn(host, number, peer)

@@ -9,6 +9,7 @@ from shoal_testing import clients, content
 from shoal_testing.clients.place import Place
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import NO_DISCOVERY, Daemon
 from shoal_testing.tools import program
 
 SIZE = 8 * 1024 * 1024 + 12345
@@ -30,10 +31,8 @@ class IdleTorrents(unittest.TestCase):
         self.torrent = self.folder / "model.torrent"
         clients.make_torrent(self.content, self.torrent, "-a", clients.announce_url(self.tracker_host))
         self.start(clients.shoal_tracker(self.folder, self.tracker_host))
-        self.daemon = self.start(Background(
-            [program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", source, "--no-dht", "--no-lsd",
-             "--dormant-after", "1s", "--log-level", "debug"], self.folder / "daemon.log", self.daemon_host))
-        self.daemon.wait_for("control port")
+        self.daemon = self.start(Daemon(self.folder / "state", source, *NO_DISCOVERY, "--dormant-after", "1s", "--log-level", "debug",
+                                        log=self.folder / "daemon.log", host=self.daemon_host))
         run([program("shoal"), "add", self.torrent], host=self.daemon_host).check_returncode()
         self.daemon.wait_for("torrent is dormant")
 

@@ -11,13 +11,11 @@ import tempfile
 import time
 import unittest
 import unittest.mock
-import urllib.error
-import urllib.request
 
 from client_support import random_file
-from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
+from shoal_testing.processes import Background, free_port, run, wait_until
+from shoal_testing.programs import LOOPBACK, NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program, tool
-from tracker_program import Tracker
 
 TOKEN = "a-long-admin-token"
 REFUSED = 9
@@ -43,7 +41,7 @@ class ChannelCase(unittest.TestCase):
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, listen=(f"127.0.0.1:{self.port}",),
-                                                 db=str(self.folder / "db"), path=program("shoal-tracker", self.tracker_bin)))
+                                                 db=self.folder / "db", programs=self.tracker_bin))
         for name in ("root", "camera", "other"):
             self.shoal("key", "new", name)
         self.content = random_file(self.folder / "today", 300_000)
@@ -71,15 +69,9 @@ class ChannelCase(unittest.TestCase):
     def days_ago(self, days):
         """What is started in the block, and the tracker until its end, has a clock that is so many days behind."""
         with unittest.mock.patch.dict(os.environ, clock(-days * DAY)):
-            self.restart_tracker()
+            self.tracker.restart()
             yield
-        self.restart_tracker()
-
-    def restart_tracker(self):
-        """With the clock of what is started now."""
-        self.tracker.stop()
-        self.tracker.env = dict(os.environ)
-        self.tracker.start()
+        self.tracker.restart()
 
     def channel(self):
         self.create()
@@ -87,13 +79,8 @@ class ChannelCase(unittest.TestCase):
 
     def call(self, method, query="", body=None, headers=None):
         """(status, body) of the channel's path."""
-        request = urllib.request.Request(f"{self.url}/api/v1/channels/camera/latest{query}", body, headers or {}, method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                return answer.status, answer.read()
-        except urllib.error.HTTPError as refusal:
-            with refusal:
-                return refusal.code, refusal.read()
+        response = self.tracker.request(f"/api/v1/channels/camera/latest{query}", method, body, headers)
+        return response.status, response.body
 
 
 def enter_own_network():
@@ -106,11 +93,8 @@ def enter_own_network():
 
 def start_local_daemon(case):
     """That daemon."""
-    daemon = Background([program("shoal", case.publisher_bin), "daemon", "--state-dir", case.folder / "state",
-                         "--download-dir", case.folder / "downloads", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], case.folder / "daemon")
-    case.addCleanup(daemon.stop)
-    daemon.wait_for("control port")
-    return daemon
+    return case.enterContext(Daemon(case.folder / "state", case.folder / "downloads", network=("--listen", "127.0.0.1:0", *NO_DISCOVERY),
+                                    programs=case.publisher_bin))
 
 
 class FollowingCase(ChannelCase):
@@ -151,7 +135,8 @@ class Machine:
     def __init__(self, case, name, *options, environment=None, programs=None):
         self.case = case
         self.programs = programs
-        self.options = options if "--dht-bootstrap" in options else ("--no-dht", *options)
+        self.options = options
+        self.network = [word for word in LOOPBACK if word != "--no-dht" or "--dht-bootstrap" not in options]
         self.folder = self.home = case.folder / name
         self.folder.mkdir()
         self.to = self.folder / "to"
@@ -170,13 +155,9 @@ class Machine:
         return other
 
     def start(self, environment=None):
-        self.daemon = Background(
-            [*self.box, program("shoal", self.programs), "daemon", "--state-dir", self.home / "state", "--download-dir", self.home / "downloads",
-             "--listen", "127.0.0.1:0", "--no-lsd", "--rpc-listen", "127.0.0.1:0", *self.options],
-            self.folder / "log", env={**os.environ, **(environment or {})})
-        self.case.addCleanup(self.daemon.stop)
-        port = self.daemon.wait_for(r"control port address=127\.0\.0\.1:(\d+)").group(1)
-        self.rpc = f"127.0.0.1:{port}"
+        self.daemon = self.case.enterContext(Daemon(self.home / "state", self.home / "downloads", *self.options, network=self.network,
+                                                    prefix=self.box, programs=self.programs, environment=environment))
+        self.rpc = self.daemon.rpc_address
 
     def follow(self, *words, code=0):
         return self.case.shoal("follow", "camera/latest", "--to", self.to, "--rpc", self.rpc, *words, code=code, programs=self.programs)

@@ -11,30 +11,17 @@ import socket
 import tempfile
 import threading
 import unittest
-import urllib.error
 import urllib.parse
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.bittorrent import bencode
+from shoal_testing.processes import Background, run
+from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 from shoal_testing.withholding import WithholdingSeed
 
 MIB = 1024 * 1024
 # Of a `get` that nobody serves, which waits for its end: it has the time to learn why also on a busy machine.
 IN_VAIN = ("--timeout", "8s")
-
-
-def bencode(value):
-    if isinstance(value, int):
-        return b"i%de" % value
-    if isinstance(value, str):
-        value = value.encode()
-    if isinstance(value, bytes):
-        return b"%d:%s" % (len(value), value)
-    if isinstance(value, list):
-        return b"l" + b"".join(bencode(v) for v in value) + b"e"
-    pairs = sorted((k.encode() if isinstance(k, str) else k, v) for k, v in value.items())
-    return b"d" + b"".join(bencode(k) + bencode(v) for k, v in pairs) + b"e"
 
 
 def random_file(path, size, seed=1):
@@ -195,23 +182,7 @@ class ClientTest(unittest.TestCase):
         return self.enterContext(WithholdingSeed(torrent, content, self.folder, *options, **allowed))
 
     def daemon(self, *options):
-        """A running `shoal daemon`; `port` is its control port."""
-        process = self.start("daemon", "--state-dir", self.folder / "state", "--download-dir", self.folder / "downloads",
-                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", *options)
-        process.port = process.wait_for(r"control port address=127\.0\.0\.1:(\d+)").group(1)
-        return process
-
-    def rpc(self, daemon, method, arguments={}):
-        """What the daemon answers to this request of the Transmission RPC."""
-        request = urllib.request.Request(f"http://127.0.0.1:{daemon.port}/transmission/rpc",
-                                         data=json.dumps({"method": method, "arguments": arguments}).encode())
-        try:
-            urllib.request.urlopen(request, timeout=PATIENCE)
-        except urllib.error.HTTPError as refused:
-            with refused:
-                request.add_header("X-Transmission-Session-Id", refused.headers["X-Transmission-Session-Id"])
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return json.load(answer)["arguments"]
+        return self.enterContext(Daemon(self.folder / "state", self.folder / "downloads", *options))
 
     def get_args(self, torrent, target, *options):
         return ["get", torrent, "-o", target, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--json", *options]

@@ -2,7 +2,6 @@
 
 import hashlib
 import hmac
-import http.client
 import json
 import os
 import pathlib
@@ -11,10 +10,11 @@ import tempfile
 import tomllib
 import unittest
 
-from shoal_testing import namespaces
 from shoal_testing.network import Network
-from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program
+from shoal_testing.web import WebClient
 
 REFUSED_PEER = "refused a peer that is not a member"
 
@@ -23,10 +23,6 @@ def derived(fleet_file, purpose):
     """The announce key or the API token of a host with this file."""
     secrets = tomllib.loads(fleet_file.read_text())["secrets"]
     return "".join(hmac.new(secret.encode(), f"shoal fleet 1 {purpose}".encode(), hashlib.sha256).hexdigest()[:32] for secret in secrets)
-
-
-def bearer(token):
-    return {"Authorization": f"Bearer {token}"}
 
 
 class FleetCase(unittest.TestCase):
@@ -63,22 +59,22 @@ class FleetCase(unittest.TestCase):
         self.assertEqual(done.returncode, code, f"{words}: {done.stdout}{done.stderr}")
         return done.stderr if code else done.stdout
 
-    def start(self, host, *words, fleet="none", name="shoal"):
-        started = Background([program(name), *words], self.folder / f"{len(self.programs)}.log", host, **self.options(fleet))
+    def start(self, host, *words, fleet="none"):
+        return self.keep(Background([program("shoal"), *words], host=host, **self.next_options(fleet)))
+
+    def next_options(self, fleet):
+        return {"log": self.folder / f"{len(self.programs)}.log", **self.options(fleet)}
+
+    def keep(self, started):
         self.programs.append(started)
-        self.addCleanup(started.stop)
-        return started
+        return self.enterContext(started)
 
     def start_tracker(self, fleet, *options):
         # Clients announce at most every 5 s, so a shorter interval would lose them between their announces.
-        tracker = self.start(self.origin, "--db", ":memory:", "--interval", "5s", "--threads", "1", *options, fleet=fleet, name="shoal-tracker")
-        tracker.wait_for("listening")
-        return tracker
+        return self.keep(Tracker("--interval", "5s", "--threads", "1", *options, host=self.origin, **self.next_options(fleet)))
 
     def start_daemon(self, host, fleet, *options):
-        daemon = self.start(host, "daemon", "--state-dir", f"state{host.number}", *options, fleet=fleet)
-        daemon.wait_for("control port")
-        return daemon
+        return self.keep(Daemon(f"state{host.number}", None, *options, host=host, **self.next_options(fleet)))
 
     def wait_for_release(self, host, number):
         def healthy():
@@ -86,19 +82,11 @@ class FleetCase(unittest.TestCase):
             return (view["state"], view["current"]) == ("healthy", number)
         wait_until(healthy, f"release {number} on host {host.number}")
 
-    def open_request(self, host, path, method="GET", body=None, headers=None, server=None):
-        with namespaces.inside(host.namespace):
-            connection = http.client.HTTPConnection(*(server or (self.origin.address, 6969)), timeout=PATIENCE)
-            self.addCleanup(connection.close)
-            connection.request(method, path, body, headers or {})
-        return connection.getresponse()
-
-    def request(self, host, path, **more):
-        """(status, body); of an event stream, only the first event."""
-        with self.open_request(host, path, **more) as response:
-            if response.getheader("Content-Type") == "text/event-stream":
-                return response.status, response.readline() + response.readline()
-            return response.status, response.read()
+    def request(self, host, path, server=None, **more):
+        """(status, body) from the tracker, or from the (address, port) of `server`."""
+        address, port = server or (self.origin.address, 6969)
+        response = WebClient(port, address, host).request(path, **more)
+        return response.status, response.body
 
     def announce(self, host, info_hash, key=""):
         """The body of the answer."""

@@ -3,14 +3,14 @@
 import hashlib
 import json
 import os
-import re
 
-from fleet_support import FleetCase, bearer
+from fleet_support import FleetCase
 from shoal_testing import namespaces
 from shoal_testing.hub import Hub
 from shoal_testing.processes import wait_until
 from shoal_testing.public_registry import PublicRegistry
 from shoal_testing.registry import Clients, Image, Registry
+from shoal_testing.web import WebClient, bearer
 
 MIRROR = "127.0.0.1:9180"
 
@@ -51,8 +51,7 @@ class MirrorFleet(FleetCase):
         return self.request(host, path, server=("127.0.0.1", 9180), **more)
 
     def metric(self, host, name):
-        page = self.request(host, "/metrics", server=("127.0.0.1", 9091))[1].decode()
-        return int(re.search(rf"^shoal_mirror_{re.escape(name)} (\d+)", page, re.M)[1])
+        return WebClient(9091, host=host).metric(f"shoal_mirror_{name}")
 
     def wait_until_shared(self, image):
         """Until the tracker has the answers for the blobs of an image, which a mirror sends in the background after those for its manifest."""

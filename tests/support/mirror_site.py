@@ -1,18 +1,16 @@
 """Daemons with mirrors on loopback, their tracker, and a mock hub as the upstream."""
 
 import http.client
-import json
-import os
 import pathlib
 import random
-import re
 import tempfile
 import unittest
-import urllib.request
 
 from shoal_testing.hub import Fault, Hub
-from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
+from shoal_testing.processes import free_port, run, wait_until
+from shoal_testing.programs import NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program
+from shoal_testing.web import WebClient, bearer, with_hyphens
 
 MIB = 1 << 20
 WEIGHTS = random.Random(1).randbytes(3 * MIB + 17)
@@ -27,21 +25,17 @@ class MirrorHost:
         self.start()
 
     def start(self):
-        self.daemon = self.case.start(self.state.name, "shoal", "daemon", "--state-dir", self.state, "--no-dht", "--no-lsd",
-                                      "--listen", f"127.0.0.1:{self.peer}", "--rpc-listen", f"127.0.0.1:{self.control}",
-                                      "--mirror-listen", f"127.0.0.1:{self.port}", "--mirror-tracker", self.case.tracker_url,
-                                      "--mirror-upstream", f"hub={self.case.hub.endpoint}", *self.options)
+        network = (*NO_DISCOVERY, "--listen", f"127.0.0.1:{self.peer}", "--rpc-listen", f"127.0.0.1:{self.control}")
+        self.daemon = self.case.enterContext(Daemon(
+            self.state, None, "--mirror-listen", f"127.0.0.1:{self.port}", "--mirror-tracker", self.case.tracker_url,
+            "--mirror-upstream", f"hub={self.case.hub.endpoint}", *self.options, network=network, **self.case.server_options(self.state.name)))
         self.daemon.wait_for("listening for peers")
 
     def open(self, path=FILE, method="GET", body=None, **headers):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
-        self.case.addCleanup(connection.close)
-        connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
-        return self.case.enterContext(connection.getresponse())
+        return self.case.enterContext(WebClient(self.port).open(path, method, body, with_hyphens(headers)))
 
     def metric(self, name):
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.control}/metrics", timeout=PATIENCE) as page:
-            return int(re.search(rf"^shoal_mirror_{re.escape(name)} (\d+)", page.read().decode(), re.M)[1])
+        return self.daemon.metric(f"shoal_mirror_{name}")
 
     def traffic(self):
         """Bytes from the upstream, from peers and from the cache."""
@@ -64,22 +58,19 @@ class MirrorSite(unittest.TestCase):
         self.fleet = self.folder / "fleet/fleet.toml" if self.closed else "none"
         if self.closed:
             run([program("shoal"), "init", "--tracker", self.tracker_url, "-o", self.fleet.parent], check=True)
-        self.tracker = self.start("tracker", "shoal-tracker", "--db", ":memory:", "--threads", "1", "--listen", f"127.0.0.1:{port}")
-        self.tracker.wait_for("listening")
+        self.tracker = self.enterContext(Tracker("--threads", "1", listen=[f"127.0.0.1:{port}"], **self.server_options("tracker")))
 
-    def start(self, log, name, *words):
-        return self.enterContext(Background([program(name), *words], self.folder / f"{log}.log", env={**os.environ, "SHOAL_FLEET": str(self.fleet)}))
+    def server_options(self, name):
+        return {"log": self.folder / f"{name}.log", "environment": {"SHOAL_FLEET": str(self.fleet)}}
 
     def host(self, name="a", *options):
         return MirrorHost(self, name, options)
 
     def wait_for_seed(self):
         token = (self.fleet.parent / "operator/read.token").read_text().strip()
-        request = urllib.request.Request(self.tracker_url.replace("announce", "api/v1/torrents"), headers={"Authorization": f"Bearer {token}"})
 
         def has_seed():
-            with urllib.request.urlopen(request, timeout=PATIENCE) as page:
-                return any(torrent["seeds"] for torrent in json.load(page)["torrents"])
+            return any(torrent["seeds"] for torrent in self.tracker.fetch("/api/v1/torrents", headers=bearer(token)).json()["torrents"])
         wait_until(has_seed, "a seed has announced")
 
     def fault(self, **what):

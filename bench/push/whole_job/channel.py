@@ -8,8 +8,8 @@ import time
 from typing import Any
 
 from shoal_testing.processes import Background, run
-from shoal_testing.sshd import BIN, DISK, HOME, Cluster, SshHost
-from shoal_testing.tools import program
+from shoal_testing.programs import Daemon, Tracker
+from shoal_testing.sshd import BIN, DISK, HOME, Cluster
 
 from .original import remove_trees
 
@@ -30,7 +30,7 @@ class Channel:
         control, shoal = self._cluster.control, f"{BIN}/shoal"
         try:
             run([shoal, "init", "--tracker", f"http://{control.address}:6969/announce", "-o", f"{HOME}/fleet"], control).check_returncode()
-            self._start(control, [program("shoal-tracker"), "--db", ":memory:", *FLEET]).wait_for("listening")
+            self._programs.append(Tracker(*FLEET, log=control.directory / "channel.log", host=control))
             first = f"{HOME}/fleet/first"
             control.path(first).write_text("release 1")
             with Background(publish_command(pathlib.Path(first)), control.directory / "first.log", control) as publisher:
@@ -38,8 +38,7 @@ class Channel:
                 for host in self._cluster.hosts:
                     (host.home / "fleet").mkdir()
                     shutil.copy(control.home / "fleet" / "fleet.toml", host.home / "fleet")
-                    daemon = self._start(host, [shoal, "daemon", "--download-dir", DISK, "--state-dir", f"{HOME}/fleet/state", *FLEET])
-                    daemon.wait_for("control")
+                    self._programs.append(Daemon(f"{HOME}/fleet/state", DISK, *FLEET, log=host.directory / "channel.log", host=host, programs=BIN))
                     run([shoal, "follow", NAME, "--to", f"{DISK}/channel", *FLEET], host).check_returncode()
                 for daemon in self._programs[1:]:
                     daemon.wait_for("switched", self._time_limit)
@@ -62,10 +61,6 @@ class Channel:
                     return subprocess.CompletedProcess(args, 1, publisher.output(), "not every host has switched"), time.monotonic()
                 time.sleep(0.01)
             return subprocess.CompletedProcess(args, 0, "", ""), time.monotonic()
-
-    def _start(self, host: SshHost, args: list[Any]) -> Background:
-        self._programs.append(Background(args, host.directory / "channel.log", host))
-        return self._programs[-1]
 
     def _releases(self) -> list[str]:
         return [os.readlink(host.disk / CURRENT) for host in self._cluster.hosts]

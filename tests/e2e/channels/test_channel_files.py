@@ -7,10 +7,9 @@ import shutil
 import tempfile
 import unittest
 
-from client_support import bencode
+from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import run
 from shoal_testing.tools import program, tool
-from tracker_program import bdecode
 
 TRACKER = "http://10.0.0.1:6969/announce"
 REFUSED = 9

@@ -5,8 +5,7 @@ import unittest
 
 from channel_support import REFUSED, TOKEN, ChannelCase, FollowingCase, Machine
 from client_support import random_file
-from shoal_testing.processes import free_port
-from tracker_program import Tracker
+from shoal_testing.programs import Tracker
 
 
 class Roles(ChannelCase):
@@ -95,8 +94,7 @@ class Builder(FollowingCase):
         random_file(self.content, 300_000, seed=2)
         told, = (event for event in map(json.loads, self.publish("--json").splitlines()) if event["event"] == "published")
         self.assertEqual((told["release"], told["sequence"]), (2, None))
-        self.tracker.stop()
-        self.tracker.start()
+        self.tracker.restart()
         self.assertIn("already published: camera/latest release 2", self.publish())
 
 
@@ -125,7 +123,7 @@ class Roots(FollowingCase):
         self.publish(key="other")
         machine.start()
         machine.wait("fetching", 2)
-        log = (machine.folder / "log").read_text()
+        log = machine.daemon.output()
         self.assertEqual([line.rsplit("version=", 1)[1] for line in log.splitlines() if "new root" in line], ["2", "3", "4"])
 
     def test_who_publishes_goes_by_the_newest_root(self):
@@ -142,14 +140,13 @@ class Roots(FollowingCase):
     def test_a_channel_moves_to_another_tracker(self):
         machine = Machine(self, "one")
         machine.follow()
-        port = free_port()
-        self.enterContext(Tracker("--admin-token", TOKEN, listen=(f"127.0.0.1:{port}",), db=str(self.folder / "db2")))
-        self.url = f"http://127.0.0.1:{port}"
+        old, self.tracker = self.tracker, self.enterContext(Tracker("--admin-token", TOKEN, db=self.folder / "db2"))
+        self.url = self.tracker.url
         self.next_root("root", "root", "camera")
         self.assertEqual(self.call("GET", "?part=root&version=1")[0], 200, "for who knows only that one")
         self.release(1)
         machine.wait("healthy", 1)
-        self.tracker.stop()  # the old one
+        old.stop()
         self.assertEqual(self.register(), f"registered at {self.url}/api/v1/channels\n")
 
     def test_latest_does_so_too_and_remembers_it(self):

@@ -2,13 +2,12 @@
 
 import base64
 import json
-import signal
 import unittest
 
 from channel_support import ChannelCase, Machine
 from client_support import random_file
 from shoal_testing.processes import wait_until
-from tracker_program import Tracker
+from shoal_testing.programs import Tracker
 
 READ, PUBLISH, OPERATE = "read-abcd", "publish-abcd", "operate-abcd"
 
@@ -19,7 +18,7 @@ class Roles(ChannelCase):
         self.tracker.stop()
         self.tokens = self.folder / "tokens"
         self.tokens.write_text(f"read {READ} wall\npublish {PUBLISH} camera\noperate {OPERATE} me\n")
-        self.tracker = self.enterContext(Tracker("--token-file", self.tokens, listen=(f"127.0.0.1:{self.port}",), db=str(self.folder / "db")))
+        self.tracker = self.enterContext(Tracker("--token-file", self.tokens, listen=(f"127.0.0.1:{self.port}",), db=self.folder / "db"))
         for name, token in (("reader", READ), ("publisher", PUBLISH), ("operator", OPERATE)):
             (self.folder / name).write_text(token)
             (self.folder / name).chmod(0o600)
@@ -68,7 +67,7 @@ class Roles(ChannelCase):
         self.register_as("operator")
         self.assertEqual(self.status("?log", f"Bearer {READ}"), 200)
         self.tokens.write_text(f"operate {OPERATE} me\n")
-        self.tracker.process.send_signal(signal.SIGHUP)
+        self.tracker.reload()
         wait_until(lambda: self.status("?log", f"Bearer {READ}") == 401, "the token is not valid any more")
 
 

@@ -9,13 +9,12 @@ import socket
 import sqlite3
 import unittest
 import unittest.mock
-import urllib.request
 
 from channel_support import REFUSED, TOKEN, ChannelCase, enter_own_network, start_local_daemon
 from client_support import random_file
+from shoal_testing.bittorrent import bdecode
 from shoal_testing.processes import PATIENCE, Background, run
 from shoal_testing.tools import program, tool
-from tracker_program import bdecode
 
 
 class Publishing(ChannelCase):
@@ -65,8 +64,7 @@ class Publishing(ChannelCase):
     def test_its_swarm_is_registered(self):
         self.channel()
         self.publish()
-        with urllib.request.urlopen(f"{self.url}/api/v1/torrents?registered=true", timeout=PATIENCE) as answer:
-            torrents = json.load(answer)["torrents"]
+        torrents = self.tracker.fetch("/api/v1/torrents?registered=true").json()["torrents"]
         self.assertEqual([one["name"] for one in torrents], ["camera/latest 1"])
 
     def test_only_a_publishers_key_publishes(self):
@@ -204,8 +202,7 @@ class Following(ChannelCase):
         self.register()
         said.write_bytes(of_each[0])  # each publisher has a machine of its own
         self.assertIn("has no release yet", self.latest(code=1))
-        self.tracker.stop()
-        self.tracker.start()
+        self.tracker.restart()
         random_file(self.content, 300_000, seed=5)
         self.publish()
         self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (4, 5))
@@ -268,8 +265,7 @@ class AtTheTracker(ChannelCase):
             self.assertEqual(self.call("PUT", "?host", json.dumps(said).encode())[0], 200)
 
         def counted():
-            with urllib.request.urlopen(f"{self.url}/metrics", timeout=PATIENCE) as page:
-                return {line for line in page.read().decode().splitlines() if line.startswith("shoal_tracker_channel_hosts{")}
+            return {line for line in self.tracker.fetch("/metrics").text.splitlines() if line.startswith("shoal_tracker_channel_hosts{")}
 
         def line(state, hosts):
             return f'shoal_tracker_channel_hosts{{channel="camera/latest",release="1",state="{state}"}} {hosts}'
@@ -284,8 +280,7 @@ class AtTheTracker(ChannelCase):
         self.channel()
         self.publish()
         before = self.call("GET")
-        self.tracker.stop(signal.SIGKILL)
-        self.tracker.start()
+        self.tracker.restart(signal.SIGKILL)
         self.assertEqual(self.call("GET"), before)
         self.assertEqual(self.call("GET", "?part=root"), (200, (self.folder / "camera-latest.channel").read_bytes()))
         self.assertIn("already published", self.publish())
@@ -294,8 +289,7 @@ class AtTheTracker(ChannelCase):
         self.channel()
         self.assertEqual(self.call("DELETE")[0], 401)
         self.assertEqual(self.call("DELETE", headers={"Authorization": f"Bearer {TOKEN}"})[0], 200)
-        self.tracker.stop(signal.SIGKILL)
-        self.tracker.start()
+        self.tracker.restart(signal.SIGKILL)
         self.assertEqual(self.call("GET")[0], 404)
 
     def test_tells_new_heads_to_who_listens(self):

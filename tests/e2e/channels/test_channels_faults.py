@@ -11,7 +11,7 @@ import unittest.mock
 from channel_support import DAY, QUICK, REFUSED, TOKEN, ChannelCase, FollowingCase, Machine, clock
 from client_support import FileServer, random_file
 from shoal_testing.processes import free_port, wait_until
-from tracker_program import Tracker
+from shoal_testing.programs import Tracker
 
 YEAR = 365 * DAY
 
@@ -20,7 +20,7 @@ class TwoTrackers(ChannelCase):
     def setUp(self):
         super().setUp()
         listen = f"127.0.0.1:{free_port()}"
-        self.second = self.enterContext(Tracker("--admin-token", TOKEN, listen=(listen,), db=str(self.folder / "second")))
+        self.second = self.enterContext(Tracker("--admin-token", TOKEN, listen=(listen,), db=self.folder / "second"))
         self.create("--tracker", f"http://{listen}/announce")
         self.register()
         self.machine = Machine(self, "one")
@@ -139,7 +139,7 @@ class Clocks(FollowingCase):
 
     def test_a_rollout_counts_machines_whatever_the_trackers_clock_shows(self):
         with unittest.mock.patch.dict(os.environ, clock(-DAY)):
-            self.restart_tracker()
+            self.tracker.restart()
         machine = Machine(self, "one")
         machine.follow()
         self.release(1)

@@ -120,8 +120,7 @@ class TrackersDisk(FollowingCase):
         wait_until(lambda: machine.view()["newest"] == 2, "the machine hears of it")
         (disk / "rest").unlink()
         wait_until(lambda: self.tracker.get("/healthz")[2] == b"ok\n", "it is written after all")
-        self.tracker.stop(signal.SIGKILL)
-        self.tracker.start()
+        self.tracker.restart(signal.SIGKILL)
         self.assertEqual(self.latest()["release"], 2)
 
 

@@ -8,10 +8,10 @@ import unittest
 import urllib.parse
 
 from channel_support import QUICK, REFUSED, FollowingCase, Machine
-from client_support import FileServer, bencode, random_file
+from client_support import FileServer, random_file
+from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import Background, wait_until
 from shoal_testing.tools import program
-from tracker_program import bdecode
 
 NO_WAY = {"SHOAL_PROXY": "http://127.0.0.1:1", "no_proxy": "", "NO_PROXY": ""}  # to the tracker's API; its announces go another way
 

@@ -2,10 +2,9 @@
 
 import json
 import unittest
-import urllib.request
 
 from channel_support import DAY, REFUSED, FollowingCase, Machine, clock
-from shoal_testing.processes import PATIENCE, run, wait_until
+from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
 TIMED_OUT = 4
@@ -49,8 +48,7 @@ class Expiry(FollowingCase):
         with self.days_ago(5):
             self.publish()
         self.assertIn("the head expires in", self.status())
-        with urllib.request.urlopen(f"{self.url}/metrics", timeout=PATIENCE) as answer:
-            metrics = answer.read().decode()
+        metrics = self.tracker.fetch("/metrics").text
         self.assertIn(f'shoal_tracker_channel_head_expiry_timestamp_seconds{{channel="camera/latest"}} {self.latest()["expires"]}\n', metrics)
         self.assertIn(f'shoal_tracker_channel_head_lifetime_seconds{{channel="camera/latest"}} {7 * DAY}\n', metrics)
 

@@ -63,7 +63,7 @@ class Recovery(FollowingCase):
         before = {host["host"] for host in self.hosts()}
         inode = (machine.to / "current" / "today").stat().st_ino
         machine.daemon.stop()
-        self.restart_tracker()
+        self.tracker.restart()
         shutil.rmtree(machine.folder / "state")
         (machine.to / "7").mkdir()
         machine.start()

@@ -10,20 +10,18 @@ import signal
 import sqlite3
 import unittest
 import unittest.mock
-import urllib.request
 
 from channel_support import TOKEN, FollowingCase, clock
 from named_machine import NamedMachine
-from shoal_testing.processes import PATIENCE, Background, wait_until
+from shoal_testing.processes import Background, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
 from shoal_testing.tools import program
-from tracker_program import Tracker
 
 
 class HostListCase(FollowingCase):
     def get(self, path, tracker=None):
-        with urllib.request.urlopen((tracker or self.tracker).url + path, timeout=PATIENCE) as answer:
-            return answer.read().decode()
+        return (tracker or self.tracker).fetch(path).text
 
     def hosts(self, tracker=None):
         return json.loads(self.get("/api/v1/channels/camera/latest?hosts", tracker))["hosts"]
@@ -40,7 +38,7 @@ class HostListCase(FollowingCase):
 
     def restart_later(self, seconds):
         with unittest.mock.patch.dict(os.environ, clock(seconds)):
-            self.restart_tracker()
+            self.tracker.restart()
 
 
 class RealHosts(HostListCase):
@@ -160,8 +158,7 @@ class Reports(HostListCase):
         self.assertRegex(self.shoal("channel", "hosts", "camera/latest"), r"\ntwin .* first")
         self.assertEqual(self.forget("first"), "removed twin from camera/latest\n")
         self.forget("gpu1")
-        self.tracker.stop(signal.SIGKILL)
-        self.tracker.start()
+        self.tracker.restart(signal.SIGKILL)
         self.assertEqual([host["host"] for host in self.hosts()], ["second"])
         self.assertIn("host gpu1 removed", self.shoal("channel", "log", "camera/latest"))
 
@@ -179,7 +176,7 @@ class Reports(HostListCase):
         self.tracker.start()
         self.assertEqual(self.hosts(), before)
         self.report("older", interval=300)
-        self.restart_tracker()
+        self.tracker.restart()
         self.assertEqual(self.hosts()[0]["interval"], 300)
 
 
@@ -188,7 +185,7 @@ class SharedTrackers(HostListCase):
         self.publish()
         self.tracker.stop()
         shared = ("--admin-token", TOKEN, "--shared", self.enterContext(Redis()).url())
-        self.tracker = self.enterContext(Tracker(*shared, listen=(f"127.0.0.1:{self.port}",), db=str(self.folder / "db")))
+        self.tracker = self.enterContext(Tracker(*shared, listen=(f"127.0.0.1:{self.port}",), db=self.folder / "db"))
         other = self.enterContext(Tracker(*shared))
         wait_until(lambda: "camera/latest" in self.get("/api/v1/channels", other), "the channel at the other tracker")
         self.report("dead", interval=1)

@@ -64,8 +64,7 @@ def run_and_kill(case, relay, words, step, answered):
 
     def kill(*reached):
         if reached == moment and started.wait(PATIENCE):
-            command.process.kill()
-            command.process.wait()
+            command.kill()
     relay.disturb = kill
     command = Background([program("shoal"), *words], case.folder / "killed", cwd=case.folder)
     started.set()

@@ -290,7 +290,6 @@ class Fleet(ChannelCase):
 
     def replace_database(self, backup):
         self.tracker.stop()
-        self.tracker.process.stderr.close()
         for path in self.folder.glob("db*"):
             path.unlink()
         if backup:

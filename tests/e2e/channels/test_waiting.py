@@ -249,7 +249,7 @@ class Numbers(WaitingCase):
         wait_until(lambda: not self.hosts(), "the host to leave")
         self.create("--after", "camera-latest.channel", publisher="other")
         self.register()
-        self.restart_tracker()
+        self.tracker.restart()
         self.assertIn("release 3", self.shoal("publish", "camera/latest", self.content, "--key", "other.key", *QUICK))
 
 

@@ -68,8 +68,7 @@ class SomeFiles(ClientTest):
         first = self.start(*self.get_args(self.torrent, self.target, "--peer", self.address, "--files", "a.bin", "--seed-for", "1h"))
         wait_until((self.target / "set" / "a.bin").exists, "the first file")
         first.wait_for("done")
-        first.process.kill()
-        first.process.wait()
+        first.kill()
         self.assert_got(self.get_files("train/*"))
         self.expect("a.bin", "train/b.bin", "train/c.json")
 

@@ -40,7 +40,7 @@ class Names(ClientTest):
         _, address = self.seed(self.torrent, self.content)
         magnet = run([program("torrentgen"), "magnet", self.torrent, "--peer", address]).stdout.strip()
         daemon = self.daemon()
-        self.rpc(daemon, "torrent-add", {"filename": magnet})
+        daemon.rpc("torrent-add", {"filename": magnet})
         downloads = self.folder / "downloads"
         wait_until(lambda: (downloads / "headers").exists() and not self.hidden(downloads), "the content is in its place")
         self.assertEqual(tree(downloads), self.wanted)

@@ -47,12 +47,12 @@ class MagnetTest(ClientTest):
         yield shown["magnet"] + peer
 
     def list(self, daemon):
-        done = run([program("shoal"), "list", "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+        done = run([program("shoal"), "list", "--json", "--rpc", daemon.rpc_address])
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
     def add(self, daemon, *args):
-        done = run([program("shoal"), "add", *args, "--rpc", f"127.0.0.1:{daemon.port}"])
+        done = run([program("shoal"), "add", *args, "--rpc", daemon.rpc_address])
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
@@ -88,8 +88,7 @@ class ByGet(MagnetTest):
         first = self.start(*self.get_args(shown["magnet"], target, "--peer", self.withholding_seed(torrent, self.content, pieces=8).address))
         wait_until(lambda: list(target.glob(".shoal-*/manifest")) and
                    b"12:piece layers" in next(target.glob(".shoal-*/manifest")).read_bytes(), "the piece layers are kept")
-        first.process.kill()
-        first.process.wait()
+        first.kill()
         self.assert_got(self.get(shown["magnet"], target, "--peer", address, "--seed-for", "0"))
         self.assertEqual(tree(target), self.wanted)
 
@@ -154,7 +153,7 @@ class ByDaemon(MagnetTest):
         for format in FORMATS:
             _, address, shown = self.torrent(format)
             ways = [lambda link: self.add(daemon, link, "--dir", self.folder / f"{format}-0"),
-                    lambda link: self.rpc(daemon, "torrent-add", {"filename": link, "download-dir": str(self.folder / f"{format}-1")})]
+                    lambda link: daemon.rpc("torrent-add", {"filename": link, "download-dir": str(self.folder / f"{format}-1")})]
             for number, link in enumerate(list(self.links(shown, address))[:2]):
                 with self.subTest(link=link):
                     ways[number](link)
@@ -169,7 +168,7 @@ class ByDaemon(MagnetTest):
                    and not self.hidden(target), f"{self.list(daemon)} is complete in {target}")
         self.assertEqual(tree(target), self.wanted)
         for row in self.list(daemon):
-            run([program("shoal"), "remove", str(row["id"]), "--delete-content", "--rpc", f"127.0.0.1:{daemon.port}"])
+            run([program("shoal"), "remove", str(row["id"]), "--delete-content", "--rpc", daemon.rpc_address])
         wait_until(lambda: not self.list(daemon) and not (target / "dir").exists(), "it is removed")
 
     def test_a_v2_magnet_survives_restarts(self):
@@ -179,8 +178,7 @@ class ByDaemon(MagnetTest):
         wait_until(lambda: b"12:piece layers" in self.stored_manifest(), "the piece layers are kept")
         wait_until(lambda: self.list(daemon)[0]["state"] == "seeding", "it is complete")
         for _ in range(2):
-            daemon.process.kill()
-            daemon.process.wait()
+            daemon.kill()
             daemon = self.daemon()
             wait_until(lambda: self.list(daemon)[0]["state"] == "seeding", "it seeds again")
             self.assertEqual(tree(self.folder / "downloads"), self.wanted)

@@ -59,7 +59,7 @@ class Profiles(ClientTest):
 class Daemon(ClientTest):
     def assert_session(self, expected, *options):
         daemon = self.daemon(*options)
-        session = self.rpc(daemon, "session-get")
+        session = daemon.rpc("session-get")
         daemon.stop()
         names = ("peer-limit-global", "peer-limit-per-torrent", "utp-enabled", "port-forwarding-enabled")
         self.assertEqual([session[name] for name in names], expected)

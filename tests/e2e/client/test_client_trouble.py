@@ -6,7 +6,8 @@ import signal
 import subprocess
 import unittest
 
-from client_support import MIB, ClientTest, Tracker, bencode, digest, random_file, tree
+from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
+from shoal_testing.bittorrent import bencode
 from shoal_testing.processes import wait_until
 
 

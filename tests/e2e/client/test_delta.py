@@ -6,7 +6,8 @@ import subprocess
 import unittest
 
 from channel_support import ChannelCase, Machine
-from client_support import MIB, ClientTest, bencode, digest, random_file, tree
+from client_support import MIB, ClientTest, digest, random_file, tree
+from shoal_testing.bittorrent import bencode
 from shoal_testing.processes import PATIENCE, Background, run
 from shoal_testing.tools import program, tool
 

@@ -6,7 +6,8 @@ import socket
 import unittest
 
 from client_support import MIB, ClientTest, FileServer, Redirector, Tracker, random_file
-from shoal_testing.processes import Background, run
+from shoal_testing import programs
+from shoal_testing.processes import run
 from shoal_testing.tools import program
 
 
@@ -43,11 +44,7 @@ class Doctor(ClientTest):
                          ("ok", version) if fixed else ("warn", f"{version} lacks the security fixes of 2.0.14"))
 
     def test_the_clock_against_our_own_tracker(self):
-        tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:"],
-                             self.folder / "tracker.log")
-        self.addCleanup(tracker.stop)
-        port = tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
-        url = f"http://127.0.0.1:{port}/announce"
+        url = self.enterContext(programs.Tracker()).announce_url
         checks = self.doctor("--tracker", url)
         self.assertEqual(checks[f"tracker {url}"]["state"], "ok")
         self.assertEqual(checks["clock"]["state"], "ok")
@@ -79,11 +76,11 @@ class Doctor(ClientTest):
 
     def test_the_port_of_the_daemon(self):
         daemon = self.daemon()
-        port = self.rpc(daemon, "session-get", {"fields": ["peer-port"]})["peer-port"]
-        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--rpc", f"127.0.0.1:{daemon.port}"])
+        port = daemon.rpc("session-get", {"fields": ["peer-port"]})["peer-port"]
+        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--rpc", daemon.rpc_address])
         checks = {check["check"]: check for check in json.loads(done.stdout)["checks"]}
         self.assertEqual(checks[f"port {port}"]["found"], "used by the running daemon, which accepts connections")
-        named = self.doctor("--listen", f"127.0.0.1:{port}", "--rpc", f"127.0.0.1:{daemon.port}")
+        named = self.doctor("--listen", f"127.0.0.1:{port}", "--rpc", daemon.rpc_address)
         self.assertEqual(named[f"port {port}"]["state"], "ok")
 
     def test_web_seeds(self):

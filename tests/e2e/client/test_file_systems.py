@@ -56,7 +56,7 @@ class Fuse(FileSystemTest):
     def test_the_daemon_leaves_nothing_hidden(self):
         content, torrent, _ = self.served("file", tracker=self.serve(Tracker()))
         daemon = self.daemon()
-        added = run([program("shoal"), "add", torrent, "--dir", self.target, "--rpc", f"127.0.0.1:{daemon.port}"])
+        added = run([program("shoal"), "add", torrent, "--dir", self.target, "--rpc", daemon.rpc_address])
         self.assertEqual(added.returncode, 0, added.stderr)
         wait_until(lambda: os.listdir(self.behind) == ["file"] or "stays" in daemon.output(), "the hidden folder goes")
         self.assertNotIn("stays", daemon.output())

@@ -14,13 +14,13 @@ import tempfile
 import time
 import unittest
 
-from client_support import MIB, ClientTest, Tracker, bencode, digest, random_file, tree
+from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
 from extra_ports import ExtraPorts, consecutive_ports
+from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.clients import aria2
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
 from shoal_testing.tools import program, tool
-from tracker_program import bdecode
 
 SIZE = 16 * MIB  # enough for four stripes
 PIECES = ("--piece-size", "256KiB")

@@ -18,7 +18,7 @@ class Slow(ClientTest):
         return self.make_torrent(self.content, "--piece-size", "256KiB", *options)
 
     def shoal(self, *args):
-        done = run([program("shoal"), *args, "--rpc", f"127.0.0.1:{self.host.port}"])
+        done = run([program("shoal"), *args, "--rpc", self.host.rpc_address])
         self.assertEqual(done.returncode, 0, f"{args}: {done.stdout}{done.stderr}")
         return done.stdout
 
@@ -43,13 +43,13 @@ class Slow(ClientTest):
         self.shoal("resume", "1")
         self.assert_slow("link", "downloading at this torrent's limit of 200.0 kB/s")
         # Stock clients neither see nor miss it.
-        listed = run([tool("transmission-remote"), f"127.0.0.1:{self.host.port}", "-t", "1", "-i"])
+        listed = run([tool("transmission-remote"), self.host.rpc_address, "-t", "1", "-i"])
         self.assertIn("Name: model.bin", listed.stdout, listed.stderr)
-        row = self.rpc(self.host, "torrent-get", {"ids": [1], "fields": ["id", "rateDownload"]})["torrents"][0]
+        row = self.host.rpc("torrent-get", {"ids": [1], "fields": ["id", "rateDownload"]})["torrents"][0]
         self.assertEqual(set(row), {"id", "rateDownload"})
 
         def asked():
-            return self.rpc(self.host, "torrent-get", {"ids": [1], "fields": ["shoalSlow"]})["torrents"][0]["shoalSlow"]
+            return self.host.rpc("torrent-get", {"ids": [1], "fields": ["shoalSlow"]})["torrents"][0]["shoalSlow"]
         wait_until(lambda: (asked() or {}).get("cause") == "link", "the cause by RPC")
 
     def test_a_limit_for_all_torrents_is_the_link(self):

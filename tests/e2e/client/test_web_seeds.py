@@ -143,7 +143,7 @@ class WebSeeds(ClientTest):
     def test_in_the_daemon(self):
         url = f"{self.server.url}/forbidden/one.bin"
         daemon = self.daemon()
-        address = f"127.0.0.1:{daemon.port}"
+        address = daemon.rpc_address
         self.assertEqual(run([program("shoal"), "add", self.torrent_of(url), "--rpc", address]).returncode, 0)
         line = f"web seed     {url} returned HTTP 403 Forbidden"
         wait_until(lambda: line in run([program("shoal"), "status", "1", "--rpc", address]).stdout, "the reason")
@@ -156,7 +156,7 @@ class WebSeeds(ClientTest):
         random_file(self.origin / "set" / "sub" / "b c.dat", 200_000, seed=2)
         daemon = self.daemon()
         torrent = self.torrent_of(self.server.url + "/moved/", self.origin / "set")
-        self.assertEqual(run([program("shoal"), "add", torrent, "--rpc", f"127.0.0.1:{daemon.port}"]).returncode, 0)
+        self.assertEqual(run([program("shoal"), "add", torrent, "--rpc", daemon.rpc_address]).returncode, 0)
         wait_until((self.folder / "downloads" / "set").exists, "the folder")
         self.assertEqual(tree(self.folder / "downloads" / "set"), tree(self.origin / "set"))
 

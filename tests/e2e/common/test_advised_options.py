@@ -6,8 +6,8 @@ import unittest
 
 from channel_support import QUICK, ChannelCase, Machine, enter_own_network
 from shoal_testing.processes import run
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
-from tracker_program import Tracker
 
 OPTION = r"(?<![\w/-])(?:--[a-z][a-z0-9-]*|-[a-z]\b)"
 LOCAL = " ".join(QUICK)

@@ -58,13 +58,13 @@ class Limits(DaemonTest):
     def test_requests_to_the_daemon(self):
         daemon = self.daemon()
         cap("shoal", daemon.process.pid)
-        self.assertEqual(self.call(daemon, "session-stats", x=[{}] * 500_000)["torrentCount"], 0)
+        self.assertEqual(daemon.rpc("session-stats", x=[{}] * 500_000)["torrentCount"], 0)
         self.assertIn("more than 2000000 values", self.refusal(daemon, "session-stats", x=[0] * 2_000_000))
 
     def test_metrics_have_no_control_characters(self):
         daemon = self.daemon()
         self.shoal(daemon, "add", "--paused", f"magnet:?xt=urn:btih:{1:040}&dn=a%1B%5B2J%07b")
-        _, text = self.page(daemon, "/metrics")
+        text = daemon.fetch("/metrics").text
         self.assertIn('name="a?[2J?b"', text)
 
 

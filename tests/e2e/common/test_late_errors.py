@@ -193,7 +193,7 @@ class Daemon(DaemonTest):
         self.disk = mount(self, self.downloads)
         self.content = make_set(self.folder)
         self.manifest = self.folder / "set.torrent"
-        make_torrent(self.content, self.manifest, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce", *PIECES)
+        make_torrent(self.content, self.manifest, "--announce", self.tracker.announce_url, *PIECES)
         self.origin = self.seed(self.manifest, self.content)
         self.running = self.daemon()
 
@@ -204,7 +204,7 @@ class Daemon(DaemonTest):
         self.shoal(self.running, "resume", "1")
 
     def move(self, folder):
-        self.call(self.running, "torrent-set-location", ids=1, location=str(folder), move=True)
+        self.running.rpc("torrent-set-location", ids=1, location=str(folder), move=True)
 
     def wait_for_error(self, *words):
         error = wait_until(lambda: self.get(self.running, 1, "errorString"), "the torrent fails")
@@ -272,7 +272,7 @@ class Daemon(DaemonTest):
         self.add("--files", "a.bin")
         self.running.wait_for("torrent done")
         self.disk.lose(names=names)
-        self.call(self.running, "torrent-set", ids=1, files_wanted=[1, 2])
+        self.running.rpc("torrent-set", ids=1, files_wanted=[1, 2])
         self.wait_for_error("b.bin", QUOTA)
         self.assertFalse((self.disk.stored / "set" / "b.bin").exists())
         self.disk.heal()

@@ -2,7 +2,6 @@
 
 import base64
 import hashlib
-import http.client
 import json
 import os
 import pathlib
@@ -12,15 +11,15 @@ import tempfile
 import unittest
 import unittest.mock
 import urllib.parse
-import urllib.request
 
 import jsonschema
 import yaml
-from client_support import bencode
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import PATIENCE, run
+from shoal_testing.bittorrent import bdecode, bencode, peer_id
+from shoal_testing.processes import run
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
-from tracker_program import Tracker, bdecode, peer_id
+from shoal_testing.web import WebClient
 
 DOCUMENT = pathlib.Path(__file__).resolve().parents[3] / "docs" / "openapi.yaml"
 INFO = b"d6:lengthi1000e4:name9:model.bin12:piece lengthi16384e6:pieces20:" + b"x" * 20 + b"e"
@@ -77,10 +76,7 @@ class Answers(DaemonTest):
         described = operation["responses"].get(str(status))
         self.assertIsNotNone(described, f"{method} {path} {status} is not in the document")
         described = Document.resolve(self.spec, described)
-        client = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
-        self.addCleanup(client.close)
-        client.request(method, "?".join([target.format(**names), *query]), body, headers or {})
-        answer = client.getresponse()
+        answer = self.enterContext(WebClient(port).open("?".join([target.format(**names), *query]), method, body, headers))
         kind = answer.headers.get_content_type()
         text = self.first_event(answer) if kind == "text/event-stream" else answer.read()
         where = f"{method} {path}: {answer.status} {text[:300]}"
@@ -226,7 +222,7 @@ class Answers(DaemonTest):
             (self.folder / "content").write_text(f"release {number}")
             self.signed("publish", "1.channel", "content", "--key", "camera.key", "--seed-for", "0s", "--no-dht", "--no-lsd",
                         "--listen", "127.0.0.1:0")
-            publications.append(urllib.request.urlopen(f"{tracker.url}/api/v1/channels/camera/latest", timeout=PATIENCE).read())
+            publications.append(tracker.fetch("/api/v1/channels/camera/latest").body)
         return [(self.folder / f"{number}.channel").read_bytes() for number in (1, 2)], publications
 
     def channels(self):
@@ -353,7 +349,7 @@ class Answers(DaemonTest):
         self.check(port, "POST", rpc, 401, call)
         self.check(port, "POST", rpc, 403, call, web)
         self.state = self.folder / "unlocked"
-        unlocked = self.daemon(log="unlocked.log").port
+        unlocked = self.daemon().port
         self.check(unlocked, "GET", "/metrics", 421, headers=named)
         self.check(unlocked, "POST", rpc, 421, call, named)
         self.check(port, "GET", rpc, 409, headers=mine)
@@ -367,11 +363,11 @@ class Answers(DaemonTest):
 
     def daemon_with_a_full_disk(self):
         self.state = self.small_disk("disk", "64k")
-        daemon = self.daemon(log="full.log")
+        daemon = self.daemon()
         with open(self.state / "filler", "wb", buffering=0) as out:
             with self.assertRaises(OSError):
                 while out.write(bytes(1 << 12)):
                     pass
-        self.call(daemon, "session-set", speed_limit_down=7)
-        wait_until(lambda: self.page(daemon, "/healthz")[0] == 503, "a state that cannot be saved")
+        daemon.rpc("session-set", speed_limit_down=7)
+        wait_until(lambda: daemon.request("/healthz").status == 503, "a state that cannot be saved")
         self.assertIn("No space", self.check(daemon.port, "GET", "/healthz", 503)[1])

@@ -4,15 +4,15 @@ import contextlib
 import json
 import os
 import pathlib
-import signal
 import tempfile
 import unittest
 
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program
-from tracker_program import Tracker
+from shoal_testing.web import bearer
 
 
 class Secrets(unittest.TestCase):
@@ -32,9 +32,7 @@ class Secrets(unittest.TestCase):
     def register(self, tracker, token):
         """The status of registering a torrent with this token."""
         body = json.dumps({"info_hash": "a1" * 20, "name": "model", "size": 1})
-        answer = tracker.request(f"POST /api/v1/torrents HTTP/1.0\r\nAuthorization: Bearer {token}\r\n"
-                                 f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}")
-        return int(answer.split()[1])
+        return tracker.request("/api/v1/torrents", "POST", body, {**bearer(token), "Content-Type": "application/json"}).status
 
     def test_the_trackers_token_from_a_file(self):
         with Tracker("--admin-token-file", self.secret("token", "s3cret\n")) as tracker:
@@ -44,14 +42,14 @@ class Secrets(unittest.TestCase):
     def test_the_trackers_token_and_keys_as_credentials(self):
         self.secret("shoal-tracker.admin-token", "s3cret\n")
         self.secret("shoal-tracker.keys", "f3Kq09xTz2 hall-1\n")
-        with Tracker(env=self.credentials) as tracker:
+        with Tracker(environment=self.credentials) as tracker:
             self.assertEqual(self.register(tracker, "s3cret"), 201)
             self.assertIn("failure reason", tracker.announce())
             self.assertNotIn("failure reason", tracker.announce(path="/announce/f3Kq09xTz2"))
 
     def test_an_option_wins_over_the_credential(self):
         self.secret("shoal-tracker.admin-token", "s3cret\n")
-        with Tracker("--admin-token", "other", env=self.credentials) as tracker:
+        with Tracker("--admin-token", "other", environment=self.credentials) as tracker:
             self.assertEqual(self.register(tracker, "s3cret"), 401)
             self.assertEqual(self.register(tracker, "other"), 201)
 
@@ -91,7 +89,7 @@ class Secrets(unittest.TestCase):
 
     def test_a_service_keeps_its_swarms_in_its_state_folder(self):
         env = {"STATE_DIRECTORY": str(self.folder)}
-        with Tracker("--admin-token", "s3cret", db=None, env=env) as tracker:
+        with Tracker("--admin-token", "s3cret", db=None, environment=env) as tracker:
             self.assertEqual(self.register(tracker, "s3cret"), 201)
             self.assertEqual(tracker.stop(), 0)
         self.assertTrue((self.folder / "swarms.db").is_file())
@@ -106,33 +104,29 @@ class Secrets(unittest.TestCase):
         hook.write_text(f"#!/bin/sh\nenv > {seen}.part && mv {seen}.part {seen}\n")
         hook.chmod(0o755)
         with contextlib.ExitStack() as stack:
-            def start(name, *words, wait_for, env=None):
-                process = stack.enter_context(Background([program(words[0]), *words[1:]], self.folder / f"{name}.log",
-                                                         env={**os.environ, **(env or {})}))
-                return process, process.wait_for(wait_for)
+            def start(command, *words, wait_for):
+                process = stack.enter_context(Background([program("shoal"), command, *words], self.folder / f"{command}.log"))
+                process.wait_for(wait_for)
+                return process
 
-            tracker, found = start("tracker", "shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:", "--key-file", keys,
-                                   "--admin-token", token, "--verbose", wait_for=r"listening .*127\.0\.0\.1:(\d+)")
-            url = f"http://127.0.0.1:{found[1]}/announce/{key}"
+            tracker = stack.enter_context(Tracker("--key-file", keys, "--admin-token", token, "--verbose"))
+            url = f"{tracker.announce_url}/{key}"
             gone = f"http://127.0.0.1:1/announce/{lost}"
             make_torrent(content, self.folder / "model.torrent", "-a", url)
-            seed, _ = start("seed", "shoal", "seed", self.folder / "model.torrent", content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
-                            wait_for="listening on")
-            daemon, found = start("daemon", "shoal", "daemon", "--state-dir", self.folder / "state", "--listen", "127.0.0.1:0", "--no-dht",
-                                  "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--rpc-auth", f"me:{password}", "--on-done", hook,
-                                  "--log-level", "debug", wait_for=r"control port address=127\.0\.0\.1:(\d+)",
-                                  env={"SHOAL_RPC_AUTH": f"me:{password}"})
-            added = run([program("shoal"), "add", self.folder / "model.torrent", "--rpc", f"127.0.0.1:{found[1]}"],
+            seed = start("seed", self.folder / "model.torrent", content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", wait_for="listening on")
+            daemon = stack.enter_context(Daemon(self.folder / "state", None, "--rpc-auth", f"me:{password}", "--on-done", hook,
+                                                "--log-level", "debug", environment={"SHOAL_RPC_AUTH": f"me:{password}"}))
+            added = run([program("shoal"), "add", self.folder / "model.torrent", "--rpc", daemon.rpc_address],
                         env={**os.environ, "SHOAL_RPC_AUTH": f"me:{password}"})
             self.assertEqual(added.returncode, 0, added.stderr)
             wait_until(seen.exists, "the hook")
             make_torrent(content, self.folder / "lost.torrent")
-            get, _ = start("get", "shoal", "get", self.folder / "lost.torrent", "--tracker", gone, "-o", self.folder / "got", "--listen",
-                           "127.0.0.1:0", "--no-dht", "--no-lsd", wait_for=r"tracker http://127\.0\.0\.1:1/announce/\*+:")
+            get = start("get", self.folder / "lost.torrent", "--tracker", gone, "-o", self.folder / "got", "--listen",
+                        "127.0.0.1:0", "--no-dht", "--no-lsd", wait_for=r"tracker http://127\.0\.0\.1:1/announce/\*+:")
             # It reads its command line again, from which the password is gone.
-            daemon.process.send_signal(signal.SIGHUP)
+            daemon.reload()
             daemon.wait_for("configuration reloaded")
-            self.assertEqual(run([program("shoal"), "list", "--rpc", f"127.0.0.1:{found[1]}", "--rpc-auth", f"me:{password}"]).returncode, 0)
+            self.assertEqual(run([program("shoal"), "list", "--rpc", daemon.rpc_address, "--rpc-auth", f"me:{password}"]).returncode, 0)
             shown = {"hook": seen.read_text()}
             for name, process in (("tracker", tracker), ("seed", seed), ("daemon", daemon), ("get", get)):
                 shown[f"process list: {name}"] = pathlib.Path(f"/proc/{process.process.pid}/cmdline").read_text()

@@ -3,11 +3,9 @@
 import base64
 import json
 import unittest
-import urllib.error
-import urllib.request
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import PATIENCE, run
+from shoal_testing.processes import run
 from shoal_testing.tools import program
 
 
@@ -38,7 +36,7 @@ class TextFiles(DaemonTest):
 
     def test_lists_of_hosts_and_torrents(self):
         daemon = self.daemon()
-        for form, content in saved_forms(f"127.0.0.1:{daemon.port}", f"localhost:{daemon.port}").items():
+        for form, content in saved_forms(daemon.rpc_address, f"localhost:{daemon.port}").items():
             with self.subTest(form):
                 self.shoal(daemon, "add", "--paused", "--from-list", self.write("list", saved_forms(magnet(1), magnet(2))[form]))
                 rows = json.loads(self.output("shoal", "list", "--json", "--rpc", f"@{self.write('hosts', content)}"))
@@ -67,13 +65,7 @@ class TextFiles(DaemonTest):
                              "--rpc-token-file", self.write("token", saved_forms("a-long-token")["UTF-16"]))
 
         def status(authorization):
-            request = urllib.request.Request(f"http://127.0.0.1:{daemon.port}/metrics", headers={"Authorization": authorization})
-            try:
-                with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                    return answer.status
-            except urllib.error.HTTPError as error:
-                with error:
-                    return error.code
+            return daemon.request("/metrics", headers={"Authorization": authorization}).status
 
         self.assertEqual(status("Basic " + base64.b64encode(b"fleet:pass#word").decode()), 200)
         self.assertEqual(status("Bearer a-long-token"), 200)
@@ -96,7 +88,7 @@ class TextFiles(DaemonTest):
         for number, content in enumerate(saved_forms(*lines).values()):
             self.output("shoal", "channel", "create", f"c{number}/latest", "--root", self.write("k.key", content),
                         "--publisher", self.write("k.pub", list(saved_forms(*public).values())[number]),
-                        "--tracker", f"http://127.0.0.1:{self.tracker_port}/announce")
+                        "--tracker", self.tracker.announce_url)
         path = next(self.folder.glob("c0*.channel"))
         clean, shown = path.read_bytes(), self.output("shoal", "channel", "show", path)
         path.write_bytes(b"\xef\xbb\xbf" + clean + b"\r\n\n")
@@ -113,9 +105,9 @@ class FirstVersion(DaemonTest):
         config.write_text('; of the fleet\n[daemon]\nlimit-up = 100Mbps\nadd-paused = yes\nwatch-dir = ""\nhook-timeout = 48h\n'
                           'typo = 1\n[create]\nprivate = true\n')
         daemon = self.daemon("--config", config)
-        session = self.call(daemon, "session-get")
+        session = daemon.rpc("session-get")
         self.assertEqual((session["speed-limit-up"], session["start-added-torrents"]), (12_500, False))
-        log = (self.folder / "daemon.log").read_text()
+        log = daemon.output()
         for line in (1, 3, 4, 5, 6, 7, 8):
             self.assertIn(f"shoal: warning: {config}:{line}: ", log)
         config.write_text("log-format = json\n")

@@ -2,11 +2,9 @@
 
 import json
 import re
-import signal
 import socket
 import stat
 import unittest
-import urllib.request
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
@@ -46,7 +44,7 @@ class Daemon(DaemonTest):
         self.assertRegex(info, "Hash: [0-9a-f]{40}\n")
         self.assertRegex(self.remote(daemon, "-t", "1", "-if"), r"0: +100% Normal +Yes +6\.29 MB +content\.bin")
         self.assertIn("1" * 8 + " ", self.remote(daemon, "-t", "1", "-ic").replace("\n", " "))
-        self.assertIn(f"http://127.0.0.1:{self.tracker_port}", self.remote(daemon, "-t", "1", "-it"))
+        self.assertIn(f"http://127.0.0.1:{self.tracker.port}", self.remote(daemon, "-t", "1", "-it"))
         self.assertRegex(self.remote(daemon, "-t", "1", "-ip"), r"Address +Flags +Done")
 
         self.remote(daemon, "-d", "4000", "-gsr", "3")
@@ -57,7 +55,7 @@ class Daemon(DaemonTest):
         self.assertRegex(self.remote(daemon, "-st"), r"Downloaded: [1-9][0-9.]+ [kM]B")
         self.assertIn("success", self.remote(daemon, "-t", "1", "--reannounce"))
 
-        refused = run([tool("transmission-remote"), f"127.0.0.1:{daemon.port}", "--port-test"])
+        refused = run([tool("transmission-remote"), daemon.rpc_address, "--port-test"])
         self.assertIn("not supported", refused.stdout)
         self.remote(daemon, "-t", "1", "--remove-and-delete")
         self.assertNotIn("content.bin", self.remote(daemon, "-l"))
@@ -70,7 +68,7 @@ class Daemon(DaemonTest):
         for name in ("a.bin", "b.bin", "c.bin"):
             large_file(self.folder / "set" / name, (1 << 20) + 12345)
         torrent = self.folder / "set.torrent"
-        make_torrent(self.folder / "set", torrent, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce",
+        make_torrent(self.folder / "set", torrent, "--announce", self.tracker.announce_url,
                      "--piece-size", "256KiB", "--format", "hybrid")
         self.seed(torrent, self.folder / "set")
         daemon = self.daemon()
@@ -86,7 +84,7 @@ class Daemon(DaemonTest):
         self.remote(daemon, "-t", "1", "-v")
         wait_until(lambda: re.search(r"\n +1 +100% ", self.remote(daemon, "-l")), "the end of the check")
         daemon.stop()
-        daemon = self.daemon(log="again.log")
+        daemon = self.daemon()
         self.assertRegex(self.remote(daemon, "-t", "1", "-if"), r"1: .* No .* set/b\.bin")
         self.assertFalse((target / "b.bin").exists())
         self.remote(daemon, "-t", "1", "-g", "1")
@@ -110,21 +108,19 @@ class Daemon(DaemonTest):
         self.shoal(daemon, "add", other_torrent, "--paused")
         daemon.wait_for("torrent added")
         self.wait_for_saved_pieces()
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         self.assertFalse((self.folder / "downloads" / "content.bin").exists(), "half of it must not look like all")
         seed.release()
 
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         rows = {row["id"]: row for row in self.rows(again)}
         self.assertEqual(rows[1]["labels"], ["kept"])
         wait_until(lambda: self.rows(again)[1]["state"] == "paused", "the other one paused still")
         wait_until(lambda: self.rows(again)[0]["left"] == 0, "the rest of the download")
         wait_until((self.folder / "downloads" / "content.bin").exists, "the content in its place")
         self.assertEqual(digest(self.folder / "downloads" / "content.bin"), digest(content))
-        again.process.kill()
-        again.process.wait()
-        third = self.daemon(log="third.log")
+        again.kill()
+        third = self.daemon()
         wait_until(lambda: self.rows(third)[0]["state"] == "seeding", "a seed at once")
         self.assertNotIn("level=error", third.output())
 
@@ -156,20 +152,20 @@ class Daemon(DaemonTest):
         secret.chmod(0o600)
         daemon = self.daemon("--rpc-auth-file", secret)
         body = '{"method":"session-get"}'
-        status, headers, _ = self.post(daemon, body)
+        status, headers, _ = daemon.post(body)
         self.assertEqual(status, 401)
         self.assertIn("Basic", headers["WWW-Authenticate"])
         ann = {"Authorization": "Basic YW5uOm9wZW4gc2VzYW1l"}
-        status, headers, _ = self.post(daemon, body, **ann)
+        status, headers, _ = daemon.post(body, **ann)
         self.assertEqual(status, 409)
         known = {**ann, "X_Transmission_Session_Id": headers["X-Transmission-Session-Id"]}
-        self.assertEqual(self.post(daemon, body, **known)[0], 200)
-        self.assertEqual(self.post(daemon, body, **known, Host="node1")[0], 200, "who has the credentials may call it by any name")
-        self.assertEqual(self.post(daemon, body, Host="evil.example")[0], 401)
-        self.assertEqual(self.post(daemon, body, **known, Origin="http://evil.example")[0], 403)
-        self.assertEqual(self.post(daemon, body, **known, Sec_Fetch_Site="cross-site")[0], 403)
-        self.assertIn("not a JSON object", self.post(daemon, "{", **known)[2])
-        listed = run([tool("transmission-remote"), f"127.0.0.1:{daemon.port}", "-n", "ann:open sesame", "-l"])
+        self.assertEqual(daemon.post(body, **known)[0], 200)
+        self.assertEqual(daemon.post(body, **known, Host="node1")[0], 200, "who has the credentials may call it by any name")
+        self.assertEqual(daemon.post(body, Host="evil.example")[0], 401)
+        self.assertEqual(daemon.post(body, **known, Origin="http://evil.example")[0], 403)
+        self.assertEqual(daemon.post(body, **known, Sec_Fetch_Site="cross-site")[0], 403)
+        self.assertIn("not a JSON object", daemon.post("{", **known).text)
+        listed = run([tool("transmission-remote"), daemon.rpc_address, "-n", "ann:open sesame", "-l"])
         self.assertIn("Sum:", listed.stdout)
         self.assertIn("the credentials are missing or wrong", self.shoal(daemon, "list", expect=2))
         self.assertEqual(json.loads(self.shoal(daemon, "list", "--json", "--rpc-auth-file", secret)), [])
@@ -210,7 +206,7 @@ class Daemon(DaemonTest):
         self.assertTrue((self.folder / "elsewhere" / "content.bin").exists(), "remove keeps the content")
         self.assertEqual(daemon.stop(), 0)
         self.assertFalse(control.exists())
-        nobody = run([program("shoal"), "list", "--rpc", f"127.0.0.1:{daemon.port}"])
+        nobody = run([program("shoal"), "list", "--rpc", daemon.rpc_address])
         self.assertEqual(nobody.returncode, 4)
         self.assertIn("is 'shoal daemon' running there?", nobody.stderr)
 
@@ -224,19 +220,17 @@ class Daemon(DaemonTest):
         daemon = self.daemon("--config", config, environment={"NOTIFY_SOCKET": str(self.folder / "notify")})
         self.assertEqual(notify.recv(100), b"READY=1")
         self.assertIn("Default seed ratio limit: 2.0", self.remote(daemon, "-si"))
-        with urllib.request.urlopen(f"http://127.0.0.1:{daemon.port}/metrics", timeout=PATIENCE) as page:
-            metrics = page.read().decode()
+        metrics = daemon.fetch("/metrics").text
         self.assertIn('shoal_torrents{state="seeding"} 0\n', metrics)
         for line in metrics.splitlines():
             self.assertRegex(line, r'^(# (HELP|TYPE) \w+ .+|\w+(\{\w+="[^"]*"(,\w+="[^"]*")*\})? \d+(\.\d+)?)$')
-        with urllib.request.urlopen(f"http://127.0.0.1:{daemon.port}/healthz", timeout=PATIENCE) as page:
-            self.assertEqual(page.read(), b"ok\n")
+        self.assertEqual(daemon.fetch("/healthz").body, b"ok\n")
         config.write_text('[daemon]\nseed-ratio = 5.0\n')
-        daemon.process.send_signal(signal.SIGHUP)
+        daemon.reload()
         daemon.wait_for("configuration reloaded")
         self.assertIn("Default seed ratio limit: 5.0", self.remote(daemon, "-si"))
         config.write_text('[daemon]\nseed-ratio = "many"\n')
-        daemon.process.send_signal(signal.SIGHUP)
+        daemon.reload()
         daemon.wait_for("reload failed; keeping the previous configuration")
         self.assertIn("Default seed ratio limit: 5.0", self.remote(daemon, "-si"))
         self.assertEqual(daemon.stop(), 0)

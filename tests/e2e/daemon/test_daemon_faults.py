@@ -4,7 +4,6 @@ import datetime
 import http.client
 import random
 import resource
-import signal
 import threading
 import unittest
 
@@ -15,6 +14,11 @@ from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
 MIB = 1 << 20
+
+
+def page(daemon, path):
+    response = daemon.request(path)
+    return response.status, response.text
 
 
 class FullDisks(DaemonTest):
@@ -42,8 +46,8 @@ class FullDisks(DaemonTest):
         row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the stop")[0]
         self.assertRegex(row["error"], r"content\.bin: No space left on device$")
         self.assertIn("No space left on device", daemon.wait_for("torrent stopped .*").group())
-        self.assertEqual(self.page(daemon, "/healthz"), (200, "ok\n"))
-        self.assertIn("shoal_torrents_failed 1\n", self.page(daemon, "/metrics")[1])
+        self.assertEqual(page(daemon, "/healthz"), (200, "ok\n"))
+        self.assertIn("shoal_torrents_failed 1\n", daemon.fetch("/metrics").text)
         self.shoal(daemon, "resume", "1")
         self.assertRegex(self.rows(daemon)[0]["error"], r"No space left on device: content\.bin needs .* more")
         # What it has counts: the disk has no room for all of it a second time.
@@ -67,14 +71,14 @@ class FullDisks(DaemonTest):
         refusal = {content.name: f"{self.downloads}: No space left on device: content.bin needs 6.00 MiB more, 4.00 MiB are free: "
                                  "free some space, then 'shoal resume' it"}
         self.assertEqual(self.errors(daemon), refusal)
-        self.assertIn('shoal_torrents_in_trouble{reason="disk_full"} 1\n', self.page(daemon, "/metrics")[1])
+        self.assertIn('shoal_torrents_in_trouble{reason="disk_full"} 1\n', daemon.fetch("/metrics").text)
         for before in ([], ["pause", "1"]):
             if before:
                 self.shoal(daemon, *before)
             self.shoal(daemon, "resume", "1")
             self.assertEqual(self.errors(daemon), refusal)
         daemon.stop()
-        daemon = self.daemon(log="again.log")
+        daemon = self.daemon()
         self.assertEqual(self.errors(daemon), refusal)
         self.assertEqual(self.rows(daemon)[0]["downloaded"], 0)
         filler.unlink()
@@ -91,7 +95,7 @@ class FullDisks(DaemonTest):
         self.shoal(daemon, "add", torrent)
         self.assertEqual(set(self.errors(daemon)), {content.name})
         roomy = self.folder / "roomy"
-        self.call(daemon, "torrent-set-location", ids=1, location=str(roomy), move=True)
+        daemon.rpc("torrent-set-location", ids=1, location=str(roomy), move=True)
         daemon.wait_for("content moved")
         self.shoal(daemon, "resume", "1")
         wait_until((roomy / content.name).exists, "the content on the other disk")
@@ -141,7 +145,7 @@ class FullDisks(DaemonTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
         wait_until(lambda: self.rows(daemon)[0]["state"] == "seeding", "the content that is there")
-        self.call(daemon, "torrent-set-location", ids=1, location=str(self.small_disk("disk", "1m") / "there"), move=True)
+        daemon.rpc("torrent-set-location", ids=1, location=str(self.small_disk("disk", "1m") / "there"), move=True)
         row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the failure")[0]
         self.assertIn("No space left on device", row["error"])
         self.assertEqual(digest(self.downloads / content.name), digest(content))
@@ -160,25 +164,24 @@ class FullDisks(DaemonTest):
 
         def complaint():
             self.fill(disk)  # also what SQLite gives back when it has to
-            return [page for page in [self.page(daemon, "/healthz")] if page[0] != 200]
+            return [found for found in [page(daemon, "/healthz")] if found[0] != 200]
         status, text = wait_until(complaint, "the complaint")[0]
         before = self.saved(1)
         self.assertEqual(status, 503)
         self.assertIn("No space left on device", text)
-        self.assertEqual(self.page(daemon, "/livez"), (200, "ok\n"), "a restart would lose the state")
-        self.assertRegex(self.page(daemon, "/metrics")[1], "shoal_state_save_failures_total [1-9]")
+        self.assertEqual(page(daemon, "/livez"), (200, "ok\n"), "a restart would lose the state")
+        self.assertRegex(daemon.fetch("/metrics").text, "shoal_state_save_failures_total [1-9]")
         self.assertIn("No space left on device", self.shoal(daemon, "add", other, expect=1))
         self.assertEqual([row["id"] for row in self.rows(daemon)], [1])
         self.assertEqual(self.state_table("SELECT number FROM record WHERE number > 0"), [(1,)])
         self.assertEqual(self.saved(1), before, "what was saved before, whole")
 
         filler.unlink()
-        wait_until(lambda: self.page(daemon, "/healthz") == (200, "ok\n"), "health again")
+        wait_until(lambda: page(daemon, "/healthz") == (200, "ok\n"), "health again")
         wait_until(lambda: self.saved(1) != before, "the state as it is now")
         self.shoal(daemon, "add", other)
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.assertEqual([row["name"] for row in self.rows(again)], ["content.bin", "other.bin"])
         self.assertEqual(daemon.output().count("cannot save the state"), 1, "once is enough in the log")
 
@@ -189,7 +192,7 @@ class Kills(DaemonTest):
         torrents = [self.torrent(1 << 16, f"{n}.bin")[1] for n in range(40)]
         answered, removed = {}, set()
         for round_number in range(6):
-            daemon = self.daemon("--add-paused", log=f"{round_number}.log")
+            daemon = self.daemon("--add-paused")
             names = {row["id"]: row["name"] for row in self.rows(daemon)}
             self.assertEqual({i: n for i, n in names.items() if i in answered}, answered, daemon.output())
             self.assertFalse(removed & names.keys(), "what was removed came back")
@@ -210,11 +213,11 @@ class Kills(DaemonTest):
                     if number % 4 == 3 and answered:
                         victim = min(answered)
                         name = answered.pop(victim)  # from here on either is right
-                        self.call(daemon, "torrent-remove", ids=[victim])
+                        daemon.rpc("torrent-remove", ids=[victim])
                         removed.add(victim)
                         torrents.append(self.folder / f"{name}.torrent")
                     else:
-                        added = self.call(daemon, "torrent-add", filename=str(torrent))
+                        added = daemon.rpc("torrent-add", filename=str(torrent))
                         if "torrent-added" in added:
                             answered[added["torrent-added"]["id"]] = added["torrent-added"]["name"]
                     done.release()
@@ -224,8 +227,7 @@ class Kills(DaemonTest):
         worker.start()
         for _ in range(after):
             self.assertTrue(done.acquire(timeout=PATIENCE), daemon.output())
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         worker.join(PATIENCE)
 
     def test_in_a_check_of_content_that_was_there_before_change_nothing_of_it(self):
@@ -242,9 +244,8 @@ class Kills(DaemonTest):
             row = wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the refusal to overwrite it")[0]
             self.assertIn("already exists with different content", row["error"])
             wait_until(lambda: self.saved(1)["foreign"], "a note of it in the state folder")
-            daemon.process.kill()
-            daemon.process.wait()
-            daemon = self.daemon(log=f"again-{number}.log")
+            daemon.kill()
+            daemon = self.daemon()
         wait_until(lambda: [r for r in self.rows(daemon) if r["state"] == "error"], "the refusal after a restart")
         self.assertEqual(place.read_bytes(), theirs)
         self.shoal(daemon, "resume", "1")
@@ -261,7 +262,7 @@ class DamagedState(DaemonTest):
         self.state_table("UPDATE record SET text = substr(text, 1, 200) WHERE number = 1")
         self.state_table("UPDATE manifest SET bytes = ? WHERE number = 2", b"d4:infode")
         self.state_table("DELETE FROM manifest WHERE number = 3")
-        again = self.daemon("--add-paused", log="again.log")
+        again = self.daemon("--add-paused")
         wait_until(lambda: {row["id"]: row["state"] for row in self.rows(again)} == {2: "error", 3: "error", 4: "paused"},
                    "the fourth torrent's check, and the others' errors")
         rows = {row["id"]: row for row in self.rows(again)}
@@ -306,7 +307,7 @@ class FewDescriptors(DaemonTest):
         self.shoal(daemon, "add", torrent)
         resource.prlimit(daemon.process.pid, resource.RLIMIT_NOFILE, (3, 3))
         self.assertEqual(daemon.stop(), 0)
-        self.assertEqual([row["name"] for row in self.rows(self.daemon(log="again.log"))], [content.name])
+        self.assertEqual([row["name"] for row in self.rows(self.daemon())], [content.name])
 
 
 class WatchFolder(DaemonTest):
@@ -328,7 +329,7 @@ class WatchFolder(DaemonTest):
             self.assertIn(words, (watch / "refused" / f"{name}.reason.txt").read_text())
         self.assertEqual(sorted(p.name for p in watch.iterdir()), ["added", "link.torrent", "notes.txt", "refused"])
         self.assertEqual([row["name"] for row in self.rows(daemon)], ["content.bin"])
-        wait_until(lambda: 'shoal_watch_files_total{result="refused"} 3\n' in self.page(daemon, "/metrics")[1], "the count")
+        wait_until(lambda: 'shoal_watch_files_total{result="refused"} 3\n' in daemon.fetch("/metrics").text, "the count")
 
     def test_takes_what_lay_there_before_it_started(self):
         _, torrent = self.torrent(1 << 16)
@@ -358,9 +359,9 @@ class Rates(DaemonTest):
         wait_until(lambda: self.get(daemon, 1, "rateDownload") > 0 or self.get(daemon, 1, "haveUnchecked") > 0, "the first block")
         # A hundred minutes to go: what is there now came in at the rule's rate.
         self.assertLess(self.get(daemon, 1, "haveValid"), content.stat().st_size // 2)
-        self.assertEqual(self.call(daemon, "session-get")["speed-limit-down"], 50_000)
+        self.assertEqual(daemon.rpc("session-get")["speed-limit-down"], 50_000)
         rule(rules[1])
-        daemon.process.send_signal(signal.SIGHUP)
+        daemon.reload()
         daemon.wait_for("configuration reloaded")
         wait_until((self.downloads / content.name).exists, "the download, once the rule is for another hour")
 

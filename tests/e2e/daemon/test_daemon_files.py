@@ -47,7 +47,7 @@ class Choices(DaemonTest):
             large_file(self.origin / name, 3 * MIB + 12345)
         self.whole = {name: digest(self.origin / name) for name in NAMES}
         self.torrent_file = self.folder / "set.torrent"
-        make_torrent(self.origin, self.torrent_file, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce",
+        make_torrent(self.origin, self.torrent_file, "--announce", self.tracker.announce_url,
                      "--piece-size", "256KiB")
         self.place = self.downloads / "set"
         self.watch = SizeWatch(self.place, self.whole)
@@ -65,7 +65,7 @@ class Choices(DaemonTest):
         return daemon
 
     def choose(self, daemon, *numbers, wanted=True):
-        self.call(daemon, "torrent-set", ids=1, **{"files_wanted" if wanted else "files_unwanted": list(numbers)})
+        daemon.rpc("torrent-set", ids=1, **{"files_wanted" if wanted else "files_unwanted": list(numbers)})
 
     def hidden(self):
         return [p for p in self.downloads.rglob("*") if any(part.startswith(".shoal-") for part in p.parts) and p.is_file() and p.suffix == ".bin"]
@@ -90,7 +90,7 @@ class Choices(DaemonTest):
         self.shoal(daemon, "verify", "1")
         self.settled(daemon)
         daemon.stop()
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.settled(again)
         self.choose(again, 2)
         wait_until(lambda: len(list(self.place.iterdir())) == 3, "the last file")
@@ -102,11 +102,10 @@ class Choices(DaemonTest):
         daemon = self.with_first_file()
         self.choose(daemon, 1)
         wait_until(self.hidden, "the file in the hidden folder")
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         self.assertEqual([p.name for p in self.place.iterdir()], ["a.bin"])
         self.withholding.release()
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.expect("a.bin", "b.bin")
         self.settled(again)
         self.assertNotIn("level=error", again.output())
@@ -149,7 +148,7 @@ class Choices(DaemonTest):
         daemon.stop()
         (self.place / "b.bin").unlink()
         watch = SizeWatch(self.place, self.whole)
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         wait_until((self.place / "b.bin").exists, "the file again")
         self.assertEqual(watch.stop(), set())
         self.assertEqual(digest(self.place / "b.bin"), self.whole["b.bin"])
@@ -160,7 +159,7 @@ class Choices(DaemonTest):
         self.choose(daemon, 1)
         wait_until(self.hidden, "the file in the hidden folder")
         other = self.folder / "other"
-        self.call(daemon, "torrent-set-location", ids=1, location=str(other), move=True)
+        daemon.rpc("torrent-set-location", ids=1, location=str(other), move=True)
         self.withholding.release()
         wait_until((other / "set" / "b.bin").exists, "the file in the other folder")
         self.assertEqual({name: digest(other / "set" / name) for name in NAMES[:2]}, {n: self.whole[n] for n in NAMES[:2]})

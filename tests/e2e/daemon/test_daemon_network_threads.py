@@ -1,7 +1,6 @@
 """shoal daemon with several network threads: its totals and its commands cover a torrent's stripes."""
 
 import json
-import re
 import time
 import unittest
 
@@ -18,9 +17,6 @@ THREADS = ("--network-threads", "4")
 
 
 class StripesTest(DaemonTest):
-    def metric(self, name):
-        return float(re.search(rf"(?m)^{name} (\S+)$", self.page(self.running, "/metrics")[1]).group(1))
-
     def field(self, *names):
         return self.get(self.running, 1, *names)
 
@@ -69,8 +65,8 @@ class DownloadTest(StripesTest):
         wait_until(lambda: self.field("downloadedEver") >= SIZE, "all bytes are counted")
         total = self.field("downloadedEver")
         self.assertLess(total, 1.3 * SIZE)
-        self.assertEqual(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], total)
-        self.assertEqual(self.metric("shoal_downloaded_bytes_total"), total)
+        self.assertEqual(self.running.rpc("session-stats")["current-stats"]["downloadedBytes"], total)
+        self.assertEqual(self.running.metric("shoal_downloaded_bytes_total"), total)
 
 
 class LimitedDownloads(DownloadTest):
@@ -79,7 +75,7 @@ class LimitedDownloads(DownloadTest):
     def test_peers_rates_and_totals(self):
         def one_peer():
             peers, connected, rate = self.field("peers", "peersConnected", "rateDownload")
-            return (len(peers), connected, self.metric("shoal_peers")) == (1, 1, 1) and rate > 1_000_000 and peers[0]["rateToClient"] > 1_000_000
+            return (len(peers), connected, self.running.metric("shoal_peers")) == (1, 1, 1) and rate > 1_000_000 and peers[0]["rateToClient"] > 1_000_000
         self.origin.allow(stripe_pieces=self.spare_pieces)
         wait_until(one_peer, "one peer with more than the rate of two stripes")
         self.assertEqual([(row["state"], row["peers"]) for row in self.rows(self.running)], [("downloading", 1)])
@@ -107,8 +103,8 @@ class Downloads(DownloadTest):
         self.assert_totals()
 
     def test_an_immediate_resume_keeps_the_totals(self):
-        self.call(self.running, "torrent-stop", ids=1)
-        self.call(self.running, "torrent-start", ids=1)
+        self.running.rpc("torrent-stop", ids=1)
+        self.running.rpc("torrent-start", ids=1)
         self.finish()
         self.assert_totals()
 
@@ -119,7 +115,7 @@ class Downloads(DownloadTest):
         self.move_to(self.small_disk("disk", "64m"))
 
     def move_to(self, folder):
-        self.call(self.running, "torrent-set-location", ids=1, location=str(folder), move=True)
+        self.running.rpc("torrent-set-location", ids=1, location=str(folder), move=True)
         wait_until(lambda: self.field("downloadDir") == str(folder), "the move")
         self.transfer_on_every_stripe()
         self.finish(folder)
@@ -148,10 +144,10 @@ class Downloads(DownloadTest):
 
     def test_a_restart_keeps_the_pieces(self):
         self.assertEqual(self.running.stop(), 0)
-        self.running = self.daemon(*THREADS, log="again.log")
+        self.running = self.daemon(*THREADS)
         self.transfer_on_every_stripe()
         self.finish()
-        self.assertLess(self.call(self.running, "session-stats")["current-stats"]["downloadedBytes"], SIZE)
+        self.assertLess(self.running.rpc("session-stats")["current-stats"]["downloadedBytes"], SIZE)
 
 
 class Uploads(StripesTest):
@@ -178,12 +174,12 @@ class Uploads(StripesTest):
         self.assertGreater(min(self.ports.sent()), MIB)
         wait_until(lambda: self.field("uploadedEver") >= SIZE and self.field("peersConnected") == 0, "the whole size in uploadedEver")
         self.assertLess(self.field("uploadedEver"), 1.3 * SIZE)
-        self.assertEqual(self.metric("shoal_uploaded_bytes_total"), self.field("uploadedEver"))
+        self.assertEqual(self.running.metric("shoal_uploaded_bytes_total"), self.field("uploadedEver"))
 
     def test_a_limit_beyond_31_bits_is_reported(self):
         self.shoal(self.running, "limit", "--up", "20Gbit/s")
         self.shoal(self.running, "limit", "1", "--up", "20Gbit/s")
-        self.assertEqual(self.call(self.running, "session-get")["speed-limit-up"], 2_500_000)
+        self.assertEqual(self.running.rpc("session-get")["speed-limit-up"], 2_500_000)
         self.assertEqual(self.field("uploadLimit"), 2_500_000)
         get = self.start_get("target", *THREADS)
         self.assertEqual(get.wait(), 0, get.output())

@@ -41,7 +41,7 @@ class Repair(DaemonTest):
 
     def create(self, content):
         manifest = content.parent / f"{content.name}.torrent"
-        make_torrent(content, manifest, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce", "--piece-size", "16KiB")
+        make_torrent(content, manifest, "--announce", self.tracker.announce_url, "--piece-size", "16KiB")
         return manifest
 
     def wait_for(self, daemon, state, number=1):
@@ -52,7 +52,7 @@ class Repair(DaemonTest):
     def resume(self, daemon, number=1):
         """Resumes a torrent once it has failed, and returns the files that the command names."""
         self.wait_for(daemon, "error", number)
-        done = run([program("shoal"), "resume", str(number), "--rpc", f"127.0.0.1:{daemon.port}"])
+        done = run([program("shoal"), "resume", str(number), "--rpc", daemon.rpc_address])
         self.assertEqual(done.returncode, 0, done.stderr)
         return re.findall(r"warning: (\S+) will be replaced", done.stderr)
 
@@ -102,7 +102,7 @@ class Repair(DaemonTest):
         write(self.data, {"a/inside": b"mine", "b": b"my own b", "sub/c": b"old", **MINE})
         self.seed(self.manifest, self.content)
         daemon = self.daemon()
-        self.call(daemon, "torrent-add", metainfo=base64.b64encode(self.manifest.read_bytes()).decode(), files_unwanted=[1])
+        daemon.rpc("torrent-add", metainfo=base64.b64encode(self.manifest.read_bytes()).decode(), files_unwanted=[1])
         self.assertEqual(self.resume(daemon), [str(self.data / "sub/c")])
         wait_until(lambda: self.get(daemon, 1, "doneDate"), "the delivery")
         self.assertEqual((read(self.data), read(self.extra)), ({**LISTED, "b": b"my own b", **MINE}, {"a/inside": b"mine"}))
@@ -116,7 +116,7 @@ class Repair(DaemonTest):
         self.wait_for(daemon, "seeding")
         write(self.data, {"b": b"x" * PIECE, **MINE})
         self.wait_for(daemon, "error")
-        self.assertEqual(self.call(daemon, "torrent-start"), {"replacing": [{"id": 1, "count": 1, "paths": [str(self.data / "b")]}]})
+        self.assertEqual(daemon.rpc("torrent-start"), {"replacing": [{"id": 1, "count": 1, "paths": [str(self.data / "b")]}]})
         self.wait_for(daemon, "seeding")
         self.assertEqual((read(self.data), replaced(daemon)), (LISTED | MINE, [str(self.data / "b")]))
 
@@ -136,11 +136,10 @@ class Repair(DaemonTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", self.manifest)
         self.resume(daemon)
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         self.assertEqual(read(self.data), {"a": b"partial", **MINE})
         seed.release()
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.wait_for(again, "seeding")
         self.assertEqual((read(self.data), replaced(again)), (LISTED | MINE, [str(self.data / "a")]))
 

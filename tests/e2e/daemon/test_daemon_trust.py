@@ -7,8 +7,9 @@ import shutil
 import socket
 import unittest
 
-from client_support import bencode, tree
+from client_support import tree
 from daemon_support import DaemonTest, wait_until
+from shoal_testing.bittorrent import bencode
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import digest, large_file
 from shoal_testing.processes import PATIENCE
@@ -32,9 +33,9 @@ class WebPages(DaemonTest):
     def test_are_refused(self):
         _, torrent = self.torrent(1 << 16)
         daemon = self.daemon("--rpc-host-name", "seedbox.example")
-        self.call(daemon, "session-get")
+        daemon.rpc("session-get")
         body = json.dumps({"method": "torrent-add", "arguments": {"filename": str(torrent)}}).encode()
-        here = f"127.0.0.1:{daemon.port}"
+        here = daemon.rpc_address
         for headers, status in [
                 ({"Host": "evil.example"}, 421), ({"Host": f"evil.example:{daemon.port}"}, 421), ({"Host": "127.0.0.1.evil.example"}, 421),
                 ({"Host": ""}, 421), ({"Host": "localhost.evil.example"}, 421),
@@ -106,7 +107,7 @@ class Names(DaemonTest):
             content = large_file(self.downloads / name, 1000 + number)
             torrent = self.folder / f"{number}.torrent"
             make_torrent(content, torrent)
-            self.call(daemon, "torrent-add", filename=str(torrent))
+            daemon.rpc("torrent-add", filename=str(torrent))
         wait_until(lambda: len([p for p in facts.iterdir() if p.name.isdigit()]) == len(names), "all hooks")
         for number, name in enumerate(names, 1):
             self.assertEqual((facts / str(number)).read_bytes().decode().split("\0"),
@@ -136,15 +137,13 @@ class Names(DaemonTest):
         daemon = self.daemon("--on-done", hook)
         self.shoal(daemon, "add", self.folder / "content.torrent")
         wait_until(runs.exists, "the hook")
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         hold.unlink()
-        again = self.daemon("--on-done", hook, log="again.log")
+        again = self.daemon("--on-done", hook)
         again.wait_for("hook ended event=done .*result=ok")
         self.assertEqual(runs.read_text().splitlines(), [str(content)] * 2)
-        again.process.kill()
-        again.process.wait()
-        third = self.daemon("--on-done", hook, log="third.log")
+        again.kill()
+        third = self.daemon("--on-done", hook)
         wait_until(lambda: self.rows(third)[0]["state"] == "seeding", "a seed")
         self.shoal(third, "verify", "1")
         wait_until(lambda: self.rows(third)[0]["state"] == "seeding", "a seed again")
@@ -163,7 +162,7 @@ class Names(DaemonTest):
         daemon.wait_for(r'hook ended event=done .*result="?timed out.*output="begun\\n"')
         for pid in pids.read_text().split():
             wait_until(lambda pid=pid: not alive(int(pid)), f"the end of {pid}")
-        self.assertIn('shoal_hooks_total{event="done",result="timed out"} 1\n', self.page(daemon, "/metrics")[1])
+        self.assertIn('shoal_hooks_total{event="done",result="timed out"} 1\n', daemon.fetch("/metrics").text)
 
 
 class Links(DaemonTest):
@@ -208,9 +207,8 @@ class Links(DaemonTest):
         self.wait_for_error(daemon, "already exists with different content")
         self.assertIn("is a symbolic link", self.shoal(daemon, "resume", "1", expect=1))
         self.assert_untouched()
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.wait_for_error(again, "already exists with different content")
         self.assertIn("is a symbolic link", self.shoal(again, "resume", "1", expect=1))
         self.assert_untouched()
@@ -236,7 +234,7 @@ class Links(DaemonTest):
         for name in ("a.bin", "b.bin"):
             large_file(root / name, 1 << 20)
         torrent = self.folder / "set.torrent"
-        make_torrent(root, torrent, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce", "--piece-size", "256KiB")
+        make_torrent(root, torrent, "--announce", self.tracker.announce_url, "--piece-size", "256KiB")
         self.seed(torrent, root).wait_for("listening on")
         daemon = self.daemon()
         for number, (link, target) in enumerate([("set", self.outside), ("set/a.bin", self.outside / "precious"),
@@ -271,15 +269,14 @@ class Links(DaemonTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
         self.save_pieces(daemon)
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         seed.release()
         hidden = next(p for p in self.downloads.iterdir() if p.name.startswith(".shoal-"))
         partial = hidden / "content" / content.name
         there = partial.rename(self.outside / "moved.bin")
         partial.symlink_to(there)
         self.before = tree(self.outside)
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.wait_for_error(again, "is a symbolic link")
         self.assertIn("is a symbolic link", self.shoal(again, "resume", "1", expect=1))
         self.assert_untouched()

@@ -54,7 +54,7 @@ class UpdateTest(DaemonTest):
             file.seek(5 * MIB)
             file.write(b"second version" * 1000)
         self.new_torrent = self.folder / "new.torrent"
-        make_torrent(self.new, self.new_torrent, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce", "--piece-size", "256KiB")
+        make_torrent(self.new, self.new_torrent, "--announce", self.tracker.announce_url, "--piece-size", "256KiB")
         self.downloads.mkdir()
         self.place = self.downloads / "model.bin"
         self.place.write_bytes(self.old.read_bytes())
@@ -141,10 +141,9 @@ class Updates(UpdateTest):
         daemon = self.daemon("--watch-dir", watch, "--add-paused")
         os.replace(self.old_torrent, watch / "old.torrent")
         wait_until((watch / "added" / "old.torrent").exists, "the torrent taken")
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         os.replace(watch / "added" / "old.torrent", watch / "old.torrent")  # as if killed before it was put away
-        self.daemon("--watch-dir", watch, "--add-paused", log="again.log")
+        self.daemon("--watch-dir", watch, "--add-paused")
         wait_until((watch / "added" / "old.torrent").exists, "the same file put away")
         self.assertFalse((watch / "refused").exists())
 
@@ -154,11 +153,10 @@ class Updates(UpdateTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", self.new_torrent, "--force")
         wait_until(lambda: self.get(daemon, 1, "haveValid") > 0, "the copy of the old version")
-        daemon.process.kill()
-        daemon.process.wait()
+        daemon.kill()
         self.assertEqual(digest(self.place), self.versions[0])
         seed.release()
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.wait_for_state(again, 1, "seeding")
         self.assertEqual(reader.stop(), self.versions)
         self.assertLessEqual(self.get(again, 1, "downloadedEver"), 2 * MIB)
@@ -190,7 +188,7 @@ class ChangedContent(UpdateTest):
         self.wait_for_state(daemon, 1, "seeding")
         self.assertEqual(daemon.stop(), 0)
         os.replace(self.new, self.place)
-        again = self.daemon(log="again.log")
+        again = self.daemon()
         self.assertIn("already exists with different content", self.wait_for_state(again, 1, "error")["error"])
         self.assertEqual(digest(self.place), self.versions[1])
 
@@ -212,7 +210,7 @@ class ChangedContent(UpdateTest):
             file.write(b"changed")
         # A seed that does not know: its state says that all is as it was.
         self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps({**self.saved(1), "content_mark": "0"}))
-        liar = self.daemon(log="liar.log")
+        liar = self.daemon()
         address = liar.wait_for(r"listening for peers address=(127\.0\.0\.1:\d+)").group(1)
         got = run([program("shoal"), "get", self.old_torrent, "-o", self.folder / "target", "--peer", address, "--listen", "127.0.0.1:0",
                    "--no-dht", "--no-lsd", "--timeout", "8s", "-q"])

@@ -6,7 +6,8 @@ import unittest
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.processes import Background, run
+from shoal_testing.processes import run
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
 DORMANT = "torrent is dormant"
@@ -14,17 +15,17 @@ BACK = "dormant torrent reloaded"
 
 
 class DormantTorrents(DaemonTest):
-    def dormant(self, *options, log="daemon.log"):
+    def dormant(self, *options):
         """A daemon that has the test's content, and has put it aside."""
         self.content, self.manifest = self.torrent()
         self.downloads = self.folder
-        daemon = self.dormant_daemon(*options, log=log)
+        daemon = self.dormant_daemon(*options)
         self.shoal(daemon, "add", self.manifest)
         daemon.wait_for(DORMANT)
         return daemon
 
-    def dormant_daemon(self, *options, log="daemon.log"):
-        return self.daemon("--dormant-after", "1s", "--log-level", "debug", *options, log=log)
+    def dormant_daemon(self, *options):
+        return self.daemon("--dormant-after", "1s", "--log-level", "debug", *options)
 
     def assert_served(self, name="copy"):
         """Somebody new finds it by the tracker, and gets all of it."""
@@ -49,22 +50,20 @@ class DormantTorrents(DaemonTest):
         self.assertEqual(daemon.stop(), 0)
         # One that knows nobody.
         self.tracker.stop()
-        self.tracker = Background([program("shoal-tracker"), "--listen", f"127.0.0.1:{self.tracker_port}", "--db", ":memory:",
-                                   "--interval", "5s"], self.folder / "tracker-again.log")
-        self.addCleanup(self.tracker.stop)
-        daemon = self.dormant_daemon(log="again.log")
+        self.tracker = self.enterContext(Tracker("--interval", "5s", listen=self.tracker.addresses))
+        daemon = self.dormant_daemon()
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it is there again")
         self.assertNotIn(BACK, daemon.output())
         self.assert_served()
 
     def test_a_udp_tracker_hears_of_it_too(self):
         daemon = self.dormant()
-        self.call(daemon, "torrent-remove", ids=1)
-        make_torrent(self.content, self.manifest, "--announce", f"udp://127.0.0.1:{self.tracker_port}/announce", "--force")
+        daemon.rpc("torrent-remove", ids=1)
+        make_torrent(self.content, self.manifest, "--announce", f"udp://127.0.0.1:{self.tracker.port}/announce", "--force")
         self.shoal(daemon, "add", self.manifest)
         wait_until(lambda: daemon.output().count(DORMANT) == 2, "it is put aside")
         self.assertEqual(daemon.stop(), 0)
-        daemon = self.dormant_daemon(log="again.log")
+        daemon = self.dormant_daemon()
         self.assert_served()
         self.assertIn(BACK, daemon.output())
 
@@ -75,7 +74,7 @@ class DormantTorrents(DaemonTest):
         self.assertEqual((done, peers), (1, []))
         self.assertTrue(pieces.startswith("/"))  # Base64 of set bits
         wait_until(lambda: self.get(daemon, 1, "trackerStats")[0]["lastAnnounceSucceeded"], "its tracker has answered")
-        self.call(daemon, "torrent-set", ids=1, uploadLimit=100, uploadLimited=True, labels=["kept"])
+        daemon.rpc("torrent-set", ids=1, uploadLimit=100, uploadLimited=True, labels=["kept"])
         wait_until(lambda: "kept" in str(self.saved(1)), "the label is saved")
         self.assertNotIn(BACK, daemon.output())
 
@@ -93,7 +92,7 @@ class DormantTorrents(DaemonTest):
         damaged = b"changed" + self.content.read_bytes()[7:]
         self.content.write_bytes(damaged)
         os.utime(self.content, ns=(before.st_atime_ns, before.st_mtime_ns))
-        daemon = self.dormant_daemon(log="again.log")
+        daemon = self.dormant_daemon()
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it is loaded")
         self.shoal(daemon, "verify", "1")
         wait_until(lambda: self.rows(daemon)[0]["state"] in ("error", "downloading"), "the result of the check")
@@ -107,10 +106,10 @@ class DormantTorrents(DaemonTest):
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it was verified")
         wait_until(lambda: daemon.output().count(DORMANT) == 2, "it is put aside again")
         moved = self.folder / "moved"
-        self.call(daemon, "torrent-set-location", ids=1, location=str(moved), move=True)
+        daemon.rpc("torrent-set-location", ids=1, location=str(moved), move=True)
         wait_until(lambda: (moved / self.content.name).exists(), "it was moved")
         wait_until(lambda: daemon.output().count(DORMANT) == 3, "it is put aside once more")
-        self.call(daemon, "torrent-remove", ids=1, delete_local_data=True)
+        daemon.rpc("torrent-remove", ids=1, delete_local_data=True)
         wait_until(lambda: not (moved / self.content.name).exists(), "its content is gone")
         self.assertEqual(json.loads(self.shoal(daemon, "list", "--json")), [])
 

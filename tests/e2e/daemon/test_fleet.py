@@ -1,13 +1,13 @@
 """`shoal fleet`: many daemons at once, from a file, from the tracker, by site; who did it, who did not, and the exit code."""
 
 import json
-import os
 import re
 import socket
 import unittest
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import Background, free_port, run
+from shoal_testing.processes import free_port, run
+from shoal_testing.programs import NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program
 
 ACTIONS = ("list", "status", "add", "remove", "verify", "limit")
@@ -21,20 +21,15 @@ class Silent:
         test.addCleanup(listener.close)
         listener.bind(("127.0.0.1", 0))
         listener.listen(16)
-        self.address = f"127.0.0.1:{listener.getsockname()[1]}"
+        self.rpc_address = f"127.0.0.1:{listener.getsockname()[1]}"
 
 
 class FleetTest(DaemonTest):
-    def start(self, number, host="127.0.0.1", port=0, **more):
-        """Daemon `number` of the fleet, on folders of its own; `address` is its control port's."""
-        daemon = Background(
-            [program("shoal"), "daemon", "--state-dir", self.folder / f"state-{number}", "--download-dir", self.folder / f"downloads-{number}",
-             "--listen", f"{host}:0", "--no-dht", "--no-lsd", "--rpc-listen", f"{host}:{port}"],
-            self.folder / f"daemon-{number}.log", env={**os.environ, **more})
-        self.addCleanup(daemon.stop)
-        daemon.port = int(daemon.wait_for(r"control port address=[\d.]+:(\d+)").group(1))
-        daemon.address = f"{host}:{daemon.port}"
-        return daemon
+    def start(self, number, host="127.0.0.1", port=0, **environment):
+        """Daemon `number` of the fleet, on folders of its own."""
+        network = ("--listen", f"{host}:0", *NO_DISCOVERY, "--rpc-listen", f"{host}:{port}")
+        return self.enterContext(Daemon(self.folder / f"state-{number}", self.folder / f"downloads-{number}", network=network,
+                                        environment=environment))
 
     def fleet(self, *words, expect=0):
         done = run([program("shoal"), "fleet", *words])
@@ -56,7 +51,7 @@ class FromAFile(FleetTest):
         """A file of them; the first two are in hall-1, the others in hall-2."""
         path = self.folder / "hosts"
         path.write_text("# the fleet\n" + "".join(
-            f"{daemon.address}  hall-{1 if i < 2 else 2}  # number {i}\n" for i, daemon in enumerate(daemons)))
+            f"{daemon.rpc_address}  hall-{1 if i < 2 else 2}  # number {i}\n" for i, daemon in enumerate(daemons)))
         return f"@{path}"
 
     def test_a_torrent_from_add_to_remove(self):
@@ -65,7 +60,7 @@ class FromAFile(FleetTest):
         hosts = self.hosts(*daemons)
         self.seed(torrent, content)
         added = self.table("add", torrent, "--label", "nightly", "--rpc", hosts)
-        self.assertEqual(set(added), {daemon.address for daemon in daemons})
+        self.assertEqual(set(added), {daemon.rpc_address for daemon in daemons})
         self.assertEqual({tuple(cells) for cells in added.values()}, {("hall-1", "added", "content.bin"), ("hall-2", "added", "content.bin")})
 
         def complete():
@@ -86,13 +81,13 @@ class FromAFile(FleetTest):
             self.assertEqual({tuple(cells) for cells in self.table("verify", word, "--rpc", hosts).values()},
                              {("hall-1", "checking", "content.bin"), ("hall-2", "checking", "content.bin")})
         states = self.fleet_json("status", "content.bin", "--rpc", hosts)["hosts"]
-        self.assertEqual([(one["host"], one["ok"], len(one["torrents"])) for one in states], [(d.address, True, 1) for d in daemons])
+        self.assertEqual([(one["host"], one["ok"], len(one["torrents"])) for one in states], [(d.rpc_address, True, 1) for d in daemons])
 
         self.fleet("limit", "content.bin", "--up", "2MB/s", "--rpc", hosts)
         self.fleet("limit", "--down", "9MB/s", "--rpc", hosts)
         for daemon in daemons:
             self.assertEqual(self.get(daemon, 1, "uploadLimited", "uploadLimit"), [True, 2000])
-            self.assertEqual(self.call(daemon, "session-get")["speed-limit-down"], 9000)
+            self.assertEqual(daemon.rpc("session-get")["speed-limit-down"], 9000)
 
         again = self.table("add", torrent, "--rpc", hosts)
         self.assertEqual({" ".join(cells[1:3]) for cells in again.values()}, {"already present"})
@@ -133,60 +128,60 @@ class FromAFile(FleetTest):
         daemons = [self.start(i) for i in range(3)]
         hosts = self.hosts(*daemons)
         added = self.table("add", torrent, "--paused", "--rpc", hosts, "--site", "hall-2")
-        self.assertEqual(set(added), {daemons[2].address})
-        added = self.table("add", torrent, "--paused", "--rpc", hosts, "--except", daemons[2].address, "--except", daemons[0].address)
-        self.assertEqual(set(added), {daemons[1].address})
+        self.assertEqual(set(added), {daemons[2].rpc_address})
+        added = self.table("add", torrent, "--paused", "--rpc", hosts, "--except", daemons[2].rpc_address, "--except", daemons[0].rpc_address)
+        self.assertEqual(set(added), {daemons[1].rpc_address})
         self.assertEqual([len(self.rows(daemon)) for daemon in daemons], [0, 1, 1])
         listed = self.fleet_json("list", "content.bin", "--rpc", hosts)
         self.assertEqual([host["result"] for host in listed["hosts"]], ["not there", "done", "done"])
         wrong = self.fleet("list", "--rpc", hosts, "--site", "hall-3", expect=4)
         self.assertIn("--site hall-3: no host belongs to this site: did you mean 'hall-", wrong.stderr)
-        self.assertIn("no hosts are selected", self.fleet("list", "--rpc", daemons[0].address, "--except", daemons[0].address, expect=4).stderr)
+        self.assertIn("no hosts are selected", self.fleet("list", "--rpc", daemons[0].rpc_address, "--except", daemons[0].rpc_address, expect=4).stderr)
 
     def test_who_does_not_answer_is_named_and_the_others_do_it(self):
         _, torrent = self.torrent()
         silent = Silent(self)
         daemons = [self.start(0), self.start(1, SHOAL_DAEMON_RPC_AUTH="ops:secret")]
         nobody = "127.0.0.1:1"
-        hosts = ",".join([daemons[0].address, nobody, silent.address])
+        hosts = ",".join([daemons[0].rpc_address, nobody, silent.rpc_address])
         more = ("--rpc", hosts, "--host-timeout", "10s")
         done = self.fleet("add", torrent, "--paused", *more, expect=4)
-        self.assertRegex(done.stdout, rf"(?m)^{daemons[0].address} +added +content\.bin$")
-        for host in (nobody, silent.address):
+        self.assertRegex(done.stdout, rf"(?m)^{daemons[0].rpc_address} +added +content\.bin$")
+        for host in (nobody, silent.rpc_address):
             self.assertRegex(done.stdout, rf"(?m)^{re.escape(host)} +unreachable +-$")
         self.assertRegex(done.stderr, rf"(?m)^shoal: {nobody}: .*: .*connect.*is 'shoal daemon' running there\?")
-        self.assertRegex(done.stderr, rf"(?m)^shoal: {silent.address}: .* timed out after 10s$")
+        self.assertRegex(done.stderr, rf"(?m)^shoal: {silent.rpc_address}: .* timed out after 10s$")
         self.assertIn("shoal: 2 of 3 hosts: 2 unreachable, 0 failed: see above\n", done.stderr)
         # The others' reasons differ: no code says them all.
-        both = ",".join([daemons[0].address, nobody, daemons[1].address])
+        both = ",".join([daemons[0].rpc_address, nobody, daemons[1].rpc_address])
         for action in ACTIONS:
             words = {"add": [torrent], "limit": ["--up", "1MB/s"], "remove": ["content.bin"], "verify": ["content.bin"]}.get(action, [])
             with self.subTest(action):
                 document = self.fleet_json(action, *words, "--rpc", both, expect=1)
                 self.assertEqual((document["action"], document["asked"], document["failed"]), (action, 3, 2))
                 by_host = {one["host"]: one for one in document["hosts"]}
-                self.assertEqual((by_host[daemons[0].address]["ok"], by_host[daemons[0].address]["error"]), (True, None))
+                self.assertEqual((by_host[daemons[0].rpc_address]["ok"], by_host[daemons[0].rpc_address]["error"]), (True, None))
                 self.assertEqual(by_host[nobody]["result"], "unreachable")
-                self.assertEqual(by_host[daemons[1].address]["result"], "failed")
-                self.assertIn("the credentials are missing or wrong", by_host[daemons[1].address]["error"])
+                self.assertEqual(by_host[daemons[1].rpc_address]["result"], "failed")
+                self.assertIn("the credentials are missing or wrong", by_host[daemons[1].rpc_address]["error"])
                 if action == "remove":  # for the next action
-                    self.fleet("add", torrent, "--paused", "--rpc", daemons[0].address)
-        self.assertEqual(self.fleet("list", "--rpc", daemons[1].address, expect=2).stdout, "")
+                    self.fleet("add", torrent, "--paused", "--rpc", daemons[0].rpc_address)
+        self.assertEqual(self.fleet("list", "--rpc", daemons[1].rpc_address, expect=2).stdout, "")
 
     def test_a_removal_can_be_repeated(self):
         _, torrent = self.torrent()
         daemons = [self.start(0), self.start(1)]
-        both = f"{daemons[0].address},{daemons[1].address}"
-        self.fleet("add", torrent, "--paused", "--rpc", daemons[0].address)
+        both = f"{daemons[0].rpc_address},{daemons[1].rpc_address}"
+        self.fleet("add", torrent, "--paused", "--rpc", daemons[0].rpc_address)
         removed = self.table("remove", "content.bin", "--rpc", both)
-        self.assertEqual(removed, {daemons[0].address: ["removed", "content.bin"], daemons[1].address: ["not", "found"]})
+        self.assertEqual(removed, {daemons[0].rpc_address: ["removed", "content.bin"], daemons[1].rpc_address: ["not", "found"]})
         refused = self.fleet("remove", "content.bin", "--rpc", both, expect=1)
         self.assertEqual(refused.stderr.count("torrent content.bin: not found on the daemon"), 2, refused.stderr)
         self.assertIn("not found on the daemon", self.fleet("verify", "content.bin", "--rpc", both, expect=1).stderr)
 
     def test_fewer_at_a_time_than_there_are_hosts(self):
         daemons = [self.start(i) for i in range(3)]
-        names = [daemon.address for daemon in daemons]
+        names = [daemon.rpc_address for daemon in daemons]
         document = self.fleet_json("status", "--rpc", ",".join(names), "--parallel", "1")
         self.assertEqual([one["host"] for one in document["hosts"]], names)
         self.assertEqual({one["daemon"]["torrents"] for one in document["hosts"]}, {0})
@@ -217,26 +212,23 @@ class FromAFile(FleetTest):
 class FromTheTracker(FleetTest):
     def test_its_hosts_and_their_sites(self):
         self.tracker.stop()
-        tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--interval", "5s",
-                              "--site", "hall-1=127.0.0.8/31", "--site", "hall-2=127.0.0.10/31"], self.folder / "tracker-2.log")
-        self.addCleanup(tracker.stop)
-        self.tracker_port = tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
-        url = f"http://127.0.0.1:{self.tracker_port}/announce"
+        self.tracker = self.enterContext(Tracker("--interval", "5s", "--site", "hall-1=127.0.0.8/31", "--site", "hall-2=127.0.0.10/31"))
+        url = self.tracker.announce_url
         self.assertIn("no hosts are selected: the tracker lists none", self.fleet("list", "--tracker", url, expect=4).stderr)
         _, torrent = self.torrent()
         # One port on three addresses: the tracker knows no control ports, so a fleet has one for all.
         first = self.start(8, host="127.0.0.8", port=free_port())
         daemons = [first, *(self.start(i, host=f"127.0.0.{i}", port=first.port) for i in (9, 10))]
         for daemon in daemons:
-            self.fleet("add", torrent, "--rpc", daemon.address)
+            self.fleet("add", torrent, "--rpc", daemon.rpc_address)
         port = ("--rpc-port", str(first.port))
         wait_until(lambda: "127.0.0.10" in self.fleet("list", "--json", "--tracker", url, *port).stdout
                    and self.fleet_json("list", "--tracker", url, *port)["asked"] == 3, "all three have announced themselves")
         shown = self.table("status", "content.bin", "--tracker", url, *port)
         self.assertEqual({host: cells[0] for host, cells in shown.items()},
                          {f"127.0.0.{i}:{first.port}": site for i, site in ((8, "hall-1"), (9, "hall-1"), (10, "hall-2"))})
-        limited = self.table("limit", "all", "--up", "1MB/s", "--tracker", f"127.0.0.1:{self.tracker_port}", *port, "--site", "hall-1")
-        self.assertEqual(set(limited), {first.address, daemons[1].address})
+        limited = self.table("limit", "all", "--up", "1MB/s", "--tracker", f"127.0.0.1:{self.tracker.port}", *port, "--site", "hall-1")
+        self.assertEqual(set(limited), {first.rpc_address, daemons[1].rpc_address})
         self.assertEqual([self.limit_of(daemon) for daemon in daemons], [1000000, 1000000, 0])
         # Who has stopped is not reached, until the tracker forgets the host.
         daemons[1].stop(how=9)
@@ -246,14 +238,14 @@ class FromTheTracker(FleetTest):
         self.assertIn("--site hall-7: no host belongs to this site: did you mean 'hall-", self.fleet("list", "--tracker", url, *port, "--site", "hall-7", expect=4).stderr)
 
     def limit_of(self, daemon):
-        rows = json.loads(run([program("shoal"), "list", "--json", "--rpc", daemon.address]).stdout)
+        rows = json.loads(run([program("shoal"), "list", "--json", "--rpc", daemon.rpc_address]).stdout)
         return rows[0]["limit_up"]
 
     def test_a_tracker_that_does_not_answer_or_is_another_one(self):
         refused = self.fleet("list", "--tracker", "http://127.0.0.1:1/announce", expect=4)
         self.assertIn("http://127.0.0.1:1/api/v1/torrents", refused.stderr)
         daemon = self.start(0)  # answers HTTP, and has no such page
-        self.fleet("list", "--tracker", f"http://{daemon.address}/announce", expect=1)
+        self.fleet("list", "--tracker", f"http://{daemon.rpc_address}/announce", expect=1)
 
 
 if __name__ == "__main__":

@@ -28,7 +28,7 @@ class ManyTorrents(DaemonTest):
             (self.blobs / f"blob-{number:02}").write_bytes(os.urandom(20_000))
         self.manifests = self.folder / "manifests"
         made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "-a",
-                    f"http://127.0.0.1:{self.tracker_port}/announce"])
+                    self.tracker.announce_url])
         self.assertEqual(made.returncode, 0, made.stderr)
 
     def origin(self, **more):
@@ -51,8 +51,8 @@ class ManyTorrents(DaemonTest):
         names = self.folder / "list"
         names.write_text(f"# ours\n{self.manifests}\n\n{self.folder}/missing.torrent\n")
         self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
-        daemon = self.daemon(log="other.log")
-        failed = run([program("shoal"), "add", "--from-list", names, "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+        daemon = self.daemon()
+        failed = run([program("shoal"), "add", "--from-list", names, "--json", "--rpc", daemon.rpc_address])
         self.assertEqual(failed.returncode, 1)
         self.assertIn("missing.torrent", failed.stderr)
         self.assertIn(f"2 of {COUNT + 2} torrents: could not be added", failed.stderr.splitlines()[-1])
@@ -65,9 +65,8 @@ class ManyTorrents(DaemonTest):
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them here too")
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
         self.assert_copied(self.downloads)
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.assertEqual(len(self.rows(again)), COUNT)
         self.assertEqual(origin.stop(), 0)
 
@@ -107,13 +106,13 @@ class ManyTorrents(DaemonTest):
         for blob in self.blobs.iterdir():
             blob.write_bytes(os.urandom(100_000))
         made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
-                    f"http://127.0.0.1:{self.tracker_port}/announce"])
+                    self.tracker.announce_url])
         self.assertEqual(made.returncode, 0, made.stderr)
         self.origin()
         hosts = {}
         for name in ("one", "two", "three"):
             self.state, self.downloads = self.folder / f"{name}-state", self.folder / name
-            hosts[self.downloads] = self.daemon(log=f"{name}.log")
+            hosts[self.downloads] = self.daemon()
         for host in hosts.values():
             self.shoal(host, "add", self.manifests)
         for folder, host in hosts.items():
@@ -124,11 +123,10 @@ class ManyTorrents(DaemonTest):
     def test_the_next_blob_comes_from_the_last_supplier_while_the_tracker_is_down(self):
         self.origin()
         self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
-        daemon = self.daemon(log="other.log")
+        daemon = self.daemon()
         self.shoal(daemon, "add", self.manifests / "blob-00.torrent")
         wait_until((self.downloads / "blob-00").exists, "the first blob")
-        self.tracker.process.kill()
-        self.tracker.process.wait()
+        self.tracker.kill()
         self.shoal(daemon, "add", self.manifests / "blob-01.torrent")
         wait_until((self.downloads / "blob-01").exists, "the second blob")
         self.assertEqual((self.downloads / "blob-01").read_bytes(), (self.blobs / "blob-01").read_bytes())
@@ -179,7 +177,7 @@ class ManyTorrents(DaemonTest):
         (self.manifests / "broken.torrent").write_text("no manifest")
         reasons = {one: "/proc/nowhere", two: "/proc/nowhere", broken: "not a valid torrent"}
         for torrents, code in [([one, two], 1), ([broken, one], 1), ([one], 1), ([broken], 3)]:
-            done = run([program("shoal"), "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+            done = run([program("shoal"), "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", daemon.rpc_address])
             self.assertEqual(done.returncode, code, done.stderr)
             listed = json.loads(done.stdout)
             self.assertEqual([entry["source"] for entry in listed], torrents)
@@ -191,7 +189,7 @@ class ManyTorrents(DaemonTest):
     def other_daemon(self, downloads, *options, **more):
         """One beside the origin."""
         self.state, self.downloads = self.folder / "other-state", downloads
-        return self.daemon(*options, log="other.log", **more)
+        return self.daemon(*options, **more)
 
     def wait_for_all_blobs(self, daemon):
         wait_until(lambda: [row["state"] for row in self.rows(daemon) if row["name"].startswith("blob-")] == ["seeding"] * COUNT,
@@ -210,7 +208,7 @@ class ManyTorrents(DaemonTest):
         self.assert_copied(target, 2)
         self.assertEqual(origin.stop(), 0)
         daemon = self.other_daemon(self.folder / "copies", "--add-paused")
-        piped("add", "--rpc", f"127.0.0.1:{daemon.port}")
+        piped("add", "--rpc", daemon.rpc_address)
         self.assertEqual([row["name"] for row in self.rows(daemon)], ["blob-03", "blob-05"])
 
     def test_list_sorts_and_turns_pages(self):
@@ -240,7 +238,7 @@ class ManyTorrents(DaemonTest):
         self.addCleanup(os.close, ours)
         fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 30, 120, 0, 0))
         # It draws only for a key, so what is shown next is that key's screen.
-        top = subprocess.Popen([program("shoal"), "top", "--sort", "id", "--interval", "1h", "--rpc", f"127.0.0.1:{daemon.port}"],
+        top = subprocess.Popen([program("shoal"), "top", "--sort", "id", "--interval", "1h", "--rpc", daemon.rpc_address],
                                stdin=theirs, stdout=theirs)
         self.addCleanup(top.wait)
         self.addCleanup(top.kill)
@@ -316,7 +314,7 @@ class ManyTorrents(DaemonTest):
 
     def share_each(self, *options):
         share = Background([program("shoal"), "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker",
-                            f"http://127.0.0.1:{self.tracker_port}/announce", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
+                            self.tracker.announce_url, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
                            self.folder / "share.log")
         self.addCleanup(share.stop)
         return share
@@ -407,7 +405,7 @@ class ManyTorrents(DaemonTest):
         plenty = resource.prlimit(pid, resource.RLIMIT_NOFILE)
         # Nobody sends them yet, so each keeps the descriptor of its lock.
         resource.prlimit(pid, resource.RLIMIT_NOFILE, (len(os.listdir(f"/proc/{pid}/fd")) + COUNT // 2, plenty[1]))
-        done = run([program("shoal"), "add", self.manifests, "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+        done = run([program("shoal"), "add", self.manifests, "--json", "--rpc", daemon.rpc_address])
         resource.prlimit(pid, resource.RLIMIT_NOFILE, plenty)
         self.assertEqual(done.returncode, 1, done.stderr)
         listed = json.loads(done.stdout)
@@ -484,9 +482,8 @@ class ManyTorrents(DaemonTest):
         self.remote(daemon, "-t", "2", "-Bn")
         self.assertEqual([row["priority"] for row in self.rows(daemon)], ["high", "normal"])
         wait_until(lambda: self.saved(2)["settings"]["priority"] == 0, "the change is saved")
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.assertEqual([row["priority"] for row in self.rows(again)], ["high", "normal"])
 
 

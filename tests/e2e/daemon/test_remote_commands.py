@@ -47,10 +47,7 @@ class RemoteCommands(DaemonTest):
     def second(self):
         """Another daemon, on folders of its own."""
         self.state, self.downloads = self.folder / "state-2", self.folder / "downloads-2"
-        return self.daemon(log="second.log")
-
-    def address(self, daemon):
-        return f"127.0.0.1:{daemon.port}"
+        return self.daemon()
 
     def run_it(self, *words, expect=0):
         done = run([program("shoal"), *words])
@@ -60,22 +57,22 @@ class RemoteCommands(DaemonTest):
     def test_several_daemons(self):
         _, torrent = self.torrent()
         first, second = self.daemon(), self.second()
-        both = f"{self.address(first)},{self.address(second)}"
+        both = f"{first.rpc_address},{second.rpc_address}"
         added = self.run_it("add", torrent, "--paused", "--label", "nightly", "--rpc", both).stdout
-        self.assertIn(f"{self.address(first)}: added 1 content.bin\n", added)
-        self.assertIn(f"{self.address(second)}: added 1 content.bin\n", added)
+        self.assertIn(f"{first.rpc_address}: added 1 content.bin\n", added)
+        self.assertIn(f"{second.rpc_address}: added 1 content.bin\n", added)
         hosts = self.folder / "hosts"
-        hosts.write_text(f"# all of them\n{self.address(first)}\n{self.address(second)} # the other\n")
+        hosts.write_text(f"# all of them\n{first.rpc_address}\n{second.rpc_address} # the other\n")
         listed = self.run_it("ls", "--rpc", f"@{hosts}").stdout
         self.assertRegex(listed.splitlines()[0], r"^HOST .*AGE .*LABEL +NAME$")
         self.assertEqual(len(listed.splitlines()), 3, listed)
-        rows = json.loads(self.run_it("list", "--json", "--rpc", self.address(first), "--rpc", self.address(second)).stdout)
-        self.assertEqual([row["host"] for row in rows], [self.address(first), self.address(second)])
+        rows = json.loads(self.run_it("list", "--json", "--rpc", first.rpc_address, "--rpc", second.rpc_address).stdout)
+        self.assertEqual([row["host"] for row in rows], [first.rpc_address, second.rpc_address])
         self.assertEqual([row["labels"] for row in rows], [["nightly"], ["nightly"]])
         self.assertIn("HOST", self.run_it("status", "--rpc", both).stdout)
         self.assertEqual(len(json.loads(self.run_it("status", "--json", "--rpc", both).stdout)), 2)
         self.assertEqual(self.run_it("limit", "--up", "1MB/s", "--rpc", both).stdout.count("changed the daemon's rate limits"), 2)
-        self.assertIn(self.address(second), self.run_it("top", "--once", "--rpc", both).stdout)
+        self.assertIn(second.rpc_address, self.run_it("top", "--once", "--rpc", both).stdout)
         removed = self.run_it("rm", "content.bin", "--rpc", both).stdout
         self.assertEqual(removed.count("removed 1 content.bin"), 2, removed)
 
@@ -96,8 +93,8 @@ class RemoteCommands(DaemonTest):
         self.shoal(daemon, "add", torrent, "--paused")
         for words in (["list"], ["status"], ["status", "1"], ["pause", "1"], ["top", "--once"], ["list", "--json"]):
             with self.subTest(words=words):
-                done = self.run_it(*words, "--rpc", f"{NOBODY},{self.address(daemon)}", expect=1)
-                self.assertIn(self.address(daemon), done.stdout)
+                done = self.run_it(*words, "--rpc", f"{NOBODY},{daemon.rpc_address}", expect=1)
+                self.assertIn(daemon.rpc_address, done.stdout)
                 self.assertRegex(done.stderr, rf"^shoal: {NOBODY}: .*\nshoal: 1 of 2 daemons: failed, .*\n$")
         self.run_it("list", "--rpc", NOBODY, expect=4)
 
@@ -147,7 +144,7 @@ class RemoteCommands(DaemonTest):
         _, other = self.torrent(name="other.bin", size=1 << 20)
         self.shoal(daemon, "add", other)
         wait_until(lambda: self.rows(daemon)[1]["error_of"] == "tracker", "the tracker's error")
-        self.assertIn(f"error        tracker: http://127.0.0.1:{self.tracker_port}/announce: ", self.shoal(daemon, "status", "2"))
+        self.assertIn(f"error        tracker: http://127.0.0.1:{self.tracker.port}/announce: ", self.shoal(daemon, "status", "2"))
 
     def test_content_that_is_deleted_takes_the_folders_that_were_made_for_it(self):
         content, torrent = self.torrent(size=1 << 20)
@@ -167,7 +164,7 @@ class RemoteCommands(DaemonTest):
         moved = self.folder / "moved" / "here"
         self.shoal(daemon, "add", torrent, "--dir", self.folder / "first")
         wait_until(lambda: self.rows(daemon)[0]["state"] == "seeding", "it is complete")
-        self.call(daemon, "torrent-set-location", ids="recently-active", location=str(moved), move=True)
+        daemon.rpc("torrent-set-location", ids="recently-active", location=str(moved), move=True)
         wait_until((moved / content.name).exists, "it is moved")
         wait_until(lambda: not (self.folder / "first").exists(), "the folder that was made for it is gone")
         self.shoal(daemon, "rm", "all", "--delete-content")
@@ -180,7 +177,7 @@ class RemoteCommands(DaemonTest):
             self.shoal(daemon, "add", torrent, "--paused", "--label", "nightly")
         for words in (["list"], ["top", "--once"]):
             with self.subTest(words=words):
-                lines = on_a_terminal([program("shoal"), *words, "--rpc", self.address(daemon)], 60)
+                lines = on_a_terminal([program("shoal"), *words, "--rpc", daemon.rpc_address], 60)
                 self.assertEqual(max(map(width, lines)), 60, lines)
                 rows = [line for line in lines if re.match(" *[123]  ", line)]
                 self.assertEqual(len(rows), 3, lines)

@@ -3,30 +3,24 @@
 import http.server
 import json
 import pathlib
-import signal
 import unittest
-import urllib.error
-import urllib.request
 
 from client_support import _Server
 from daemon_support import wait_until
-from shoal_testing.processes import PATIENCE
 from test_daemon_rpc import RpcTest
 
 
 class Clients(RpcTest):
     def test_a_get_gives_the_session_id_and_session_get_repeats_it(self):
         daemon = self.daemon()
-        with self.assertRaises(urllib.error.HTTPError) as refused:
-            urllib.request.urlopen(f"http://127.0.0.1:{daemon.port}/transmission/rpc", timeout=PATIENCE)
-        with refused.exception as answer:
-            self.assertEqual(answer.code, 409)
-            daemon.session_id = answer.headers["X-Transmission-Session-Id"]
-        self.assertEqual(self.call(daemon, "session-get")["session-id"], daemon.session_id)
-        daemon.process.send_signal(signal.SIGHUP)
+        answer = daemon.request("/transmission/rpc")
+        self.assertEqual(answer.status, 409)
+        daemon.session_id = answer.headers["X-Transmission-Session-Id"]
+        self.assertEqual(daemon.rpc("session-get")["session-id"], daemon.session_id)
+        daemon.reload()
         daemon.wait_for("configuration reloaded")
-        self.assertEqual(self.call(daemon, "session-get", fields=["session-id"]), {"session-id": daemon.session_id})
-        self.call(daemon, "session-set", session_id="of an earlier process")
+        self.assertEqual(daemon.rpc("session-get", fields=["session-id"]), {"session-id": daemon.session_id})
+        daemon.rpc("session-set", session_id="of an earlier process")
 
     def test_an_announce_that_one_socket_skips_has_succeeded(self):
         _, torrent = self.torrent(1 << 20)
@@ -42,7 +36,7 @@ class Clients(RpcTest):
         number = self.add(daemon, torrent, paused=True, files_unwanted=[1, 2])
         self.assertEqual(self.get(daemon, number, "availability"), [0] * 12)
         self.seed(torrent, root, "--limit-up", "1kB")
-        self.call(daemon, "torrent-start", ids=[number])
+        daemon.rpc("torrent-start", ids=[number])
         wait_until(lambda: self.get(daemon, number, "availability")[4:] == [1] * 8, "the seed has what is not wanted")
         content, other = self.torrent(1 << 20)
         self.seed(other, content)
@@ -58,13 +52,12 @@ class Clients(RpcTest):
         path.write_bytes(bytes(path.stat().st_size))
         self.assertEqual(self.get(daemon, number, "torrentFile"), str(path))
         self.assertEqual(path.read_bytes(), torrent.read_bytes())
-        self.call(daemon, "torrent-remove", ids=[number])
+        daemon.rpc("torrent-remove", ids=[number])
         wait_until(lambda: not path.exists(), "the copy is removed")
         self.assertEqual(self.get(daemon, self.add(daemon, "magnet:?xt=urn:btih:" + "ab" * 20, paused=True), "torrentFile"), "")
 
     def test_add_of_several_at_a_daemon_without_torrents_add(self):
         daemon = self.daemon()
-        test = self
 
         class Older(http.server.BaseHTTPRequestHandler):
             """Passes requests on to the daemon, which then does not know that method."""
@@ -72,7 +65,7 @@ class Clients(RpcTest):
             def do_POST(self):
                 request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 method = request["method"].replace("torrents-add", "unknown")
-                body = json.dumps(test.rpc(daemon, method, request["arguments"])).encode()
+                body = json.dumps(daemon.rpc_answer(method, request["arguments"])).encode()
                 self.send_response(200)
                 self.send_header("Content-Length", str(len(body)))
                 self.end_headers()

@@ -60,7 +60,7 @@ class Torrents(DaemonTest):
             added = json.loads(self.shoal(daemon, "add", torrent, "--dir", content.parent, "--label", f"is-{version}", "--json"))[0]
             link = run([program("torrentgen"), "magnet", torrent]).stdout.strip()
             for name in (version, torrent, link, added["info_hash"], added["info_hash"][:8], str(added["id"]), f"is-{version}"):
-                with self.subTest(name=name), unittest.mock.patch.dict(os.environ, SHOAL_RPC=f"127.0.0.1:{daemon.port}"):
+                with self.subTest(name=name), unittest.mock.patch.dict(os.environ, SHOAL_RPC=daemon.rpc_address):
                     self.assertEqual(self.shoal(daemon, "wait", name, "--timeout", f"{PATIENCE}s"), f"{content}\n")
                     self.assertEqual(shoal.wait(name, timeout=0), str(content))
         self.assertEqual(json.loads(self.shoal(daemon, "wait", "hybrid", "--json")),
@@ -87,7 +87,7 @@ class Torrents(DaemonTest):
 
     def test_failures(self):
         daemon = self.daemon()
-        remote = shoal.Daemon(f"127.0.0.1:{daemon.port}")
+        remote = shoal.Daemon(daemon.rpc_address)
         self.assertEqual(self.shoal(daemon, "wait", "model", "--timeout", "0", expect=4),
                          "shoal: model: timed out: the daemon has no such torrent or channel yet\n")
         with self.assertRaisesRegex(shoal.TimedOut, "model: timed out: the daemon has no such"):

@@ -5,8 +5,10 @@ import signal
 import unittest
 
 from client_support import random_file
-from fleet_support import FleetCase, bearer, derived
+from fleet_support import FleetCase, derived
 from shoal_testing.processes import wait_until
+from shoal_testing.programs import Tracker
+from shoal_testing.web import bearer
 
 USAGE = 2
 REFUSED = 9
@@ -40,12 +42,8 @@ class ChannelUpkeep(FleetCase):
         self.assertNotIn(b"failure", self.request(self.member, f"/announce/{derived(self.fleet, 'announce')}?{query}")[1])
 
     def test_only_unused_releases_are_forgotten_also_after_a_restart(self):
-        def start():
-            tracker = self.start(self.origin, "--db", "tracker.db", "--allow-list", "allowed", fleet=self.fleet, name="shoal-tracker")
-            tracker.wait_for("listening")
-            return tracker
         (self.folder / "allowed").touch()
-        tracker = start()
+        tracker = self.keep(Tracker("--allow-list", "allowed", db="tracker.db", host=self.origin, **self.next_options(self.fleet)))
         operators, shared, slow = self.publish(1), self.publish(2, "other"), self.publish(3)
         self.assertEqual(201, self.send("POST", "torrents", {"info_hash": operators, "name": "cam 1", "size": 6}))
         self.peer(slow, 1, "started")
@@ -54,8 +52,7 @@ class ChannelUpkeep(FleetCase):
         for left, event in ((1, "started"), (0, "completed"), (0, "stopped")):
             self.peer(finished, left, event)
         kept = [self.publish(number) for number in (5, 6, 7)]
-        tracker.stop()
-        start()
+        tracker.restart()
         wait_until(lambda: finished not in self.swarms(), "the unused release to be forgotten")
         self.assertEqual({operators, shared, slow, *kept}, set(self.swarms()))
         self.assertEqual("cam 8", self.swarms()[kept[-1]])

@@ -5,14 +5,15 @@ import json
 import os
 import re
 import shutil
-import signal
 import unittest
 
 from client_support import random_file
-from fleet_support import REFUSED_PEER, FleetCase, bearer, derived
+from fleet_support import REFUSED_PEER, FleetCase, derived
 from shoal_testing.clients import aria2
-from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.processes import run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program, tool
+from shoal_testing.web import WebClient, bearer
 
 USAGE = 2
 TIMED_OUT = 4
@@ -21,26 +22,24 @@ ANY_HASH = "ab" * 20
 
 
 class FirstRelease(FleetCase):
-    def with_own_etc(self, host, name, *words):
+    def with_own_etc(self, host):
         etc = self.folder / f"etc{host.number}"
         (etc / "shoal").mkdir(parents=True, exist_ok=True)
-        return [tool("unshare"), "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', etc, program(name), *words]
+        return [tool("unshare"), "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', etc]
 
-    def service(self, host, ready, *words):
-        service = Background(self.with_own_etc(host, *words), self.folder / f"{host.number}-{words[0]}.log", host, cwd=self.folder)
-        self.addCleanup(service.stop)
-        service.wait_for(ready)
-        return service
+    def service(self, host, kind, *options):
+        log = self.folder / f"{host.number}-{kind.__name__}.log"
+        return self.enterContext(kind(*options, log=log, host=host, prefix=self.with_own_etc(host), cwd=self.folder))
 
     def command(self, host, *words):
-        done = run(self.with_own_etc(host, "shoal", *words), host, cwd=self.folder)
+        done = run([*self.with_own_etc(host), program("shoal"), *words], host, cwd=self.folder)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_four_commands_while_the_services_run(self):
-        self.service(self.origin, "listening", "shoal-tracker", "--db", ":memory:")
-        daemons = [self.service(host, "control port", "shoal", "daemon", "--state-dir", f"state{host.number}") for host in (self.origin, self.member)]
+        self.service(self.origin, Tracker)
+        daemons = [self.service(host, Daemon, f"state{host.number}", None) for host in (self.origin, self.member)]
         content = random_file(self.folder / "model" / "weights", 300_000)
-        events = self.open_request(self.outsider, "/api/v1/events")
+        events = self.enterContext(WebClient(6969, self.origin.address, self.outsider).open("/api/v1/events"))
 
         self.command(self.origin, "init", "--tracker", self.tracker_url)
         self.assertEqual(self.request(self.outsider, "/")[0], 401)
@@ -55,8 +54,8 @@ class FirstRelease(FleetCase):
             self.assertIn("closed to outsiders", daemon.output())
 
     def test_an_invalid_file_that_appears_closes_the_services(self):
-        tracker = self.service(self.origin, "listening", "shoal-tracker", "--db", ":memory:")
-        daemon = self.service(self.origin, "control port", "shoal", "daemon", "--state-dir", "state")
+        tracker = self.service(self.origin, Tracker)
+        daemon = self.service(self.origin, Daemon, "state", None)
         self.fleet.chmod(0o644)
         self.fleet.rename(self.folder / "etc0/shoal/fleet.toml")
         tracker.wait_for("all requests are refused")
@@ -199,7 +198,7 @@ class Changes(FleetCase):
         for damage, logged in ((lambda: file.write_text("format = 1\nsecrets = [\n"), r"fleet.toml:\d+: this line is not valid TOML"),
                                (lambda: os.unlink(file), "No such file")):
             damage()
-            tracker.process.send_signal(signal.SIGHUP)
+            tracker.reload()
             tracker.wait_for("previous content stays in effect.*" + logged)
             self.assertEqual(self.request(self.outsider, "/")[0], 401)
             self.assertEqual(self.request(self.member, "/", headers=bearer(derived(self.fleet, "api")))[0], 200)

@@ -6,10 +6,11 @@ import struct
 import unittest
 
 from client_support import random_file
-from fleet_support import REFUSED_PEER, FleetCase, bearer, derived
+from fleet_support import REFUSED_PEER, FleetCase, derived
 from shoal_testing import namespaces
 from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.tools import program
+from shoal_testing.web import bearer
 
 TIMED_OUT = 4
 ROLLED_BACK = 7

@@ -6,14 +6,13 @@ import unittest
 from client_support import random_file
 from fleet_support import FleetCase
 from shoal_testing.processes import wait_until
+from shoal_testing.programs import Tracker
 
 
 class TrackerMove(FleetCase):
     def tracker(self, port):
-        tracker = self.start(self.origin, "--db", "tracker.db", "--interval", "5s", "--listen", f"{self.origin.address}:{port}",
-                             fleet=self.fleet, name="shoal-tracker")
-        tracker.wait_for("listening")
-        return tracker
+        return self.keep(Tracker("--interval", "5s", listen=[f"{self.origin.address}:{port}"], db="tracker.db", host=self.origin,
+                                 **self.next_options(self.fleet)))
 
     def follow(self, host):
         self.start_daemon(host, self.fleet)

@@ -9,6 +9,7 @@ from shoal_testing.processes import PATIENCE, run
 from shoal_testing.public_registry import IDENTITY_TOKEN
 from shoal_testing.registry import LOGIN, Clients, Image, PullFailed
 from shoal_testing.tools import tool
+from shoal_testing.web import WebClient
 
 
 def logins(registry) -> set[str]:
@@ -101,7 +102,7 @@ class Peculiarities(MirrorFleet):
         registry.push("library/model:v1", self.image)
         self.start_mirrors(1, **{"docker.io": self.registry.url, "registry.ollama.ai": registry.url})
         path = f"/v2/library/model/blobs/{self.image.id}"
-        with self.open_request(self.member, path, headers={"User-Agent": "ollama/0.5.7"}, server=("127.0.0.1", 9180)) as response:
+        with WebClient(9180, host=self.member).open(path, headers={"User-Agent": "ollama/0.5.7"}) as response:
             location = response.getheader("Location").removeprefix(f"http://{MIRROR}")
         # It requests the ranges with Go's own User-Agent.
         self.assertEqual(self.ask_mirror(self.member, location, headers={"Range": "bytes=0-9"}), (206, self.image.blobs[self.image.id][:10]))

@@ -13,6 +13,7 @@ from typing import Any
 from mirror_fleet import MirrorFleet
 from shoal_testing import namespaces
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.registry import Image
 from shoal_testing.tools import program, tool
 
@@ -199,8 +200,8 @@ class NewNode(AgentCase):
 
 
 class Platform(MirrorFleet):
-    def with_mount(self, mount: str, *words: object) -> list[object]:
-        return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh", program("shoal"), *words]
+    def with_mount(self, mount: str) -> list[object]:
+        return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh"]
 
     def test_the_mirror_serves_only_the_listed_networks_and_interfaces(self) -> None:
         def statuses() -> list[int]:
@@ -228,7 +229,7 @@ class Platform(MirrorFleet):
         (self.folder / "root").mkdir()
         for options, code, directory in (((), 0, f"state{self.member.number}/downloads"), (("--to", "."), 1, "root")):
             (self.folder / directory).mkdir(exist_ok=True)
-            done = run(self.with_mount("-t tmpfs -o ro none root && cd root", "doctor", *options), self.member, **self.options("none"))
+            done = run([*self.with_mount("-t tmpfs -o ro none root && cd root"), program("shoal"), "doctor", *options], self.member, **self.options("none"))
             self.assertEqual(done.returncode, code, done.stdout)
             self.assertIn(f"free in {self.folder / directory}", done.stdout)
 
@@ -237,11 +238,9 @@ class Platform(MirrorFleet):
         (self.folder / "content").write_text("content")
         run([program("torrentgen"), "create", "content", "-a", "http://tracker.example:6969/announce", "-o", "a.torrent"], cwd=self.folder, check=True)
         hosts.write_text(f"{self.origin.address} tracker.example\n")
-        daemon = self.with_mount(f"--bind {hosts} /etc/hosts", "daemon", "--state-dir=state", "--download-dir=.")
-        self.enterContext(Background(daemon, self.folder / "daemon.log", self.member, **self.options("none"))).wait_for("listening for peers")
+        self.enterContext(Daemon("state", ".", host=self.member, prefix=self.with_mount(f"--bind {hosts} /etc/hosts"), **self.options("none")))
         self.shoal(self.member, "add", "a.torrent")
         for host in (self.origin, self.outsider):
             hosts.write_text(f"{host.address} tracker.example\n")
-            with self.start(host, "--db", ":memory:", "--interval", "1s", "--max-interval", "1s", name="shoal-tracker") as tracker:
-                tracker.wait_for("listening")
-                wait_until(lambda: json.loads(self.request(host, "/api/v1/torrents", server=(host.address, 6969))[1])["torrents"], "the daemon announces")
+            with Tracker("--interval", "1s", "--max-interval", "1s", host=host, **self.options("none")) as tracker:
+                wait_until(lambda: tracker.fetch("/api/v1/torrents").json()["torrents"], "the daemon announces")

@@ -3,21 +3,20 @@
 import json
 import pathlib
 import re
-import ssl
 import subprocess
 import sys
 import tempfile
 import unittest
-import urllib.error
 import urllib.parse
-import urllib.request
 
 from shoal_testing.certificates import make_certificate
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.redis import Redis
 from shoal_testing.tools import program, tool
+from shoal_testing.web import WebClient, bearer, unverified_tls
 
 PACKAGING = pathlib.Path(__file__).resolve().parents[3] / "packaging"
 ALERTS = PACKAGING / "prometheus" / "alerts.yml"
@@ -93,34 +92,20 @@ class Fleet(unittest.TestCase):
         self.tracker = self.start_tracker("one")
         self.second = self.start_tracker("two", "--tls-cert", self.certificate, "--tls-key", key)
 
-    def background(self, arguments, log):
-        started = Background(arguments, self.folder / log)
-        self.addCleanup(started.stop)
-        return started
-
     def start_tracker(self, name, *options):
-        tracker = self.background(
-            [program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.folder / f"{name}.db", "--interval", "5s", "--shared",
-             self.redis.url(), "--admin-token", TOKEN, "--site", "hall-1=127.0.0.0/8", *options], f"tracker-{name}.log")
-        return int(tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1))
+        return self.enterContext(Tracker("--interval", "5s", "--shared", self.redis.url(), "--admin-token", TOKEN, "--site", "hall-1=127.0.0.0/8",
+                                         *options, db=self.folder / f"{name}.db"))
 
     def start_host(self, name, *options):
         """Its control port and that of its metrics."""
         metrics = free_port()
-        daemon = self.background(
-            [program("shoal"), "daemon", "--state-dir", self.folder / name / "state", "--download-dir", self.folder / name / "content",
-             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--metrics-listen",
-             f"127.0.0.1:{metrics}", *options], f"{name}.log")
-        control = daemon.wait_for(r"control port address=127\.0\.0\.1:(?!%d\b)(\d+)" % metrics).group(1)
-        return f"127.0.0.1:{control}", metrics
+        daemon = Daemon(self.folder / name / "state", self.folder / name / "content", "--metrics-listen", f"127.0.0.1:{metrics}", *options)
+        return self.enterContext(daemon).rpc_address, metrics
 
     def make_torrent(self, path):
         torrent = self.folder / f"{path.name}.torrent"
-        make_torrent(path, torrent, "--announce", f"http://127.0.0.1:{self.tracker}/announce", "--piece-size", "256KiB")
-        request = urllib.request.Request(f"http://127.0.0.1:{self.tracker}/api/v1/torrents", data=torrent.read_bytes(),
-                                         headers={"Authorization": f"Bearer {TOKEN}"})
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            self.assertEqual(answer.status, 201)
+        make_torrent(path, torrent, "--announce", self.tracker.announce_url, "--piece-size", "256KiB")
+        self.assertEqual(self.tracker.request("/api/v1/torrents", "POST", torrent.read_bytes(), bearer(TOKEN)).status, 201)
         return torrent
 
     def add(self, host, torrent, *options):
@@ -131,9 +116,8 @@ class Fleet(unittest.TestCase):
         def shoal(*words):
             done = run([program("shoal"), *words], cwd=self.folder)
             self.assertEqual(done.returncode, 0, done.stderr)
-        url = f"http://127.0.0.1:{self.tracker}"
         shoal("key", "new", "root")
-        shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", f"{url}/announce")
+        shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", self.tracker.announce_url)
         (self.folder / "token").touch(0o600)
         (self.folder / "token").write_text(TOKEN)
         shoal("channel", "register", "app", "--token-file", "token")
@@ -141,9 +125,8 @@ class Fleet(unittest.TestCase):
         shoal("publish", "app", "release", "--key", "root.key", "--seed-for", "0s", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
         report = {"host": "1", "name": "node1", "labels": [], "state": "failed", "why": "", "current": 0, "newest": 1, "sequence": 1}
         heartbeat = {"name": "node1", "problem": "disk full", "stopped": False, "interval": 15}
-        for method, path, body in (("PUT", "/app?host", json.dumps(report).encode()), ("POST", "/app?watcher", json.dumps(heartbeat).encode())):
-            request = urllib.request.Request(f"{url}/api/v1/channels{path}", body, {"Authorization": f"Bearer {TOKEN}"}, method=method)
-            urllib.request.urlopen(request, timeout=PATIENCE).close()
+        self.tracker.fetch("/api/v1/channels/app?host", "PUT", json.dumps(report), bearer(TOKEN))
+        self.tracker.fetch("/api/v1/channels/app?watcher", "POST", json.dumps(heartbeat), bearer(TOKEN))
 
     def start_prometheus(self, hosts):
         config = self.folder / "prometheus.yml"
@@ -154,31 +137,23 @@ rule_files: ["{ALERTS}"]
 scrape_configs:
   - {{job_name: shoal, static_configs: [{{targets: {targets}}}]}}
   - job_name: shoal-tracker
-    static_configs: [{{targets: ["127.0.0.1:{self.tracker}"]}}]
+    static_configs: [{{targets: ["127.0.0.1:{self.tracker.port}"]}}]
   - job_name: second
     scheme: https
     tls_config: {{insecure_skip_verify: true}}
     relabel_configs: [{{target_label: job, replacement: shoal-tracker}}]
-    static_configs: [{{targets: ["127.0.0.1:{self.second}"]}}]
+    static_configs: [{{targets: ["127.0.0.1:{self.second.port}"]}}]
 """)
         self.prometheus = free_port()
-        self.background([tool("prometheus"), f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
-                         f"--web.listen-address=127.0.0.1:{self.prometheus}"], "prometheus.log").wait_for("Server is ready")
+        command = [tool("prometheus"), f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
+                   f"--web.listen-address=127.0.0.1:{self.prometheus}"]
+        self.enterContext(Background(command, self.folder / "prometheus.log")).wait_for("Server is ready")
 
     def api(self, path, **parameters):
-        url = f"http://127.0.0.1:{self.prometheus}/api/v1/{path}?{urllib.parse.urlencode(parameters)}"
-        with urllib.request.urlopen(url, timeout=PATIENCE) as answer:
-            return json.load(answer)["data"]
+        return WebClient(self.prometheus).fetch(f"/api/v1/{path}?{urllib.parse.urlencode(parameters)}").json()["data"]
 
     def query(self, text):
         return self.api("query", query=text)["result"]
-
-    def page(self, port, scheme="http"):
-        context = ssl.create_default_context()
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        with urllib.request.urlopen(f"{scheme}://127.0.0.1:{port}/metrics", timeout=PATIENCE,
-                                    context=context if scheme == "https" else None) as answer:
-            return answer.read().decode()
 
     def test_every_panel_and_every_alert_has_its_data(self):
         mirror = ("--mirror-upstream", f"http://127.0.0.1:{free_port()}", "--mirror-listen", "127.0.0.1:0")
@@ -192,10 +167,8 @@ scrape_configs:
             self.add(origin[0], torrent, "--label", label)
             for host in hosts:
                 self.add(host[0], torrent, "--label", label)
-        with self.assertRaises(urllib.error.HTTPError) as refused:  # a page that is not there; an announce that is refused
-            urllib.request.urlopen(f"http://127.0.0.1:{self.tracker}/nothing", timeout=PATIENCE)
-        refused.exception.close()
-        urllib.request.urlopen(f"http://127.0.0.1:{self.tracker}/announce", timeout=PATIENCE).close()
+        self.assertEqual(self.tracker.request("/nothing").status, 404)
+        self.tracker.fetch("/announce")  # an announce that is refused
         self.report_a_failed_host()
         self.start_prometheus([metrics for _, metrics in (origin, *followers)])
 
@@ -218,8 +191,8 @@ scrape_configs:
         self.check_pictures()
         self.check_answers(small, large)
         self.check_an_alert(origin[0], followers[1][0])
-        for port, scheme in ((self.tracker, "http"), (self.second, "https"), (origin[1], "http"), (followers[3][1], "http")):
-            checked = subprocess.run([tool("promtool"), "check", "metrics"], input=self.page(port, scheme), capture_output=True, text=True,
+        for server in (self.tracker, WebClient(self.second.port, tls=unverified_tls()), WebClient(origin[1]), WebClient(followers[3][1])):
+            checked = subprocess.run([tool("promtool"), "check", "metrics"], input=server.fetch("/metrics").text, capture_output=True, text=True,
                                      timeout=PATIENCE)
             self.assertEqual((checked.returncode, checked.stdout + checked.stderr), (0, ""))
 

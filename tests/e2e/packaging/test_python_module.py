@@ -7,9 +7,9 @@ import sys
 
 from daemon_support import DaemonTest
 from shoal_testing.content import digest
-from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.processes import PATIENCE, run, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program, tool
-from tracker_program import Tracker
 
 FOLDER = pathlib.Path(__file__).resolve().parents[3] / "packaging" / "python"
 sys.path.insert(0, str(FOLDER))
@@ -21,7 +21,7 @@ TOKEN = "a-long-admin-token"
 
 class Module(DaemonTest):
     def remote(self, daemon, **options):
-        return shoal.Daemon(f"127.0.0.1:{daemon.port}", **options)
+        return shoal.Daemon(daemon.rpc_address, **options)
 
     def test_types(self):
         checked = run([tool("mypy"), "--strict", "--python-version", "3.9", f"--cache-dir={self.folder}", "shoal.py", "example.py"], cwd=FOLDER)
@@ -106,10 +106,7 @@ class Module(DaemonTest):
 
     def test_a_tracker(self):
         content, torrent = self.torrent()
-        started = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--admin-token", TOKEN],
-                             self.folder / "registering.log")
-        self.addCleanup(started.stop)
-        address = "127.0.0.1:" + started.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
+        address = self.enterContext(Tracker("--admin-token", TOKEN)).addresses[0]
         tracker = shoal.Tracker(address, token=TOKEN)
         info_hash, = tracker.register(torrent)
         self.assertEqual([one["name"] for one in tracker.torrents()], [content.name])
@@ -158,7 +155,7 @@ class Module(DaemonTest):
         content, torrent = self.torrent()
         self.seed(torrent, content).wait_for("listening on")
         daemon = self.daemon()
-        done = subprocess.run([sys.executable, FOLDER / "example.py", torrent, f"127.0.0.1:{daemon.port}", "127.0.0.1:1"], capture_output=True,
+        done = subprocess.run([sys.executable, FOLDER / "example.py", torrent, daemon.rpc_address, "127.0.0.1:1"], capture_output=True,
                               text=True, timeout=PATIENCE, env={**os.environ, "PYTHONDONTWRITEBYTECODE": "1"})
         self.assertEqual(done.returncode, 1)
         self.assertEqual(done.stdout, f"127.0.0.1:{daemon.port}: {content.name} is in {self.downloads}\n")

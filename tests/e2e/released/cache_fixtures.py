@@ -8,8 +8,9 @@ import time
 from released_push import MODEL, add_host, push, start_push, write_source
 from released_support import ANNOUNCE, HASHED_SIZE, PIECE, ROOT, Sandbox, content, read
 from shoal_testing.hub import Fault, Hub
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import Background, run
 from shoal_testing.tools import tool
+from shoal_testing.web import WebClient
 
 MIB = 1 << 20
 HUB_PORT, MIRROR_PORT = 8000, 8001
@@ -41,10 +42,8 @@ def start_mirror(box: Sandbox) -> Background:
 
 
 def pull(box: Sandbox, name: str, start: int = 0) -> http.client.HTTPResponse:
-    connection = http.client.HTTPConnection("127.0.0.1", MIRROR_PORT, timeout=PATIENCE)
-    box.callback(connection.close)
-    connection.request("GET", f"/org/model/resolve/main/{name}", headers={"Range": f"bytes={start}-"} if start else {})
-    response: http.client.HTTPResponse = box.enter_context(connection.getresponse())
+    headers = {"Range": f"bytes={start}-"} if start else {}
+    response: http.client.HTTPResponse = box.enter_context(WebClient(MIRROR_PORT).open(f"/org/model/resolve/main/{name}", headers=headers))
     return response
 
 

@@ -17,16 +17,15 @@ import time
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts
-from client_support import bencode
 from content_fixtures import tree_manifest, verified_attribute
 from publisher_fixtures import interrupted_rollback, served_snapshot, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
+from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import run
 from shoal_testing.redis import Redis
 from shoal_testing.tools import program
-from tracker_program import bdecode
 
 # Supplies the programs that take part without writing the fixture. From SELF_CONTAINED on, a commit supplies its own.
 COMPANION, SELF_CONTAINED = "5ac729d", "df1f779"

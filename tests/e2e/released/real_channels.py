@@ -6,16 +6,13 @@ Every test has two followers. The host "old" has the release, and the host "new"
 import json
 import os
 import random
-import urllib.error
-import urllib.request
 
 import channel_support
 from channel_support import REFUSED, TOKEN, enter_own_network, start_local_daemon
 from named_machine import NamedMachine
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.processes import wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
-from shoal_testing.tools import program
-from tracker_program import Tracker
 
 CURRENT_BIN, RELEASED_BIN = os.environ["SHOAL_BIN"], os.environ["SHOAL_RELEASED_BIN"]
 CHANNEL = "camera/latest"
@@ -36,13 +33,9 @@ def holds(directory, name):
 
 def ask(tracker, query):
     """Returns what the tracker says about the channel, or an empty dictionary if it does not know it."""
-    try:
-        with urllib.request.urlopen(f"{tracker.url}/api/v1/channels/{CHANNEL}?{query}", timeout=PATIENCE) as answer:
-            return json.load(answer)
-    except urllib.error.HTTPError as refusal:
-        with refusal:
-            assert refusal.code == 404, refusal.read()
-        return {}
+    response = tracker.request(f"/api/v1/channels/{CHANNEL}?{query}")
+    assert response.status in (200, 404), response
+    return response.json() if response.status == 200 else {}
 
 
 class MixedCase(channel_support.FollowingCase):
@@ -214,8 +207,8 @@ class UpgradeInPlace(MixedCase):
             self.assertEqual(process.stop(), 0)
 
         # No follower runs, so the hosts can only come from the database.
-        self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, listen=(f"127.0.0.1:{self.port}",), db=str(self.folder / "db"),
-                                                 path=program("shoal-tracker", CURRENT_BIN)))
+        self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, listen=(f"127.0.0.1:{self.port}",), db=self.folder / "db",
+                                                 programs=CURRENT_BIN))
         self.wait_for_reports(self.tracker, second)
         self.assertLessEqual(logged, self.logged_events())
 
@@ -242,7 +235,7 @@ class SharedRedis:
         self.tracker_options = ("--shared", self.enterContext(Redis()).url())
 
     def start_other_tracker(self):
-        return self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, path=program("shoal-tracker", self.other_bin)))
+        return self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, programs=self.other_bin))
 
     def assert_shown(self, trackers, current, releases):
         def shown(tracker):

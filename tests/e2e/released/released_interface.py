@@ -8,9 +8,10 @@ import time
 
 from cache_fixtures import REMOTE_MODEL, REMOTE_SOURCE, start_hub, start_mirror
 from released_push import LARGE_MODEL, MODEL, NEXT_MODEL, add_host, start_push, write_source
-from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, NOISE, RELEASED, ROOT, RPC_PORT, TOKEN, TRACKER_PORT, TREE, announce, api,
-                              events, http, read, rpc_answer, scrape, torrents, write)
+from released_support import (ADMIN, ANNOUNCE, CHANNEL, LOCAL, NOISE, RELEASED, ROOT, RPC_PORT, TOKEN, TRACKER_PORT, TREE, announce, api, events,
+                              read, scrape, torrents, write)
 from shoal_testing.processes import PATIENCE
+from shoal_testing.web import RpcClient, WebClient
 
 PROGRAMS = ("shoal", "shoal-tracker", "torrentgen")
 TORRENT_FIELDS = """activityDate addedDate bandwidthPriority comment corruptEver creator dateCreated desiredAvailable doneDate downloadDir
@@ -101,7 +102,7 @@ class Observer:
         self.lines(source, process, *kinds)
 
     def call(self, method, arguments=None, title=""):
-        answer = rpc_answer(method, arguments)
+        answer = RpcClient(RPC_PORT).rpc_answer(method, arguments)
         if answer["result"] == "success":
             self.note(f"RPC {method} {title}".strip(), shape(answer["arguments"]) | {"succeeds"})
         return answer.get("arguments")
@@ -110,10 +111,10 @@ class Observer:
         server = "tracker" if port == TRACKER_PORT else "daemon"
         source = f"{server} {method} {re.sub('[0-9a-f]{40}', 'HASH', path)} {title}".strip()
         while True:
-            response = http(port, path, body, headers, method)
-            if response.status == 404 and not title:
-                return response.close()  # a route of a later release
-            self.response(source, response)
+            with WebClient(port).open(path, method, body, headers) as response:
+                if response.status == 404 and not title:
+                    return None  # a route of a later release
+                self.response(source, response)
             missing = any(fact.startswith(f"{source} | ") for fact in self.expected - self.facts)
             if method != "GET" or not missing or time.monotonic() > self.deadline:
                 return None
@@ -203,7 +204,7 @@ class Observer:
         self.box.wait(lambda: (ROOT / "downloads/noise").exists() and torrents("status")["noise"]["status"] == 6, "the download")
         self.document("shoal", "wait", "noise")
         for name, value in self.call("session-get").items():
-            if rpc_answer("session-set", {name: value})["result"] == "success":
+            if RpcClient(RPC_PORT).rpc_answer("session-set", {name: value})["result"] == "success":
                 self.note("RPC session-set", {f"takes {name}"})
         self.call("session-stats")
         self.call("free-space", {"path": str(ROOT)})
@@ -252,7 +253,7 @@ class Observer:
         self.route(TRACKER_PORT, "GET", "/api/v1/channels")
         for query in ("", "?status", "?hosts", "?log", "?events=once", *(f"?part={part}" for part in ("root", "head", "manifest", "release", "signature"))):
             self.route(TRACKER_PORT, "GET", f"/api/v1/channels/{CHANNEL}{query}")
-        with http(TRACKER_PORT, f"/api/v1/channels/{CHANNEL}") as publication:
+        with WebClient(TRACKER_PORT).open(f"/api/v1/channels/{CHANNEL}") as publication:
             self.route(TRACKER_PORT, "PUT", f"/api/v1/channels/{CHANNEL}", publication.read(), ADMIN)
         self.document("shoal", "rollback", CHANNEL, "--key", "camera.key")
         self.call("channel-unfollow", {"name": CHANNEL})

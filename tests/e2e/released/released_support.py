@@ -9,13 +9,13 @@ import pathlib
 import socket
 import tempfile
 import time
-import urllib.error
 import urllib.parse
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.bittorrent import bdecode, peer_id
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program, tool
-from tracker_program import bdecode, peer_id
+from shoal_testing.web import RpcClient, WebClient
 
 RELEASED = pathlib.Path(__file__).resolve().parent
 # Stored state holds absolute paths. A temporary directory is mounted over this one, which every Debian has.
@@ -68,20 +68,8 @@ def read(path):
     return path.read_bytes()
 
 
-def http(port, path, body=None, headers=None, method=None):
-    """The response, whatever its status."""
-    request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", body, headers or {}, method=method)
-    try:
-        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=PATIENCE)
-    except urllib.error.HTTPError as refusal:
-        return refusal
-
-
-def fetch(port, path, *more, **named):
-    with http(port, path, *more, **named) as response:
-        body = response.read()
-        assert response.status < 300, (path, response.status, body)
-        return body
+def fetch(port, path, body=None, headers=None):
+    return WebClient(port).fetch(path, "POST" if body else "GET", body, headers).body
 
 
 def api(path):
@@ -100,18 +88,8 @@ def scrape(info_hash):
     return bdecode(answer.replace(b"20:" + info_hash, b"4:hash"))["files"].get("hash")  # bdecode takes only text as keys
 
 
-def rpc_answer(method, arguments=None):
-    name = "X-Transmission-Session-Id"
-    with http(RPC_PORT, "/transmission/rpc", b"{}") as response:
-        session = response.headers[name]
-    body = json.dumps({"method": method, "arguments": arguments or {}, "tag": 7}).encode()
-    return json.loads(fetch(RPC_PORT, "/transmission/rpc", body, {name: session}))
-
-
 def rpc(method, arguments=None):
-    answer = rpc_answer(method, arguments)
-    assert answer["result"] == "success", (method, answer)
-    return answer["arguments"]
+    return RpcClient(RPC_PORT).rpc(method, arguments)
 
 
 def torrents(*fields):
@@ -175,8 +153,10 @@ class Sandbox(contextlib.ExitStack):
         return json.loads(self.run(name, *words, "--json").stdout)
 
     def start(self, name, *words, environment=None):
-        process = Background([self.path(name), *words], self.scratch / f"{len(self.started)}-{name}.log", cwd=ROOT,
-                             env={**self.environment, **(environment or {})})
+        return self._keep(Background([self.path(name), *words], self.scratch / f"{len(self.started)}-{name}.log", cwd=ROOT,
+                                     env={**self.environment, **(environment or {})}))
+
+    def _keep(self, process):
         self.started.append(process)
         return self.enter_context(process)
 
@@ -188,18 +168,13 @@ class Sandbox(contextlib.ExitStack):
             raise AssertionError("\n".join([str(failure), *(one.output()[-2000:] for one in self.started)])) from None
 
     def tracker(self, *words):
-        tracker = self.start("shoal-tracker", "--listen", f"127.0.0.1:{TRACKER_PORT}", *words)
-        tracker.wait_for("listening")
-        return tracker
+        return self._keep(Tracker(*words, listen=[f"127.0.0.1:{TRACKER_PORT}"], db=None, programs=self.programs.get("shoal-tracker"),
+                                  cwd=ROOT, env=self.environment))
 
-    def start_daemon(self, *words, environment=None):
-        return self.start("shoal", "daemon", "--state-dir", ROOT / "state", "--download-dir", ROOT / "downloads", "--listen", "127.0.0.1:7100",
-                          "--rpc-listen", f"127.0.0.1:{RPC_PORT}", *LOCAL, *words, environment=environment)
-
-    def daemon(self, *words):
-        daemon = self.start_daemon(*words)
-        daemon.wait_for("control port")
-        return daemon
+    def daemon(self, *words, **more):
+        network = ("--listen", "127.0.0.1:7100", "--rpc-listen", f"127.0.0.1:{RPC_PORT}", *LOCAL)
+        return self._keep(Daemon(ROOT / "state", ROOT / "downloads", *words, network=network, programs=self.programs.get("shoal"),
+                                 cwd=ROOT, env=self.environment, **more))
 
     def publish(self, number, *words):
         """Publishes release `number`, and serves it until the sandbox ends."""

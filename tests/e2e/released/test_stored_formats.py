@@ -10,15 +10,16 @@ import struct
 import tomllib
 import unittest
 
-from fleet_support import bearer, derived
+from fleet_support import derived
 from released_push import LARGE_MODEL, MODEL, PUSH_PIECE, add_host, by_host, interrupt_push, push, staging_directories, write_source
-from released_support import (ADMIN, ANNOUNCE, CHANNEL, FLEET, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED,
-                              ROOT, TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, http, read, rpc, scrape, torrents,
-                              write)
+from released_support import (ADMIN, ANNOUNCE, CHANNEL, FLEET, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE,
+                              RELEASED, ROOT, TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, read, rpc, scrape,
+                              torrents, write)
+from shoal_testing.bittorrent import bdecode, peers
 from shoal_testing.processes import run
 from shoal_testing.redis import Redis
 from shoal_testing.tools import program, tool
-from tracker_program import bdecode, peers
+from shoal_testing.web import WebClient, bearer
 
 STOPPED, DOWNLOADING, SEEDING = 0, 4, 6
 REFUSED = 9
@@ -190,8 +191,8 @@ class DaemonState(FixtureCase):
     def test_kill_at_every_step_of_the_takeover(self):
         for step in range(1, 100):
             with unpacked(f"daemon-{FIRST_RELEASE}") as box:
-                killed = box.start_daemon(environment={"LD_PRELOAD": program("libcrash_point.so"), "CRASH_UNDER": str(ROOT / "downloads"),
-                                                       "CRASH_AT": str(step)})
+                killed = box.daemon(wait=False, environment={"LD_PRELOAD": program("libcrash_point.so"), "CRASH_UNDER": str(ROOT / "downloads"),
+                                                             "CRASH_AT": str(step)})
                 box.wait(lambda: killed.process.poll() is not None or "torrents loaded" in killed.output(), "the kill")
                 killed.stop()
                 box.daemon()
@@ -241,7 +242,7 @@ class DaemonState(FixtureCase):
     def test_newer_database_is_refused(self):
         with unpacked(f"daemon-{SECOND_RELEASE}") as box:
             query("state/state.db", "PRAGMA user_version = 1000")
-            daemon = box.start_daemon()
+            daemon = box.daemon(wait=False)
             self.assertEqual(daemon.wait(), 1)
             self.assertIn("written by a newer version", daemon.output())
 
@@ -350,7 +351,7 @@ class Channel(FixtureCase):
 class FleetFile(FixtureCase):
     def test_every_credential_keeps_its_role(self):
         def status(method, token):
-            with http(TRACKER_PORT, f"/api/v1/channels/{CHANNEL}", None, bearer(token), method) as response:
+            with WebClient(TRACKER_PORT).open(f"/api/v1/channels/{CHANNEL}", method, None, bearer(token)) as response:
                 return response.status
 
         def may_announce(key):

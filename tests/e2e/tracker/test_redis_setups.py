@@ -4,10 +4,11 @@ import pathlib
 import re
 import unittest
 
-from shoal_testing.processes import free_port, run
+from shoal_testing.processes import free_port, run, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
+from shoal_testing.tools import program
 from test_tracker_shared import HASH, counts, health
-from tracker_program import PROGRAM, Tracker, eventually
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs" / "shared-tracker.md"
 NOT_DANGEROUS = ("on", ">PASSWORD", "~*", "+@all", "-@dangerous")
@@ -24,17 +25,17 @@ class Eviction(unittest.TestCase):
         with Redis("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru") as redis, Tracker("--shared", redis.url()) as one:
             one.announce(1)
             keys = ("shoal:swarm:" + HASH.hex(), "shoal:peers:" + HASH.hex())
-            eventually(lambda: redis.command("EXISTS", *keys) == b":2\r\n", "the swarm is in Redis")
+            wait_until(lambda: redis.command("EXISTS", *keys) == b":2\r\n", "the swarm is in Redis")
             # In one packet, so that the tracker meets no full Redis: it would write everything again for that reason.
             with redis._connect() as connection, connection.makefile("rb") as answers:
                 connection.sendall(b"CONFIG SET maxmemory 1\r\nPING\r\nCONFIG SET maxmemory 1gb\r\n")
                 self.assertEqual([answers.readline() for _ in range(3)], [b"+OK\r\n", b"+PONG\r\n", b"+OK\r\n"])
             self.assertIn(b"evicted_keys:2\r\n", redis.command("INFO", "stats"))
-            eventually(lambda: redis.command("EXISTS", *keys) == b":2\r\n", "the swarm is in Redis again")
+            wait_until(lambda: redis.command("EXISTS", *keys) == b":2\r\n", "the swarm is in Redis again")
             with Tracker("--shared", redis.url()) as two:
                 self.assertEqual(counts(two), (0, 1, 0))
             one.stop()
-            log = "".join(one.lines)
+            log = one.output()
             self.assertEqual(log.count("set its maxmemory-policy to noeviction"), 1, log)
             self.assertIn("Redis has evicted keys", log)
 
@@ -44,7 +45,7 @@ class Cluster(unittest.TestCase):
         with Redis("--cluster-enabled", "yes", "--cluster-port", str(free_port())) as redis:
             for url in (redis.url(), redis.url(database=1), url_of_user(redis, NOT_DANGEROUS)):
                 with self.subTest(url):
-                    done = run([PROGRAM, "--listen", "127.0.0.1:0", "--db", ":memory:", "--shared", url])
+                    done = run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--shared", url])
                     self.assertEqual(done.returncode, 2, done.stderr)
                     self.assertIn("Redis Cluster is not supported", done.stderr)
 
@@ -56,10 +57,10 @@ class AccessLists(unittest.TestCase):
             with Tracker("--shared", url) as one:
                 one.announce(1, left=0, event="completed")
                 with Tracker("--shared", url) as two:
-                    eventually(lambda: counts(two) == (1, 0, 1), "the other tracker has the peer")
+                    wait_until(lambda: counts(two) == (1, 0, 1), "the other tracker has the peer")
                     self.assertEqual((health(one), health(two)), ("ok\n", "ok\n"))
                 one.stop()
-                return "".join(one.lines)
+                return one.output()
 
     def test_a_user_without_dangerous_commands_shares(self):
         self.assertEqual(self.log_of_sharing(NOT_DANGEROUS).count("Redis does not allow INFO"), 1)

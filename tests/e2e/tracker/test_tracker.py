@@ -1,12 +1,13 @@
-import http.client
 import os
 import signal
 import subprocess
 import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import PROGRAM, Tracker, bdecode, eventually, peer_id, peers
+from shoal_testing.bittorrent import bdecode, peer_id, peers
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
+from shoal_testing.tools import program
 
 HASH = b"a" * 20
 BASE = "/announce?info_hash=" + "a" * 20 + "&peer_id=" + "b" * 20 + "&port=6881"
@@ -161,7 +162,7 @@ class Http(unittest.TestCase):
     def test_only_get_announces(self):
         for method in ("POST", "HEAD", "PUT"):
             with self.subTest(method=method):
-                answer = self.tracker.request(f"{method} {BASE} HTTP/1.0\r\n\r\n").decode()
+                answer = self.tracker.exchange(f"{method} {BASE} HTTP/1.0\r\n\r\n").decode()
                 self.assertTrue(answer.startswith("HTTP/1.1 405 Method Not Allowed\r\n"), answer)
                 self.assertIn("\r\nAllow: GET\r\n", answer)
 
@@ -169,11 +170,11 @@ class Http(unittest.TestCase):
         for text in (b"\x13BitTorrent protocol" + bytes(48), b"hello\r\n\r\n", b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc",
                      b"GET /announce\r\n\r\n", b"GET /a b HTTP/1.1\r\n\r\n"):
             with self.subTest(text=text):
-                self.assertTrue(self.tracker.request(text).startswith(b"HTTP/1.1 400 "))
+                self.assertTrue(self.tracker.exchange(text).startswith(b"HTTP/1.1 400 "))
         self.assertEqual(self.tracker.get("/healthz")[0], 200)
 
     def test_a_huge_request_line_is_refused(self):
-        self.assertTrue(self.tracker.request("GET /" + "a" * 100_000 + " HTTP/1.1\r\n\r\n").startswith(b"HTTP/1.1 431 "))
+        self.assertTrue(self.tracker.exchange("GET /" + "a" * 100_000 + " HTTP/1.1\r\n\r\n").startswith(b"HTTP/1.1 431 "))
 
     def test_every_answer_has_its_length(self):
         for path in (BASE, "/scrape", "/healthz", "/nothing", "/announce"):
@@ -182,8 +183,7 @@ class Http(unittest.TestCase):
             self.assertIn("Connection: close", head)
 
     def test_keep_alive(self):
-        client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=PATIENCE)
-        client.connect()
+        client = self.tracker.connect()
         before = client.sock
         for _ in range(5):
             client.request("GET", BASE)
@@ -195,7 +195,7 @@ class Http(unittest.TestCase):
 
     def test_pipelined_announces(self):
         one = f"GET {BASE}&numwant=0 HTTP/1.1\r\nHost: x\r\n"
-        answer = self.tracker.request((one + "\r\n") * 20 + one + "Connection: close\r\n\r\n")
+        answer = self.tracker.exchange((one + "\r\n") * 20 + one + "Connection: close\r\n\r\n")
         self.assertEqual(answer.count(b"HTTP/1.1 200 OK\r\n"), 21)
         self.assertEqual(answer.count(b"Connection: close\r\n"), 1)
 
@@ -206,7 +206,7 @@ class Program(unittest.TestCase):
         self.db = os.path.join(self.folder, "t.db")
 
     def run_program(self, *options):
-        return subprocess.run([PROGRAM, *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder)
+        return subprocess.run([program("shoal-tracker"), *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder)
 
     def test_a_restart_keeps_the_swarms(self):
         for sig in (signal.SIGTERM, signal.SIGINT):
@@ -267,7 +267,7 @@ class Program(unittest.TestCase):
     def test_peers_go_after_two_and_a_half_intervals(self):
         with Tracker("--interval", "1s") as tracker:
             tracker.announce(1)
-            eventually(lambda: tracker.scrape(HASH)["files"]["a" * 20]["incomplete"] == 0, "the peer is dropped")
+            wait_until(lambda: tracker.scrape(HASH)["files"]["a" * 20]["incomplete"] == 0, "the peer is dropped")
             self.assertEqual(peers(tracker.announce(2)), [])
 
 

@@ -1,14 +1,15 @@
 import http.client
 import os
 import re
-import signal
 import ssl
 import subprocess
 import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import PROGRAM, Tracker, bdecode, eventually, peers
+from shoal_testing.bittorrent import bdecode, peers
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
+from shoal_testing.tools import program
 
 HASH = b"a" * 20
 
@@ -31,12 +32,12 @@ class Lists(unittest.TestCase):
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
         self.assertIn("interval", tracker.announce(1, path="/announce/second-key"))
         self.write("keys", "first-key hall1\n")
-        tracker.process.send_signal(signal.SIGHUP)
-        eventually(lambda: "failure reason" in tracker.announce(1, path="/announce/second-key"), "the key is revoked")
+        tracker.reload()
+        wait_until(lambda: "failure reason" in tracker.announce(1, path="/announce/second-key"), "the key is revoked")
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
         self.write("keys", "x\n")
-        tracker.process.send_signal(signal.SIGHUP)
-        eventually(lambda: "keys:1:" in tracker.process.stderr.readline(), "the error is logged")
+        tracker.reload()
+        tracker.next_line("keys:1:")
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
 
     def test_the_allow_list(self):
@@ -135,17 +136,17 @@ class Lists(unittest.TestCase):
 
     def test_connections(self):
         tracker = self.enterContext(Tracker("--max-connections", "1"))
-        first = http.client.HTTPConnection("127.0.0.1", tracker.port, timeout=PATIENCE)
+        first = tracker.connect()
         first.request("GET", "/healthz")
         first.getresponse().read()
         with self.assertRaises((ConnectionError, IndexError)):
             tracker.get("/healthz")
         first.close()
-        eventually(lambda: _healthy(tracker), "the place is free again")
+        wait_until(lambda: _healthy(tracker), "the place is free again")
 
     def test_check_config(self):
         def check(*options):
-            return subprocess.run([PROGRAM, "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE,
+            return subprocess.run([program("shoal-tracker"), "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE,
                                   cwd=self.folder)
 
         good = check("--listen", "127.0.0.1:1", "--db", "none.db", "--site", "a=10.0.0.0/8")
@@ -163,7 +164,7 @@ class Lists(unittest.TestCase):
         config = self.write("t.toml", 'interval = "7m"\nmax-interval = "8m"\n[]\n'.replace("[]\n", ""))
         tracker = self.enterContext(Tracker("--config", config))
         self.assertGreaterEqual(tracker.announce(1)["interval"], 420)
-        tracker = self.enterContext(Tracker("--config", config, env={"SHOAL_INTERVAL": "100s"}))
+        tracker = self.enterContext(Tracker("--config", config, environment={"SHOAL_INTERVAL": "100s"}))
         self.assertTrue(100 <= tracker.announce(1)["interval"] <= 120)
 
 
@@ -173,7 +174,7 @@ class Example(unittest.TestCase):
     PATH = os.path.join(os.path.dirname(__file__), "..", "..", "..", "examples", "shoal-tracker.toml")
 
     def test_it_names_every_option(self):
-        result = subprocess.run([PROGRAM, "--help-all"], capture_output=True, text=True, timeout=PATIENCE)
+        result = subprocess.run([program("shoal-tracker"), "--help-all"], capture_output=True, text=True, timeout=PATIENCE)
         options = set(re.findall(r"^ +(?:-., )?--([a-z][a-z-]+)", result.stdout, re.M)) - {
             "help", "help-all", "version", "config", "check-config",
             "admin-token", "shared-file"}  # the one is better in a file, the other is told beside `shared`
@@ -197,7 +198,7 @@ class Example(unittest.TestCase):
             # An authority is for TLS.
             text = text.replace('"redis://', '"rediss://').replace("/etc/redis/ca.pem", f"{folder}/cert.pem")
             file.write(text.replace("/etc/shoal-tracker", folder))
-        result = subprocess.run([PROGRAM, "--config", config, "--check-config"], capture_output=True, text=True,
+        result = subprocess.run([program("shoal-tracker"), "--config", config, "--check-config"], capture_output=True, text=True,
                                 timeout=PATIENCE)
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
@@ -236,7 +237,7 @@ class Tls(unittest.TestCase):
         self.announce(client, 1)
         self.assertEqual(peers(self.announce(client, 2)), [("127.0.0.1", 6001)])
         self.make_certificate("second")
-        tracker.process.send_signal(signal.SIGHUP)
+        tracker.reload()
 
         def renewed():
             try:
@@ -244,15 +245,15 @@ class Tls(unittest.TestCase):
             except ssl.SSLError:
                 return None
 
-        eventually(renewed, "the new certificate is used")
+        wait_until(renewed, "the new certificate is used")
         self.announce(client, 4)  # on the old connection
-        self.assertEqual(tracker.request(b"GET / HTTP/1.0\r\n\r\n")[:5], b"", "plain HTTP is not answered")
+        self.assertEqual(tracker.exchange(b"GET / HTTP/1.0\r\n\r\n")[:5], b"", "plain HTTP is not answered")
         self.assertEqual(tracker.stop(), 0)
 
     def test_a_bad_certificate_is_named(self):
         with open(self.cert, "w") as file:
             file.write("no certificate")
-        result = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert,
+        result = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert,
                                  "--tls-key", self.key], capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual(result.returncode, 2)
         self.assertIn(f"shoal-tracker: {self.cert}: ", result.stderr)

@@ -4,8 +4,9 @@ import pathlib
 import unittest
 
 import yaml
+from shoal_testing.bittorrent import peers
+from shoal_testing.programs import Tracker
 from test_tracker_udp import Client
-from tracker_program import Tracker, peers
 
 KUBERNETES = pathlib.Path(__file__).resolve().parents[3] / "packaging" / "kubernetes"
 

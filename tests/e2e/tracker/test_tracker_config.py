@@ -2,18 +2,16 @@
 refuse."""
 
 import os
-import re
-import signal
-import ssl
 import subprocess
 import tempfile
 import time
 import unittest
-import urllib.request
 
 from shoal_testing.certificates import make_certificate
 from shoal_testing.processes import PATIENCE
-from tracker_program import PROGRAM, Tracker
+from shoal_testing.programs import Tracker
+from shoal_testing.tools import program
+from shoal_testing.web import WebClient, unverified_tls
 
 
 class ConfigTest(unittest.TestCase):
@@ -29,15 +27,8 @@ class ConfigTest(unittest.TestCase):
         return path
 
     def check(self, *options):
-        return subprocess.run([PROGRAM, "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder,
+        return subprocess.run([program("shoal-tracker"), "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder,
                               stdin=subprocess.DEVNULL)
-
-    def line_with(self, tracker, text):
-        """The next line of the log that has this text."""
-        for line in tracker.process.stderr:
-            if text in line:
-                return line
-        raise AssertionError(f"the log ended without {text!r}")
 
 
 class Values(ConfigTest):
@@ -91,7 +82,7 @@ class Values(ConfigTest):
                 self.assertEqual(refused.stderr.count("\n"), 1, refused.stderr)
 
     def test_a_tracker_does_not_start_with_them_either(self):
-        started = subprocess.run([PROGRAM, "--db", ":memory:", "--listen", "127.0.0.1:0", "--admin-token", ""], capture_output=True,
+        started = subprocess.run([program("shoal-tracker"), "--db", ":memory:", "--listen", "127.0.0.1:0", "--admin-token", ""], capture_output=True,
                                  text=True, timeout=PATIENCE)
         self.assertEqual(started.returncode, 2)
         self.assertIn("--admin-token: it is empty", started.stderr)
@@ -115,10 +106,10 @@ class Lists(ConfigTest):
         allowed = self.write("torrents", f"{self.HASH} model\n{'b2' * 20}\n")
         keys = self.write("keys", "first-key hall1\n")
         tracker = self.enterContext(Tracker("--allow-list", allowed, "--key-file", keys))
-        self.assertIn("allow_list=2 keys=1 certificate_until=none", self.line_with(tracker, "lists and certificate read "))
+        self.assertIn("allow_list=2 keys=1 certificate_until=none", tracker.next_line("lists and certificate read "))
         self.write("keys", "first-key hall1\nsecond-key hall2\nthird-key hall3\n")
-        tracker.process.send_signal(signal.SIGHUP)
-        self.assertIn("allow_list=2 keys=3 certificate_until=none", self.line_with(tracker, "lists and certificate read again"))
+        tracker.reload()
+        self.assertIn("allow_list=2 keys=3 certificate_until=none", tracker.next_line("lists and certificate read again"))
 
     def test_an_emptied_list_is_a_warning(self):
         allowed = self.write("torrents", f"{self.HASH}\n")
@@ -126,12 +117,12 @@ class Lists(ConfigTest):
         tracker = self.enterContext(Tracker("--allow-list", allowed, "--key-file", keys))
         self.write("torrents", "# none left\n")
         self.write("keys", "")
-        tracker.process.send_signal(signal.SIGHUP)
-        self.assertIn("allow_list=0 keys=0", self.line_with(tracker, "lists and certificate read again"))
+        tracker.reload()
+        self.assertIn("allow_list=0 keys=0", tracker.next_line("lists and certificate read again"))
         self.assertIn(f" warning the allow list is empty: only torrents registered through the API are served file={allowed}",
-                      self.line_with(tracker, "allow list is empty").replace('"', ""))
+                      tracker.next_line("allow list is empty").replace('"', ""))
         self.assertIn(f" warning the key file is empty: every announce is refused file={keys}",
-                      self.line_with(tracker, "key file is empty").replace('"', ""))
+                      tracker.next_line("key file is empty").replace('"', ""))
 
     def test_empty_lists_are_valid_with_a_warning(self):
         valid = self.check("--allow-list", self.write("torrents", ""), "--key-file", self.write("keys", "\n"))
@@ -141,8 +132,8 @@ class Lists(ConfigTest):
 
     def test_a_reload_without_files_says_that_there_are_none(self):
         tracker = self.enterContext(Tracker())
-        tracker.process.send_signal(signal.SIGHUP)
-        self.assertIn("allow_list=none keys=none certificate_until=none", self.line_with(tracker, "read again"))
+        tracker.reload()
+        self.assertIn("allow_list=none keys=none certificate_until=none", tracker.next_line("read again"))
 
 
 class Certificates(ConfigTest):
@@ -157,11 +148,8 @@ class Certificates(ConfigTest):
 
     def expiry(self, tracker):
         """The same as the metric has it."""
-        context = ssl.create_default_context()
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        with urllib.request.urlopen(f"https://127.0.0.1:{tracker.port}/metrics", timeout=PATIENCE, context=context) as answer:
-            seconds = re.search(rb"^shoal_tracker_certificate_expiry_timestamp_seconds (\d+)$", answer.read(), re.M).group(1)
-        return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(int(seconds)))
+        seconds = WebClient(tracker.port, tls=unverified_tls()).metric("shoal_tracker_certificate_expiry_timestamp_seconds")
+        return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
     def test_the_check_warns_of_an_expired_or_soon_expiring_one(self):
         for days, warning in ((90, ""), (5, "the TLS certificate expires soon"), (0, "the TLS certificate has expired")):
@@ -178,17 +166,17 @@ class Certificates(ConfigTest):
     def test_a_running_tracker_warns_at_the_start_and_of_a_new_one(self):
         make_certificate(self.certificate, self.key, 0)
         tracker = self.enterContext(Tracker(*self.files()))
-        self.assertIn(" warning ", self.line_with(tracker, "the TLS certificate has expired"))
+        self.assertIn(" warning ", tracker.next_line("the TLS certificate has expired"))
         self.assertEqual(self.expiry(tracker), self.until())
         make_certificate(self.certificate, self.key, 5)
-        tracker.process.send_signal(signal.SIGHUP)
-        self.assertIn(f"certificate_until={self.until()}", self.line_with(tracker, "read again"))
-        self.assertIn(" warning ", self.line_with(tracker, "the TLS certificate expires soon"))
+        tracker.reload()
+        self.assertIn(f"certificate_until={self.until()}", tracker.next_line("read again"))
+        self.assertIn(" warning ", tracker.next_line("the TLS certificate expires soon"))
         make_certificate(self.certificate, self.key, 90)
-        tracker.process.send_signal(signal.SIGHUP)
-        self.line_with(tracker, "read again")
+        tracker.reload()
+        tracker.next_line("read again")
         self.assertEqual(tracker.stop(), 0)
-        self.assertNotIn("TLS certificate", "".join(tracker.lines[-4:]))
+        self.assertNotIn("TLS certificate", "".join(tracker.unread_lines()))
 
     def test_a_key_with_a_pass_phrase_is_refused_without_asking(self):
         make_certificate(self.certificate, self.key)

@@ -6,9 +6,9 @@ import subprocess
 import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from shoal_testing.tools import as_nobody
-from tracker_program import PROGRAM, Tracker, eventually
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
+from shoal_testing.tools import as_nobody, program
 
 HASH = b"a" * 20
 
@@ -27,21 +27,8 @@ class DatabaseTest(unittest.TestCase):
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
         self.db = os.path.join(self.folder, "t.db")
 
-    def metric(self, tracker, name):
-        for line in tracker.get("/metrics")[2].decode().splitlines():
-            if line.startswith(name + " "):
-                return int(line.split(" ")[1])
-        raise AssertionError(f"there is no metric {name}")
-
     def health(self, tracker):
         return tracker.get("/healthz")[2].decode()
-
-    def line_with(self, tracker, text):
-        """The next line of the log that has this text."""
-        for line in tracker.process.stderr:
-            if text in line:
-                return line
-        raise AssertionError(f"the log ended without {text!r}")
 
     def leechers(self):
         with Tracker(db=self.db) as tracker:
@@ -49,7 +36,7 @@ class DatabaseTest(unittest.TestCase):
 
     def start(self, code=5):
         """The one line that a tracker which cannot start says."""
-        done = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)
         self.assertEqual(done.stderr.count("\n"), 1, done.stderr)
         return done.stderr.rstrip()
@@ -57,20 +44,20 @@ class DatabaseTest(unittest.TestCase):
 
 class WhileItRuns(DatabaseTest):
     def assert_lost(self, tracker):
-        eventually(lambda: self.health(tracker) != "ok\n", "it is noticed")
+        wait_until(lambda: self.health(tracker) != "ok\n", "it is noticed")
         self.assertEqual(self.health(tracker), "degraded: the database's file was deleted or replaced, see the log\n")
-        self.assertEqual(self.metric(tracker, "shoal_tracker_store_healthy"), 0)
-        self.assertEqual(self.metric(tracker, "shoal_tracker_store_file_lost"), 1)
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 0)
+        self.assertEqual(tracker.metric("shoal_tracker_store_file_lost"), 1)
 
     def test_deleted_files_are_noticed_and_written_anew(self):
         for names in (["t.db", "t.db-wal", "t.db-shm"], ["t.db"], ["t.db-wal"]):
             with self.subTest(names=names), Tracker(db=self.db) as tracker:
                 tracker.announce(1)
-                eventually(lambda: self.metric(tracker, "shoal_tracker_store_records_total") > 0, "the first peer in the file")
+                wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") > 0, "the first peer in the file")
                 for name in names:
                     os.unlink(os.path.join(self.folder, name))
                 self.assert_lost(tracker)
-                self.assertIn(" error ", self.line_with(tracker, "database was deleted while the tracker was running"))
+                self.assertIn(" error ", tracker.next_line("database was deleted while the tracker was running"))
                 self.assertIn("another tracker is using this database", self.start())
                 tracker.announce(2)
                 self.assertEqual(tracker.stop(), 0)
@@ -81,7 +68,7 @@ class WhileItRuns(DatabaseTest):
     def test_a_replaced_file_is_noticed_and_left_alone(self):
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
-            eventually(lambda: self.metric(tracker, "shoal_tracker_store_records_total") > 0, "the first peer in the file")
+            wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") > 0, "the first peer in the file")
             other = os.path.join(self.folder, "other")
             with sqlite3.connect(other) as database:
                 database.execute("CREATE TABLE bookmarks (id)")
@@ -89,23 +76,23 @@ class WhileItRuns(DatabaseTest):
             before = contents(self.folder)["other"]
             os.rename(other, self.db)
             self.assert_lost(tracker)
-            self.assertIn(" error ", self.line_with(tracker, "the file was replaced while the tracker was running"))
+            self.assertIn(" error ", tracker.next_line("the file was replaced while the tracker was running"))
             self.assertIn("another tracker is using this database", self.start())
             tracker.announce(2)
             self.assertEqual(tracker.stop(), 5)
-            self.assertIn(f"shoal-tracker: {self.db}: the last changes could not be written: the file was replaced", tracker.lines[-1])
+            self.assertIn(f"shoal-tracker: {self.db}: the last changes could not be written: the file was replaced", tracker.unread_lines()[-1])
             self.assertEqual(contents(self.folder)["t.db"], before)
 
     def test_changes_that_are_lost_at_the_end_are_no_success(self):
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
-            eventually(lambda: self.metric(tracker, "shoal_tracker_store_records_total") > 0, "the first peer in the file")
+            wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") > 0, "the first peer in the file")
             lock = sqlite3.connect(self.db, isolation_level=None)
             self.addCleanup(lock.close)
             lock.execute("BEGIN EXCLUSIVE")
             tracker.announce(2)
             self.assertEqual(tracker.stop(), 5)
-            self.assertEqual(tracker.lines[-1].rstrip(), f"shoal-tracker: {self.db}: the last changes could not be written: "
+            self.assertEqual(tracker.unread_lines()[-1], f"shoal-tracker: {self.db}: the last changes could not be written: "
                              "database is locked: close other programs that have the database open")
 
 
@@ -174,7 +161,7 @@ class AtTheStart(DatabaseTest):
         self.tracker_database(1)
         os.chmod(self.folder, 0o755)
         os.chmod(self.db, 0o666)
-        done = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE,
+        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE,
                               cwd="/", **as_nobody(self, "shoal-tracker"))
         self.assertEqual(done.returncode, 5, done.stderr)
         self.assertIn(f"shoal-tracker: {self.db}: ", done.stderr)
@@ -184,7 +171,7 @@ class AtTheStart(DatabaseTest):
         """As docs/tracker.md says it is done."""
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
-            eventually(lambda: self.metric(tracker, "shoal_tracker_store_records_total") > 0, "the first peer in the file")
+            wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") > 0, "the first peer in the file")
             copy = os.path.join(self.folder, "copy.db")
             with sqlite3.connect(self.db) as source, sqlite3.connect(copy) as target:
                 source.backup(target)  # what `sqlite3 t.db ".backup copy.db"` calls

@@ -1,7 +1,6 @@
 import os
 import resource
 import shutil
-import signal
 import socket
 import sqlite3
 import subprocess
@@ -9,17 +8,11 @@ import tempfile
 import threading
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import Tracker, bdecode, eventually, peers
+from shoal_testing.bittorrent import bdecode, peers
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
 
 HASH = b"a" * 20
-
-
-def metric(tracker, name):
-    for line in tracker.get("/metrics")[2].decode().splitlines():
-        if line.startswith(name + " "):
-            return int(line.split(" ")[1])
-    raise AssertionError(f"there is no metric {name}")
 
 
 class Faults(unittest.TestCase):
@@ -32,30 +25,25 @@ class Faults(unittest.TestCase):
 
     def assert_degrades_and_recovers(self, tracker, break_it, repair_it):
         """Peers 2 to 11 announce while the file cannot be written, and are in it afterwards."""
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 1)
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 1)
         break_it()
         for number in range(2, 12):
             answer = tracker.announce(number)
             self.assertEqual((answer["incomplete"], len(peers(answer))), (number, number - 1))
-        loud = eventually(lambda: self.line_with(tracker, "cannot be written"), "a loud line")
+        loud = tracker.next_line("cannot be written")
         self.assertIn(" error ", loud)
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 0)
-        self.assertGreater(metric(tracker, "shoal_tracker_store_failures_total"), 0)
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 0)
+        self.assertGreater(tracker.metric("shoal_tracker_store_failures_total"), 0)
         self.assertTrue(tracker.get("/healthz")[2].startswith(b"degraded: "))
         self.assertEqual(tracker.announce(1)["incomplete"], 11, "it goes on in memory")
         repair_it()
-        eventually(lambda: self.line_with(tracker, "writable again"), "recovery")
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 1)
+        tracker.next_line("writable again")
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 1)
         self.assertEqual(tracker.get("/healthz")[2], b"ok\n")
         self.assertEqual(tracker.stop(), 0)
-        self.assertEqual([line for line in tracker.lines if "cannot be written" in line], [], "it is said once")
+        self.assertEqual(tracker.output().count("cannot be written"), 1, "it is said once")
         with Tracker(db=self.db) as again:
             self.assertEqual(self.leechers(again), 11)
-
-    @staticmethod
-    def line_with(tracker, words):
-        line = tracker.process.stderr.readline()
-        return line if words in line else None
 
     def test_a_locked_file(self):
         with Tracker(db=self.db) as tracker:
@@ -86,7 +74,7 @@ class Faults(unittest.TestCase):
 
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
-            eventually(lambda: metric(tracker, "shoal_tracker_store_records_total") >= 2, "the first peer in the file")
+            wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") >= 2, "the first peer in the file")
             self.assert_degrades_and_recovers(tracker, fill, lambda: os.remove(filler))
 
     def test_kill_9_loses_at_most_the_last_second(self):
@@ -98,9 +86,8 @@ class Faults(unittest.TestCase):
                 with sqlite3.connect(f"file:{self.db}?mode=ro", uri=True) as reader:
                     return reader.execute("SELECT count(*) FROM peer").fetchone()[0] == 100
 
-            eventually(stored, "100 peers in the file")
-            tracker.process.kill()
-            tracker.process.wait()
+            wait_until(stored, "100 peers in the file")
+            tracker.kill()
         with Tracker(db=self.db) as tracker:
             self.assertEqual(self.leechers(tracker), 100)
 
@@ -113,9 +100,8 @@ class Faults(unittest.TestCase):
                            for i in range(1, 4)]
                 for client in clients:
                     client.start()
-                eventually(lambda: len(answered) > 200, "200 answers")
-                tracker.process.send_signal(signal.SIGKILL)
-                tracker.process.wait()
+                wait_until(lambda: len(answered) > 200, "200 answers")
+                tracker.kill()
                 for client in clients:
                     client.join()
                 total += 10_000

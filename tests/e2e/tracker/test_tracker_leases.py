@@ -1,22 +1,23 @@
 """The leases that choose which mirror fetches a blob. tests/tracker/lease_table_test.cpp checks their exact lifetime."""
 
-import json
 import re
 import signal
 import unittest
 
-from fleet_support import FleetCase, bearer, derived
+from fleet_support import FleetCase, derived
+from shoal_testing.processes import wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
+from shoal_testing.web import bearer
 from test_redis_setups import GUIDE, url_of_user
-from tracker_program import Tracker, eventually
 
 KEY = "ab" * 20
 IN_REDIS = "shoal:lease:" + KEY
 
 
 def ask(tracker, holder, method="PUT", key=KEY):
-    head, _, body = tracker.request(f"{method} /api/v1/leases/{key}?holder={holder} HTTP/1.0\r\n\r\n").partition(b"\r\n\r\n")
-    return int(head.split()[1]), json.loads(body)
+    response = tracker.request(f"/api/v1/leases/{key}?holder={holder}", method)
+    return response.status, response.json()
 
 
 def granted(tracker, holder, key=KEY):
@@ -25,8 +26,8 @@ def granted(tracker, holder, key=KEY):
 
 def wait_for_handover(one, two):
     """Repeats each step, because a lease may expire between two requests on a busy machine."""
-    eventually(lambda: granted(one, "a") and not granted(two, "b"), "only the first host has the lease")
-    eventually(lambda: ask(one, "a", "DELETE") == (200, {}) and granted(two, "b") and not granted(one, "a"), "the second host has it")
+    wait_until(lambda: granted(one, "a") and not granted(two, "b"), "only the first host has the lease")
+    wait_until(lambda: ask(one, "a", "DELETE") == (200, {}) and granted(two, "b") and not granted(one, "a"), "the second host has it")
 
 
 class OneTracker(unittest.TestCase):
@@ -62,10 +63,10 @@ class SharedTrackers(unittest.TestCase):
         with Tracker("--shared", url) as one, Tracker("--shared", url) as two:
             wait_for_handover(one, two)
             self.redis.command("EXPIRE", IN_REDIS, 9999)
-            eventually(lambda: granted(one, "b") and 0 < int(self.redis.command("TTL", IN_REDIS)[1:]) <= 5, "a renewal at the other tracker")
-            eventually(lambda: granted(two, "c"), "the lease expires although another host keeps asking")
+            wait_until(lambda: granted(one, "b") and 0 < int(self.redis.command("TTL", IN_REDIS)[1:]) <= 5, "a renewal at the other tracker")
+            wait_until(lambda: granted(two, "c"), "the lease expires although another host keeps asking")
             self.redis.command("EXPIRE", IN_REDIS, 9999)
-            eventually(lambda: ask(one, "c", "DELETE") and self.redis.command("EXISTS", IN_REDIS) == b":0\r\n", "the lease is released")
+            wait_until(lambda: ask(one, "c", "DELETE") and self.redis.command("EXISTS", IN_REDIS) == b":0\r\n", "the lease is released")
 
     def test_a_tracker_decides_alone_while_redis_is_silent(self):
         with Tracker("--shared", self.redis.url()) as tracker:
@@ -73,4 +74,4 @@ class SharedTrackers(unittest.TestCase):
             wait_for_handover(tracker, tracker)
             self.assertIn("interval", tracker.announce())
             self.redis.process.send_signal(signal.SIGCONT)
-            eventually(lambda: granted(tracker, "b") and self.redis.command("HGET", IN_REDIS, "holder") == b"$1\r\nb\r\n", "Redis is used again")
+            wait_until(lambda: granted(tracker, "b") and self.redis.command("HGET", IN_REDIS, "holder") == b"$1\r\nb\r\n", "Redis is used again")

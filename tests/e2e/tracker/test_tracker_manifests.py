@@ -1,6 +1,5 @@
 """torrentgen and the tracker read manifests by the same rules: over a corpus, what the one reads the other registers."""
 
-import http.client
 import json
 import os
 import subprocess
@@ -8,7 +7,8 @@ import tempfile
 import unittest
 
 from shoal_testing.processes import PATIENCE
-from tracker_program import Tracker
+from shoal_testing.programs import Tracker
+from shoal_testing.web import bearer
 
 TORRENTGEN = os.path.join(os.environ.get("SHOAL_BIN", "build/dev/bin"), "torrentgen")
 TOKEN = "a-long-admin-token"
@@ -74,11 +74,8 @@ class OneReader(unittest.TestCase):
     def compare(self, name, manifest):
         """Both take it, and alike, or both refuse it. True where they take it."""
         show = subprocess.run([TORRENTGEN, "show", "-", "--json"], input=manifest, capture_output=True, timeout=PATIENCE)
-        client = http.client.HTTPConnection("127.0.0.1", self.tracker.port, timeout=PATIENCE)
-        client.request("POST", "/api/v1/torrents", manifest, {"Authorization": "Bearer " + TOKEN})
-        answer = client.getresponse()
-        made = json.loads(answer.read())
-        client.close()
+        answer = self.tracker.request("/api/v1/torrents", "POST", manifest, bearer(TOKEN))
+        made = answer.json()
         with self.subTest(manifest=name):
             if show.returncode != 0:
                 self.assertEqual(show.returncode, 3, show.stderr)

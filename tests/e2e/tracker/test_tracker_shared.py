@@ -5,9 +5,11 @@ import subprocess
 import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE, free_port
+from shoal_testing.bittorrent import peers
+from shoal_testing.processes import PATIENCE, free_port, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Answers, Redis, Sentinel, TlsRedis
-from tracker_program import PROGRAM, Tracker, eventually, peers
+from shoal_testing.tools import program
 
 HASH = b"a" * 20
 
@@ -31,7 +33,7 @@ class SharedTest(unittest.TestCase):
     def eventually_counts(self, tracker, expected):
         seen = []
         try:
-            eventually(lambda: seen.append(counts(tracker)) or seen[-1] == expected, expected)
+            wait_until(lambda: seen.append(counts(tracker)) or seen[-1] == expected, expected)
         except AssertionError as failure:
             raise AssertionError(f"{failure}, but {seen[-1]}") from None
 
@@ -67,7 +69,7 @@ class TwoTrackers(SharedTest):
         one.announce(1, left=0, event="completed")
         one.announce(1, left=5)
         one.announce(2)
-        eventually(lambda: b":2" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "two peers in Redis")
+        wait_until(lambda: b":2" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "two peers in Redis")
         two = self.tracker()
         self.assertEqual(counts(two)[:2], (0, 2), "at once: it loads before it listens")
         self.assertEqual(one.stop(), 0)
@@ -82,7 +84,7 @@ class TwoTrackers(SharedTest):
             answer = one.request("POST /api/v1/torrents HTTP/1.0\r\nAuthorization: Bearer secret\r\n"
                                  f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}")
             self.assertIn(b" 201 ", answer.split(b"\r\n")[0], answer)
-            eventually(lambda: b"a.bin" in two.get("/api/v1/torrents")[2], "the name at the other tracker")
+            wait_until(lambda: b"a.bin" in two.get("/api/v1/torrents")[2], "the name at the other tracker")
             self.assertIn("interval", two.announce(1))
 
     def test_its_database_keeps_a_warm_start_without_redis(self):
@@ -125,7 +127,7 @@ class Faults(SharedTest):
         one.announce(1)
         self.eventually_counts(two, (0, 1, 0))
         self.redis.kill()
-        eventually(lambda: "degraded: Redis" in health(one), "degraded")
+        wait_until(lambda: "degraded: Redis" in health(one), "degraded")
         one.announce(2, left=0, event="completed")
         two.announce(3)
         self.assertEqual(counts(one)[:2], (1, 1))
@@ -134,7 +136,7 @@ class Faults(SharedTest):
         self.redis.start()
         self.eventually_counts(one, (1, 2, 1))
         self.eventually_counts(two, (1, 2, 1))
-        eventually(lambda: health(one) == health(two) == "ok\n", "healthy again")
+        wait_until(lambda: health(one) == health(two) == "ok\n", "healthy again")
         three = self.tracker()
         self.assertEqual(counts(three), (1, 2, 1), "Redis, which came back empty, was filled again")
 
@@ -145,7 +147,7 @@ class Faults(SharedTest):
         self.eventually_counts(one, (1, 1, 1))
         self.eventually_counts(two, (1, 1, 1))
         self.redis.command("FLUSHALL")
-        eventually(lambda: b":2" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "both peers are back")
+        wait_until(lambda: b":2" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "both peers are back")
         three = self.tracker()
         self.eventually_counts(three, (1, 1, 1))
         two.announce(3)
@@ -155,11 +157,11 @@ class Faults(SharedTest):
     def test_what_is_no_record_is_passed_over(self):
         one = self.tracker()
         one.announce(1)
-        eventually(lambda: b":1" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "the peer")
+        wait_until(lambda: b":1" in self.redis.command("HLEN", "shoal:peers:" + HASH.hex()), "the peer")
         self.redis.command("HSET", "shoal:peers:" + HASH.hex(), "x", "y")
         self.redis.command("XADD", "shoal:changes", "*", "t", "7", "n", "1", "b", b"p" + b"\xff" * 50)
         self.redis.command("XADD", "shoal:changes", "*", "what", "ever")
-        eventually(lambda: b"\nshoal_tracker_shared_refused_total 2\n" in one.get("/metrics")[2], "two refused")
+        wait_until(lambda: b"\nshoal_tracker_shared_refused_total 2\n" in one.get("/metrics")[2], "two refused")
         two = self.tracker()
         self.assertEqual(counts(two), (0, 1, 0))
         two.announce(2)
@@ -168,7 +170,7 @@ class Faults(SharedTest):
 
 class BadInput(SharedTest):
     def refused(self, *options, code):
-        done = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", ":memory:", *options],
+        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", *options],
                               capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stderr
@@ -205,7 +207,7 @@ class BadInput(SharedTest):
         with Tracker("--shared", url, "--shared-optional") as alone:
             alone.announce(1)
             self.assertEqual(counts(alone), (0, 1, 0))
-            eventually(lambda: "degraded: Redis" in health(alone), "degraded")
+            wait_until(lambda: "degraded: Redis" in health(alone), "degraded")
 
     def test_a_redis_that_is_too_old(self):
         def answer(words):

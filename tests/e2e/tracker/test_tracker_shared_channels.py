@@ -1,15 +1,14 @@
 """Channels at several trackers that share what they know through Redis."""
 
-import contextlib
 import json
 import unittest
-import urllib.error
-import urllib.request
 
 from channel_support import TOKEN, FollowingCase, Machine
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.processes import wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
-from tracker_program import Tracker
+
+CHANNEL = "/api/v1/channels/camera/latest"
 
 
 class SharedChannels(FollowingCase):
@@ -22,22 +21,17 @@ class SharedChannels(FollowingCase):
     def another(self):
         return Tracker("--admin-token", TOKEN, *self.tracker_options)
 
-    @staticmethod
-    def url_of(tracker, query):
-        return f"http://127.0.0.1:{tracker.port}/api/v1/channels/camera/latest?{query}"
-
     def told(self, tracker, query="status"):
         """What that tracker says of the channel; nothing where it has none."""
-        with contextlib.suppress(urllib.error.HTTPError), urllib.request.urlopen(self.url_of(tracker, query), timeout=PATIENCE) as answer:
-            return json.loads(answer.read())
-        return {}
+        response = tracker.request(f"{CHANNEL}?{query}")
+        return response.json() if response.status == 200 else {}
 
     def wait_for(self, tracker, sequence):
         return wait_until(lambda: self.told(tracker).get("sequence") == sequence and self.told(tracker), f"sequence {sequence}")
 
     def test_the_other_tracker_hears_of_releases_and_of_hosts(self):
         wait_until(lambda: self.told(self.other), "the other tracker to have the channel")
-        with urllib.request.urlopen(self.url_of(self.other, "events"), timeout=PATIENCE) as listening:
+        with self.other.open(f"{CHANNEL}?events") as listening:
             machine = Machine(self, "one")
             machine.follow()
             self.release(1)
@@ -68,7 +62,7 @@ class SharedChannels(FollowingCase):
 
     def test_the_other_tracker_shows_the_watcher(self):
         report = json.dumps({"name": "recorder", "problem": "disk full", "stopped": False, "interval": 300}).encode()
-        urllib.request.urlopen(self.url_of(self.tracker, "watcher"), report, timeout=PATIENCE).close()
+        self.tracker.fetch(f"{CHANNEL}?watcher", "POST", report)
         watcher = wait_until(lambda: self.told(self.other).get("watcher"), "the heartbeat")
         self.assertEqual(("failing", "disk full"), (watcher["state"], watcher["problem"]))
         with self.another() as fresh:

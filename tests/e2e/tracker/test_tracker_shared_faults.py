@@ -7,11 +7,11 @@ import unittest
 from client_support import MIB, ClientTest, random_file
 from shoal_testing.namespaces import inside
 from shoal_testing.network import Network
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis, Relay, Sentinel
 from shoal_testing.tools import program
 from test_tracker_shared import HASH, counts, health
-from tracker_program import Tracker, eventually
 
 
 def eventually_counts(trackers, expected):
@@ -23,7 +23,7 @@ def eventually_counts(trackers, expected):
         return set(seen.values()) == {expected}
 
     try:
-        eventually(all_agree, expected)
+        wait_until(all_agree, expected)
     except AssertionError as failure:
         raise AssertionError(f"{failure}, but {seen}") from None
 
@@ -31,8 +31,8 @@ def eventually_counts(trackers, expected):
 class Failover(unittest.TestCase):
     def test_trackers_follow_the_master_that_sentinel_makes(self):
         with Redis() as master, Redis.replica_of(master) as replica, Sentinel(master) as sentinel:
-            eventually(replica.follows_its_master, "the replica has what the master has")
-            eventually(sentinel.knows_a_replica, "the Sentinel knows the replica")
+            wait_until(replica.follows_its_master, "the replica has what the master has")
+            wait_until(sentinel.knows_a_replica, "the Sentinel knows the replica")
             with Tracker("--shared", sentinel.url()) as one, Tracker("--shared", sentinel.url()) as two:
                 one.announce(1, left=0, event="completed")
                 two.announce(2)
@@ -41,14 +41,14 @@ class Failover(unittest.TestCase):
                 one.announce(3)
                 two.announce(4, left=0, event="completed")
                 eventually_counts([one, two], (2, 2, 2))
-                eventually(lambda: health(one) == health(two) == "ok\n", "healthy with the new master")
-                eventually(lambda: b":4" in replica.command("HLEN", "shoal:peers:" + HASH.hex()), "all peers are in the new master")
+                wait_until(lambda: health(one) == health(two) == "ok\n", "healthy with the new master")
+                wait_until(lambda: b":4" in replica.command("HLEN", "shoal:peers:" + HASH.hex()), "all peers are in the new master")
                 with Tracker("--shared", sentinel.url()) as three:
                     self.assertEqual(counts(three), (2, 2, 2))
 
     def test_of_several_addresses_the_master_is_taken(self):
         with Redis() as master, Redis.replica_of(master) as replica:
-            eventually(replica.follows_its_master, "the replica has what the master has")
+            wait_until(replica.follows_its_master, "the replica has what the master has")
             url = f"redis://127.0.0.1:{replica.port},127.0.0.1:{master.port}"
             with Tracker("--shared", url) as one, Tracker("--shared", url) as two:
                 one.announce(1)
@@ -83,7 +83,7 @@ class Split(unittest.TestCase):
                     with inside(hall[name].namespace):
                         return counts(tracker), health(tracker)
                 wanted = {(expected, "ok\n")}
-                eventually(lambda: {seen("one", one), seen("two", two)} == wanted, expected)
+                wait_until(lambda: {seen("one", one), seen("two", two)} == wanted, expected)
 
             for number in (1, 2, 3):
                 announce("one", number)
@@ -103,7 +103,7 @@ class Split(unittest.TestCase):
             announce("one", 8)  # comes and goes
             announce("one", 8, event="stopped")
             with inside(hall["two"].namespace):
-                eventually(lambda: "degraded: Redis" in health(two), "it says that it is cut off")
+                wait_until(lambda: "degraded: Redis" in health(two), "it says that it is cut off")
             with inside(hall["one"].namespace):
                 self.assertEqual(health(one), "ok\n")
                 self.assertEqual(counts(one), (2, 4, 2))
@@ -214,7 +214,7 @@ class Clients(ClientTest):
         options = ("--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
         with Background([program("shoal"), "seed", torrent, content, *options], self.folder / "seed.log"):
             for tracker in (self.one, self.two):
-                eventually(lambda: b'"seeds":1' in tracker.get("/api/v1/torrents")[2], "the seed")
+                wait_until(lambda: b'"seeds":1' in tracker.get("/api/v1/torrents")[2], "the seed")
             self.one.stop(signal.SIGKILL)
             target = self.folder / "target"
             done = run([program("shoal"), "get", torrent, "-o", target, *options, "--seed-for", "0"])

@@ -1,5 +1,4 @@
 import hashlib
-import http.client
 import json
 import os
 import re
@@ -10,8 +9,8 @@ import sqlite3
 import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import Tracker, eventually
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
 
 INFO = b"d6:lengthi1000e4:name9:model.bin12:piece lengthi16384e6:pieces20:" + b"x" * 20 + b"e"
 MANIFEST = b"d8:announce9:http://x/4:info" + INFO + b"e"
@@ -21,17 +20,11 @@ TOKEN = "a-long-admin-token"
 
 class Status(unittest.TestCase):
     def setUp(self):
-        self.tracker = self.start(Tracker("--admin-token", TOKEN, "--site", "here=127.0.0.0/8"))
-
-    def start(self, tracker):
-        return self.enterContext(tracker)
+        self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, "--site", "here=127.0.0.0/8"))
 
     def call(self, method, path, body=None, token=TOKEN, tracker=None, scheme="Bearer"):
-        client = http.client.HTTPConnection("127.0.0.1", (tracker or self.tracker).port, timeout=PATIENCE)
-        self.addCleanup(client.close)
-        client.request(method, path, body, {"Authorization": f"{scheme} {token}"} if token else {})
-        answer = client.getresponse()
-        return answer.status, json.loads(answer.read())
+        response = (tracker or self.tracker).request(path, method, body, {"Authorization": f"{scheme} {token}"} if token else {})
+        return response.status, response.json()
 
     def test_health(self):
         self.assertEqual(self.tracker.get("/healthz")[2], b"ok\n")
@@ -50,7 +43,7 @@ class Status(unittest.TestCase):
         self.assertEqual(self.call("DELETE", "/api/v1/torrents/" + HASH.hex())[0], 404)
 
     def test_nobody_registers_without_a_token_of_the_tracker(self):
-        tracker = self.start(Tracker())
+        tracker = self.enterContext(Tracker())
         self.assertEqual(self.call("POST", "/api/v1/torrents", MANIFEST, tracker=tracker)[0], 403)
 
     def test_registered_torrents_are_allowed_also_after_a_restart(self):
@@ -131,7 +124,7 @@ class Status(unittest.TestCase):
         self.assertEqual(self.call("GET", "/api/v1/torrents/" + "00" * 20)[0], 404)
         self.assertEqual(self.call("PUT", "/api/v1/torrents")[0], 405)
         self.assertEqual(self.call("POST", "/api/v1/torrents/" + "00" * 20)[0], 405)
-        self.assertIn(b" 405 ", self.tracker.request("POST /metrics HTTP/1.0\r\n\r\n"))
+        self.assertIn(b" 405 ", self.tracker.exchange("POST /metrics HTTP/1.0\r\n\r\n"))
 
     def test_every_error_under_api_is_json(self):
         long = "x" * 20_000
@@ -152,12 +145,12 @@ class Status(unittest.TestCase):
                 lines = "".join(f"{name}: {value}\r\n" if value is not None else name + "\r\n" for name, value in headers.items())
                 if body:
                     lines += f"Content-Length: {len(body)}\r\n"
-                answer = self.tracker.request(f"{method} {path} HTTP/1.1\r\nConnection: close\r\n{lines}\r\n".encode() + (body or b""))
+                answer = self.tracker.exchange(f"{method} {path} HTTP/1.1\r\nConnection: close\r\n{lines}\r\n".encode() + (body or b""))
                 head, _, text = answer.partition(b"\r\n\r\n")
                 self.assertEqual(int(head.split()[1]), status, head)
                 self.assertIn(b"Content-Type: application/json", head)
                 self.assertGreater(len(json.loads(text)["error"]), 10)
-        self.assertIn(b"text/plain", self.tracker.request("GET /nope HTTP/1.0\r\n\r\n"), "elsewhere it is text")
+        self.assertIn(b"text/plain", self.tracker.exchange("GET /nope HTTP/1.0\r\n\r\n"), "elsewhere it is text")
 
     def test_a_v2_hash_has_64_digits(self):
         v2 = "ab" * 32
@@ -245,7 +238,7 @@ class Status(unittest.TestCase):
     def test_no_201_while_the_database_cannot_be_written(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         database = os.path.join(folder, "db")
-        tracker = self.start(Tracker("--admin-token", TOKEN, db=database))
+        tracker = self.enterContext(Tracker("--admin-token", TOKEN, db=database))
         other = sqlite3.connect(database, isolation_level=None)
         self.addCleanup(other.close)
         other.execute("BEGIN IMMEDIATE")
@@ -285,13 +278,13 @@ class Status(unittest.TestCase):
         self.assertEqual(status["refused_by_reason"], [{"reason": "info_hash is missing", "count": 2}])
         self.assertEqual(status["store"]["persistent"], False)
         folder = self.enterContext(tempfile.TemporaryDirectory())
-        tracker = self.start(Tracker(db=os.path.join(folder, "db")))
+        tracker = self.enterContext(Tracker(db=os.path.join(folder, "db")))
         tracker.announce(1)
 
         def written():
             store = self.call("GET", "/api/v1/status", tracker=tracker)[1]["store"]
             return store["records"] == 2 and store
-        store = eventually(written, "the swarm and its peer are written")
+        store = wait_until(written, "the swarm and its peer are written")
         self.assertEqual((store["persistent"], store["healthy"], store["failures"]), (True, True, 0))
         self.assertLess(store["seconds_since_written"], 20)
 
@@ -341,7 +334,7 @@ class Status(unittest.TestCase):
             self.assertEqual(first["torrents"], [])
             self.tracker.announce(7, left=0)
             self.tracker.announce(8, left=50)
-            seen = eventually(lambda: (event := next_event())["leechers"] == 1 and event, "the leecher shows")
+            seen = wait_until(lambda: (event := next_event())["leechers"] == 1 and event, "the leecher shows")
             self.assertEqual(seen["torrents"][0]["stragglers"][0]["addresses"], ["127.0.0.1:6008"])
             self.assertEqual(self.tracker.stop(), 0, "an open page does not hold up the stop")
 
@@ -362,7 +355,7 @@ class Notify(unittest.TestCase):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
             manager.bind(path)
             manager.settimeout(PATIENCE)
-            with Tracker(env={"NOTIFY_SOCKET": path}) as tracker:
+            with Tracker(environment={"NOTIFY_SOCKET": path}) as tracker:
                 self.assertEqual(manager.recv(100), b"READY=1")
                 self.assertEqual(tracker.stop(), 0)
                 self.assertEqual(manager.recv(100), b"STOPPING=1")

@@ -4,10 +4,11 @@ import struct
 import tempfile
 import unittest
 
+from shoal_testing.bittorrent import peer_id, peers
 from shoal_testing.namespaces import inside
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE
-from tracker_program import Tracker, peer_id, peers
+from shoal_testing.programs import Tracker
 
 HASH = b"a" * 20
 MAGIC = 0x41727101980

@@ -1,7 +1,6 @@
 """`shoal daemon`, killed."""
 
 import contextlib
-import json
 import os
 import pathlib
 import shutil
@@ -10,14 +9,13 @@ import sqlite3
 import subprocess
 import tempfile
 import time
-import urllib.error
-import urllib.request
 import uuid
 
-from shoal_testing.processes import PATIENCE, Background, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing import programs
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.tools import tool
 
-from .scenario import Broken, Scenario, require, tree
+from .scenario import Scenario, ready, require, tree
 
 
 class Daemon(Scenario):
@@ -40,42 +38,11 @@ class Daemon(Scenario):
         self.confirmed = []
 
     def start(self, log, environment=None):
-        daemon = Background([*self.rebooted, program("shoal"), "daemon", "--state-dir", self.folder / "state", "--download-dir", self.target,
-                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", "--on-done", self.hook,
-                             *self.shared.thread_options, *self.more_options],
-                            self.folder / log, env=environment)
-        return daemon
-
-    def ready(self, daemon):
-        """Its control port is there; False where it was killed before."""
-        end = time.monotonic() + PATIENCE
-        while "control port address=" not in daemon.output():
-            if daemon.process.poll() is not None:
-                require(daemon.process.returncode == -signal.SIGKILL, f"ended with {daemon.process.returncode}:\n{daemon.output()}")
-                return False
-            require(time.monotonic() < end, "does not start:\n" + daemon.output())
-            time.sleep(0.005)
-        daemon.port = int(daemon.wait_for(r"control port address=127\.0\.0\.1:(\d+)").group(1))
-        daemon.session = None
-        return True
-
-    def rpc(self, daemon, method, **arguments):
-        body = json.dumps({"method": method, "arguments": {k.replace("_", "-"): v for k, v in arguments.items()}}).encode()
-        for _ in range(2):
-            request = urllib.request.Request(f"http://127.0.0.1:{daemon.port}/transmission/rpc", data=body,
-                                             headers={"X-Transmission-Session-Id": daemon.session or ""})
-            try:
-                with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                    said = json.loads(answer.read())
-                    require(said["result"] == "success", f"{method}: {said['result']}")
-                    return said["arguments"]
-            except urllib.error.HTTPError as error:
-                with error:
-                    daemon.session = error.headers["X-Transmission-Session-Id"]
-        raise Broken(f"{method}: no session")
+        return programs.Daemon(self.folder / "state", self.target, "--on-done", self.hook, *self.shared.thread_options, *self.more_options,
+                               log=self.folder / log, prefix=self.rebooted, environment=environment, wait=False)
 
     def torrents(self, daemon):
-        return self.rpc(daemon, "torrent-get", fields=["id", "hashString", "name", "downloadDir", "leftUntilDone", "doneDate", "status", "error",
+        return daemon.rpc("torrent-get", fields=["id", "hashString", "name", "downloadDir", "leftUntilDone", "doneDate", "status", "error",
                                                        "errorString", "percentDone"])["torrents"]
 
     @staticmethod
@@ -97,8 +64,8 @@ class Daemon(Scenario):
     def work(self, environment):
         daemon = self.start("killed.log", environment)
         try:
-            if self.ready(daemon):
-                with contextlib.suppress(urllib.error.URLError, ConnectionError, OSError, AssertionError) as _:
+            if ready(daemon):
+                with contextlib.suppress(OSError, AssertionError):
                     self.guarded_steps(daemon)
                 if daemon.process.poll() is None:
                     with contextlib.suppress(subprocess.TimeoutExpired):
@@ -124,7 +91,7 @@ class Daemon(Scenario):
     failure = None
 
     def add(self, daemon):
-        self.rpc(daemon, "torrent-add", filename=str(self.shared.torrent))
+        daemon.rpc("torrent-add", filename=str(self.shared.torrent))
         self.confirmed.append("added")
 
     def steps(self, daemon):
@@ -148,7 +115,7 @@ class Daemon(Scenario):
             boot.write_text(f"{uuid.uuid4()}\n")
             self.rebooted = (tool("unshare"), "--mount", "sh", "-c", f'mount --bind {boot} /proc/sys/kernel/random/boot_id && exec "$@"', "sh")
         self.daemon = self.start("again.log")
-        require(self.ready(self.daemon), "does not start again")
+        require(ready(self.daemon), "does not start again")
 
     def close(self):
         self.daemon.stop()
@@ -171,7 +138,7 @@ class Daemon(Scenario):
         def settled():
             row = self.torrents(daemon)[0]
             if row["error"] == 3:
-                self.rpc(daemon, "torrent-start", ids=1)
+                daemon.rpc("torrent-start", ids=1)
             place = pathlib.Path(row["downloadDir"]) / "set"
             return row["status"] == 6 and row["leftUntilDone"] == 0 and self.is_whole(tree(place))
         wait_until(settled, "the content after a power cut")
@@ -204,7 +171,7 @@ class DaemonOver(Daemon):
         shutil.copytree(self.shared.old_content, self.target / "set")
 
     def add(self, daemon):
-        self.rpc(daemon, "torrent-add", filename=str(self.shared.torrent), replace=True, keep_old=True)
+        daemon.rpc("torrent-add", filename=str(self.shared.torrent), replace=True, keep_old=True)
         self.confirmed.append("added")
 
     def check_again(self, daemon):
@@ -232,7 +199,7 @@ class DaemonRepair(Daemon):
         self.add(daemon)
         self.wait_alive(daemon, lambda: self.torrents(daemon)[0]["error"] == 3, "the refusal")
         self.step_begins()
-        self.rpc(daemon, "torrent-start", ids=1)
+        daemon.rpc("torrent-start", ids=1)
         self.wait_done(daemon)
 
     def check_at_once(self):
@@ -257,10 +224,10 @@ class DaemonChoose(Daemon):
 
     def steps(self, daemon):
         self.step_begins()
-        self.rpc(daemon, "torrent-add", filename=str(self.shared.torrent), files_unwanted=[1, 2])
+        daemon.rpc("torrent-add", filename=str(self.shared.torrent), files_unwanted=[1, 2])
         self.confirmed.append("added")
         self.wait_done(daemon)
-        self.rpc(daemon, "torrent-set", ids=1, files_wanted=[1, 2])
+        daemon.rpc("torrent-set", ids=1, files_wanted=[1, 2])
         self.confirmed.append("chosen")
         self.wait_alive(daemon, lambda: tree(self.target / "set") == self.shared.new, "all files")
         self.wait_done(daemon)
@@ -278,7 +245,7 @@ class DaemonChoose(Daemon):
         require(found.get("a.bin") == self.shared.new["a.bin"], f"the first file is not there: {sorted(found)}")
         require(self.is_whole(found), f"content is {sorted(found)}")
         if found != self.shared.new:
-            self.rpc(daemon, "torrent-set", ids=1, files_wanted=[1, 2])
+            daemon.rpc("torrent-set", ids=1, files_wanted=[1, 2])
             wait_until(lambda: tree(self.target / "set") == self.shared.new, "all files")
             self.wait_done(daemon)
         self.check_content(self.target)
@@ -291,7 +258,7 @@ class DaemonMove(Daemon):
     def steps(self, daemon):
         super().steps(daemon)
         self.step_begins()
-        self.rpc(daemon, "torrent-set-location", ids=1, location=str(self.other), move=True)
+        daemon.rpc("torrent-set-location", ids=1, location=str(self.other), move=True)
         self.confirmed.append("asked")
         wait_until(lambda: self.torrents(daemon)[0]["downloadDir"] == str(self.other), "the move")
         self.confirmed.append("moved")
@@ -323,7 +290,7 @@ class DaemonMoveAcross(DaemonMove):
 class DaemonRemove(Daemon):
     def steps(self, daemon):
         super().steps(daemon)
-        self.rpc(daemon, "torrent-remove", ids=1, delete_local_data=True)
+        daemon.rpc("torrent-remove", ids=1, delete_local_data=True)
         self.confirmed.append("removed")
         self.wait_alive(daemon, lambda: not list(self.target.iterdir()), "the content gone")
         self.wait_alive(daemon, self.has_no_record, "the torrent's record gone")

@@ -1,9 +1,9 @@
 """A daemon that follows a channel, killed while it fetches a release and switches to it."""
 
 import base64
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
 from .daemons import Daemon
@@ -19,12 +19,10 @@ class Channel:
         token = self.folder / "token"
         token.write_text("a-long-admin-token")
         token.chmod(0o600)
-        port = free_port()
-        self.announce, self.url = f"http://127.0.0.1:{port}/announce", f"http://127.0.0.1:{port}/api/v1/channels/camera"
         # Killed followers stay listed for 2.5 intervals. If more than 20 are listed, the tracker's answer may leave out the publisher.
-        self.processes = [Background([program("shoal-tracker"), "--listen", f"127.0.0.1:{port}", "--db", ":memory:", "--interval", "5s",
-                                      "--admin-token-file", token], self.folder / "tracker.log")]
-        self.processes[0].wait_for("listening")
+        self.tracker = Tracker("--interval", "5s", "--admin-token-file", token)
+        self.announce = self.tracker.announce_url
+        self.processes = [self.tracker]
         for name in ("root", "camera"):
             self.shoal("key", "new", name)
         self.shoal("channel", "create", "camera", "--root", "root.key", "--publisher", "camera.pub", "--tracker", self.announce)
@@ -41,9 +39,7 @@ class Channel:
         require(done.returncode == 0, done.stderr)
 
     def ask(self, query, put=None):
-        request = urllib.request.Request(f"{self.url}?{query}", data=put, method="PUT" if put else "GET")
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return answer.read()
+        return self.tracker.fetch(f"/api/v1/channels/camera?{query}", "PUT" if put else "GET", put).body
 
     def point(self, release):
         self.shoal("rollback", "camera", "--key", "camera.key", "--release", release)
@@ -67,12 +63,12 @@ class DaemonFollow(Daemon):
 
     def healthy(self, daemon, release):
         def there():
-            views = self.rpc(daemon, "channel-get")["channels"]
+            views = daemon.rpc("channel-get")["channels"]
             return [view["state"] for view in views if view["newest"] == release] == ["healthy"]
         wait_until(there, f"release {release}")
 
     def steps(self, daemon):
-        self.rpc(daemon, "channel-follow", channel=self.channel.file, folder=str(self.target), place=self.PLACE)
+        daemon.rpc("channel-follow", channel=self.channel.file, folder=str(self.target), place=self.PLACE)
         self.confirmed.append("followed")
         self.healthy(daemon, 1)
         self.confirmed.append("old")
@@ -94,7 +90,7 @@ class DaemonFollow(Daemon):
         """Nobody has to: whoever follows a channel is to have its release."""
 
     def check_again(self, daemon):
-        if not self.rpc(daemon, "channel-get")["channels"]:
+        if not daemon.rpc("channel-get")["channels"]:
             require("followed" not in self.confirmed, "a confirmed channel is not followed any more")
             return
         self.channel.point(2)  # it may not have been said before the kill

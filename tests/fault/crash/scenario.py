@@ -11,6 +11,7 @@ import tempfile
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import digest, large_file
 from shoal_testing.processes import PATIENCE, Background
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
 from .power_loss import Disk
@@ -27,6 +28,17 @@ class Broken(AssertionError):
 def require(holds, what):
     if not holds:
         raise Broken(what)
+
+
+def ready(server):
+    """Waits until a tracker or daemon listens. Returns False if it was killed before."""
+    try:
+        server.wait_until_ready()
+    except AssertionError:
+        if server.process.poll() != -signal.SIGKILL:
+            raise
+        return False
+    return True
 
 
 def crashing(folders, at=0, tear=False, log=None, record=None, begin=None):
@@ -136,10 +148,8 @@ class Shared:
         shutil.copy(self.content / "a.bin", self.old_content)  # an update leaves this one in place
         self.new, self.old = tree(self.content), tree(self.old_content)
         self.torrent, self.old_torrent = self.folder / "new.torrent", self.folder / "old.torrent"
-        self.tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--interval", "5s"],
-                                  self.folder / "tracker.log")
-        port = self.tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
-        options = ["--piece-size", "64KiB", "--announce", f"http://127.0.0.1:{port}/announce"]
+        self.tracker = Tracker("--interval", "5s")
+        options = ["--piece-size", "64KiB", "--announce", self.tracker.announce_url]
         make_torrent(self.content, self.torrent, *options)
         make_torrent(self.old_content, self.old_torrent, *options)
         self.seed = Background([program("shoal"), "seed", self.torrent, self.content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",

@@ -9,7 +9,7 @@ import time
 from shoal_testing.processes import wait_until
 
 from .followers import DaemonExchange, DaemonFollow
-from .scenario import crashing, digest, require
+from .scenario import crashing, digest, ready, require
 
 
 class Reader(threading.Thread):
@@ -54,7 +54,7 @@ class Switches:
         self.release = 2
         daemon = self.machine.start("first.log")
         try:
-            require(self.machine.ready(daemon), "it was killed")
+            require(ready(daemon), "it was killed")
             self.machine.steps(daemon)
         finally:
             daemon.stop()
@@ -68,7 +68,7 @@ class Switches:
             file.unlink(missing_ok=True)
         daemon = self.machine.start("switch.log", crashing([self.machine.target, self.folder / "state" / "channels"], at, log=log, begin=begin))
         try:
-            require(self.machine.ready(daemon), "it was killed too early")
+            require(ready(daemon), "it was killed too early")
             self.machine.healthy(daemon, self.release)
             begin.touch()
             self.release = 3 - self.release

@@ -4,15 +4,13 @@ import contextlib
 import http.client
 import json
 import signal
-import time
-import urllib.error
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background
-from shoal_testing.tools import program
+from shoal_testing.processes import PATIENCE
+from shoal_testing.programs import Tracker
+from shoal_testing.web import bearer
 
 from .followers import Channel
-from .scenario import Broken, Scenario, require
+from .scenario import Broken, Scenario, ready, require
 
 
 class TrackerDatabase(Scenario):
@@ -20,47 +18,32 @@ class TrackerDatabase(Scenario):
 
     TOKEN = "a-long-admin-token"
 
-    def request(self, port, body=None):
-        return urllib.request.Request(f"http://127.0.0.1:{port}/api/v1/torrents", data=body, headers={"Authorization": f"Bearer {self.TOKEN}"})
-
     def prepare(self):
         (self.folder / "target").mkdir()
         self.confirmed = set()
         self.torrents = [self.shared.torrent, self.shared.old_torrent]
 
     def start(self, log, environment=None):
-        return Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.folder / "target" / "tracker.db",
-                           "--admin-token", self.TOKEN], self.folder / log, env=environment)
+        return Tracker("--admin-token", self.TOKEN, db=self.folder / "target" / "tracker.db", log=self.folder / log, environment=environment,
+                       wait=False)
 
-    def port(self, tracker):
-        end = time.monotonic() + PATIENCE
-        while "listening" not in tracker.output():
-            if tracker.process.poll() is not None:
-                require(tracker.process.returncode == -signal.SIGKILL, f"ended with {tracker.process.returncode}:\n{tracker.output()}")
-                return None
-            require(time.monotonic() < end, "does not start:\n" + tracker.output())
-            time.sleep(0.005)
-        return int(tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1))
-
-    def steps(self, port):
+    def steps(self, tracker):
         for torrent in self.torrents:
-            with contextlib.suppress(urllib.error.URLError, ConnectionError, OSError):
-                with urllib.request.urlopen(self.request(port, torrent.read_bytes()), timeout=PATIENCE) as answer:
-                    require(answer.status == 201, f"answered {answer.status}")
-                    self.confirmed.update(json.loads(answer.read())["info_hashes"])
+            with contextlib.suppress(OSError):
+                answer = tracker.request("/api/v1/torrents", "POST", torrent.read_bytes(), bearer(self.TOKEN))
+                require(answer.status == 201, f"answered {answer.status}")
+                self.confirmed.update(answer.json()["info_hashes"])
 
-    def check_again(self, port):
-        with urllib.request.urlopen(self.request(port), timeout=PATIENCE) as answer:
-            known = answer.read().decode()
+    def check_again(self, tracker):
+        known = tracker.fetch("/api/v1/torrents", headers=bearer(self.TOKEN)).text
         for info_hash in self.confirmed:
             require(info_hash in known, f"a registered torrent is gone: {info_hash}")
 
     def work(self, environment):
         tracker = self.start("killed.log", environment)
         try:
-            port = self.port(tracker)
-            if port:
-                self.steps(port)
+            if ready(tracker):
+                self.steps(tracker)
             if tracker.process.poll() is None:
                 tracker.stop()
             code = tracker.process.wait(PATIENCE)
@@ -77,7 +60,8 @@ class TrackerDatabase(Scenario):
 
     def check(self):
         try:
-            self.check_again(self.port(self.tracker))
+            self.tracker.wait_until_ready()
+            self.check_again(self.tracker)
         finally:
             code = self.tracker.stop()
         require(code == 0, f"the second run ended with {code}:\n{self.tracker.output()}")
@@ -113,32 +97,25 @@ class TrackerChannels(TrackerDatabase):
 
     def views_after(self, requests):
         """What a tracker that nothing disturbs serves before the first request, and after each."""
-        tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--admin-token", self.TOKEN],
-                             self.shared.folder / "undisturbed.log")
-        try:
-            port = self.port(tracker)
-            views = [self.view(port)]
+        with Tracker("--admin-token", self.TOKEN) as tracker:
+            views = [self.view(tracker)]
             for request in requests:
-                self.send(port, request)
-                views.append(self.view(port))
+                self.send(tracker, request)
+                views.append(self.view(tracker))
             return views
-        finally:
-            tracker.stop()
 
-    def call(self, port, method, path, body=None):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
-            connection.request(method, f"/api/v1/channels{path}", body, {"Authorization": f"Bearer {self.TOKEN}"})
-            answer = connection.getresponse()
-            return answer.status, answer.read()
+    def call(self, tracker, method, path, body=None):
+        answer = tracker.request(f"/api/v1/channels{path}", method, body, bearer(self.TOKEN))
+        return answer.status, answer.body
 
-    def send(self, port, request):
-        status, said = self.call(port, *request)
+    def send(self, tracker, request):
+        status, said = self.call(tracker, *request)
         require(status in (200, 201), f"{request[:2]}: answered {status}: {said}")
 
-    def view(self, port):
+    def view(self, tracker):
         """All that it serves of the channel, but for times. None: there is no such channel."""
         def get(query):
-            return self.call(port, "GET", f"/camera?{query}")
+            return self.call(tracker, "GET", f"/camera?{query}")
         status, said = get("status")
         if status == 404:
             return None
@@ -147,18 +124,18 @@ class TrackerChannels(TrackerDatabase):
                 "hosts": [{name: host[name] for name in self.REPORT} for host in json.loads(get("hosts")[1])["hosts"]],
                 "log": [event["what"] for event in json.loads(get("log")[1])["events"]]}
 
-    def steps(self, port):
+    def steps(self, tracker):
         with contextlib.suppress(OSError, http.client.HTTPException):
             for request in self.requests:
-                self.send(port, request)
+                self.send(tracker, request)
                 self.answered += 1
 
     def prepare(self):
         super().prepare()
         self.answered = 0
 
-    def check_again(self, port):
-        found = self.view(port)
+    def check_again(self, tracker):
+        found = self.view(tracker)
         promised = self.answered
         if promised and self.requests[promised - 1][1].endswith("?host"):
             promised -= 1
@@ -168,5 +145,5 @@ class TrackerChannels(TrackerDatabase):
             parts = [part for part in found if found[part] != expected[part]] if found and expected else "the channel's being there"
             raise Broken(f"after {self.answered} answers this differs: {parts}; its log: {found and found['log']}")
         for at in range(fitting[0], len(self.requests)):
-            self.send(port, self.requests[at])
-            require(self.view(port) == self.views[at + 1], f"request {at + 1} has another outcome after the crash")
+            self.send(tracker, self.requests[at])
+            require(self.view(tracker) == self.views[at + 1], f"request {at + 1} has another outcome after the crash")

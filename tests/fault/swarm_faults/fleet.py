@@ -82,8 +82,7 @@ class Node:
             return False
         self.note_promises()
         self.killed = True
-        self.process.process.kill()
-        self.process.process.wait()
+        self.process.kill()
         return True
 
     def excuse(self, excuse):
@@ -324,8 +323,7 @@ class Fleet:
             self.registrar.hang_up()
         for node in getattr(self, "nodes", {}).values():
             if node.alive:
-                node.process.process.kill()
-                node.process.process.wait()
+                node.process.kill()
         for node in getattr(self, "downloaders", []):
             node.close()
         self.network.__exit__()

@@ -1,9 +1,10 @@
 import shutil
 import time
 
-from shoal_testing.clients import local_tracker, make_torrent
+from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import Background
+from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
 
@@ -20,10 +21,10 @@ class Clients:
         self._size = size
 
     def __enter__(self):
-        self._tracker, announce = local_tracker(self._folder, "--interval", "5s")
+        self._tracker = Tracker("--interval", "5s", log=self._folder / "tracker.log")
         content = large_file(self._folder / "model.bin", self._content)
         self._torrent = self._folder / "model.torrent"
-        make_torrent(content, self._torrent, "--announce", announce, "--piece-size", "256KiB")
+        make_torrent(content, self._torrent, "--announce", self._tracker.announce_url, "--piece-size", "256KiB")
         self._origin = Background([program("shoal"), "seed", self._torrent, content, *self._network(0)], self._folder / "origin.log")
         self._origin.wait_for("listening on")
         self.pid = self._origin.process.pid

@@ -1,8 +1,9 @@
 import time
 
-from shoal_testing.clients import local_tracker
-from shoal_testing.clients.daemons import ShoalDaemon
 from shoal_testing.content import torrents_of_holes
+from shoal_testing.programs import Tracker
+
+from .daemon import LoadedDaemon
 
 
 class Torrents:
@@ -18,20 +19,18 @@ class Torrents:
         self._size = size
 
     def __enter__(self):
-        self._tracker, announce = local_tracker(self._folder)
-        downloads, self._torrents = torrents_of_holes(self._folder, self._size, self.PIECES, announce)
+        self._tracker = Tracker(log=self._folder / "tracker.log")
+        downloads, self._torrents = torrents_of_holes(self._folder, self._size, self.PIECES, self._tracker.announce_url)
         copies = self._folder / "copies"
         copies.mkdir()
-        self._daemon = ShoalDaemon(self._folder, downloads, "seeding")
-        self._other = ShoalDaemon(self._folder, copies, "downloading")
-        self._daemon.start()
-        self._other.start()
+        self._daemon = LoadedDaemon(self._folder, downloads, "seeding")
+        self._other = LoadedDaemon(self._folder, copies, "downloading")
         self._daemon.add(self._torrents)
         self._daemon.wait_until_seeding(self._size, 600)
         self._next = 0
         self._downloads = 0
         self._add(max(1, self._size // 10))
-        self.pid = self._daemon.pid
+        self.pid = self._daemon.process.pid
         return self
 
     def __exit__(self, *_):
@@ -41,20 +40,20 @@ class Torrents:
     def _add(self, count):
         self._other.add([self._torrents[(self._next + n) % self._size] for n in range(count)])
         self._next += count
-        self._other.call("torrent-set", {"downloadLimit": self.RATE, "downloadLimited": True})  # of all of them
+        self._other.rpc("torrent-set", {"downloadLimit": self.RATE, "downloadLimited": True})  # of all of them
 
     def requests(self):
-        there = self._other.call("torrent-get", {"fields": ["id", "status", "leftUntilDone", "error", "errorString"]})["torrents"]
+        there = self._other.rpc("torrent-get", {"fields": ["id", "status", "leftUntilDone", "error", "errorString"]})["torrents"]
         failed = [torrent["errorString"] for torrent in there if torrent["error"] == 3]
         if failed:
             raise AssertionError(f"a download failed: {failed[0]}")
         complete = [torrent["id"] for torrent in there if torrent["status"] == 6 and torrent["leftUntilDone"] == 0]
         if complete:
-            self._other.call("torrent-remove", {"ids": complete, "delete-local-data": True})
+            self._other.rpc("torrent-remove", {"ids": complete, "delete-local-data": True})
             self._downloads += len(complete)
             self._add(len(complete))
         begin = time.monotonic()
-        rows = self._daemon.call("torrent-get", {"fields": ["id", "name", "status", "percentDone", "rateUpload", "peersConnected"]})
+        rows = self._daemon.rpc("torrent-get", {"fields": ["id", "name", "status", "percentDone", "rateUpload", "peersConnected"]})
         took = time.monotonic() - begin
         if len(rows["torrents"]) != self._size:
             raise AssertionError(f"{len(rows['torrents'])} of {self._size} torrents are left")

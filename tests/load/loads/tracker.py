@@ -1,8 +1,6 @@
 import time
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background
-from shoal_testing.tools import program
+from shoal_testing import programs
 
 from .announcers import INTERVAL, Announcers, Connection, request
 
@@ -19,10 +17,8 @@ class Tracker:
         self._size = size
 
     def __enter__(self):
-        self._tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--interval", f"{INTERVAL}s", "--db",
-                                    self._folder / "swarms.db"], self._folder / "tracker.log")
-        self._port = int(self._tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1))
-        self._announcers = Announcers(self._port, self._size, self.STRANGERS)
+        self._tracker = programs.Tracker("--interval", f"{INTERVAL}s", db=self._folder / "swarms.db", log=self._folder / "tracker.log")
+        self._announcers = Announcers(self._tracker.port, self._size, self.STRANGERS)
         self.pid = self._tracker.process.pid
         return self
 
@@ -34,7 +30,7 @@ class Tracker:
         if not self._announcers.alive:
             raise AssertionError("the fleet has failed; the tracker's log ends with: " + self._tracker.output()[-1000:])
         begin = time.monotonic()
-        connection = Connection(self._port)
+        connection = Connection(self._tracker.port)
         connection.send(request(0, 10**11, 1, ""))
         connection.read()
         connection.close()
@@ -45,7 +41,4 @@ class Tracker:
         return f"{self._announcers.announces:,} announces, {self._peers():,} peers at the end"
 
     def _peers(self):
-        with urllib.request.urlopen(f"http://127.0.0.1:{self._port}/metrics", timeout=PATIENCE) as page:
-            lines = page.read().decode().splitlines()
-        return sum(int(float(line.split()[-1])) for line in lines
-                   if line.startswith(('shoal_tracker_peers{state="seed"}', 'shoal_tracker_peers{state="leecher"}')))
+        return sum(self._tracker.metric(f'shoal_tracker_peers{{state="{state}"}}') for state in ("seed", "leecher"))

@@ -2,8 +2,9 @@ import collections
 import hashlib
 import time
 
-from shoal_testing.clients import local_tracker
-from shoal_testing.clients.daemons import ShoalDaemon
+from shoal_testing.programs import Tracker
+
+from .daemon import LoadedDaemon
 
 PIECE = 16384
 A_DAY = 24 * 3600 // 5  # adds, and as many removes, of a busy daemon: one of each every 5 s
@@ -20,13 +21,12 @@ class Turnover:
         self._size = size
 
     def __enter__(self):
-        self._tracker, announce = local_tracker(self._folder)
-        self._announce = announce.encode()
+        self._tracker = Tracker(log=self._folder / "tracker.log")
+        self._announce = self._tracker.announce_url.encode()
         self._downloads = self._folder / "downloads"
         self._downloads.mkdir()
-        self._daemon = ShoalDaemon(self._folder, self._downloads)
-        self._daemon.start()
-        self.pid = self._daemon.pid
+        self._daemon = LoadedDaemon(self._folder, self._downloads)
+        self.pid = self._daemon.process.pid
         self._there = collections.deque()
         self._added = 0
         return self
@@ -47,7 +47,7 @@ class Turnover:
 
     def _timed(self, method, arguments):
         begin = time.monotonic()
-        answer = self._daemon.call(method, arguments)
+        answer = self._daemon.rpc(method, arguments)
         return answer, time.monotonic() - begin
 
     def requests(self):

@@ -55,6 +55,12 @@ class Background:
         except subprocess.TimeoutExpired:
             raise AssertionError(f"{' '.join(self.args)} still runs after {timeout} s:\n{self.output()}") from None
 
+    def reload(self):
+        self.process.send_signal(signal.SIGHUP)
+
+    def kill(self):
+        self.stop(signal.SIGKILL)
+
     def stop(self, how=signal.SIGTERM, timeout=PATIENCE):
         """Ends it; the exit code."""
         if self.process.poll() is None:

@@ -21,7 +21,7 @@ class Server(Background, WebClient):
 
     @param log          the file for its output, which each start overwrites; None: a temporary one
     @param host         the test host that it runs on
-    @param programs     the directory of the program; None: SHOAL_BIN
+    @param programs     the directory of the program, as `host` sees it; None: SHOAL_BIN
     @param prefix       a command that runs it, such as taskset
     @param environment  variables in addition to those of `env`, or else to those of this process
     @param wait         False: return before it listens; `wait_until_ready()` then finds its port
@@ -44,14 +44,14 @@ class Server(Background, WebClient):
         """Starts it again after `stop()`, with the present values of its attributes."""
         name, *words = self.COMMAND
         env = {**self._popen.get("env", os.environ), **(self.environment or {})}
-        Background.__init__(self, [*self.prefix, program(name, self.programs), *words, *self.options], self.log, self.host,
-                            **{**self._popen, "env": env})
+        path = os.path.join(self.programs, name) if self.programs else program(name)
+        Background.__init__(self, [*self.prefix, path, *words, *self.options], self.log, self.host, **{**self._popen, "env": env})
         self._lines_read = 0
         if wait:
             try:
                 self.wait_until_ready()
             except BaseException:
-                self.stop(signal.SIGKILL)
+                self.kill()
                 raise
 
     def wait_until_ready(self):
@@ -64,9 +64,6 @@ class Server(Background, WebClient):
     def restart(self, how=signal.SIGTERM):
         self.stop(how)
         self.start()
-
-    def reload(self):
-        self.process.send_signal(signal.SIGHUP)
 
     def unread_lines(self):
         """Returns the complete lines of the log after the one that `next_line` returned last."""

@@ -5,6 +5,7 @@ import pathlib
 
 from . import clients, content
 from .processes import Background, run
+from .programs import Tracker
 from .tools import program, tool
 
 PORT = 6881
@@ -89,10 +90,8 @@ class SwarmHosts:
         key, certificate = self.folder / "tracker.key", self.folder / "tracker.pem"
         run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}", "-addext",
              f"subjectAltName=IP:{name}", "-keyout", key, "-out", certificate]).check_returncode()
-        tracker = self.keep(Background(
-            [program("shoal-tracker"), "--listen", f"{name}:{port}", "--db", ":memory:", "--interval", "5s", "--tls-cert", certificate,
-             "--tls-key", key], self.folder / "tracker.log", self.hub))
-        tracker.wait_for(f"listening .*:{port}")
+        self.keep(Tracker("--interval", "5s", "--tls-cert", certificate, "--tls-key", key, listen=[f"{name}:{port}"],
+                          log=self.folder / "tracker.log", host=self.hub))
         return certificate
 
     def web_server(self):

@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import json
 import re
+import ssl
 import typing
 
 from . import namespaces
@@ -12,6 +13,12 @@ from .processes import PATIENCE
 
 def bearer(token):
     return {"Authorization": f"Bearer {token}"}
+
+
+def unverified_tls():
+    context = ssl.create_default_context()
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context
 
 
 class Response(typing.NamedTuple):
@@ -78,11 +85,11 @@ class RpcClient(WebClient):
 
     def post(self, body, **headers):
         """Returns the response to one request, to which no session id is added."""
-        return self.request("/transmission/rpc", "POST", body.encode(), _with_hyphens(headers))
+        return self.request("/transmission/rpc", "POST", body.encode(), with_hyphens(headers))
 
     def rpc_answer(self, method, arguments=None, **named):
         """Returns the whole answer, whatever its result. The session id is requested once, as clients do."""
-        body = json.dumps({"method": method, "arguments": {**(arguments or {}), **_with_hyphens(named)}})
+        body = json.dumps({"method": method, "arguments": {**(arguments or {}), **with_hyphens(named)}})
         if self.session_id is None:
             challenge = self.post(body)
             assert challenge.status == 409, challenge
@@ -99,5 +106,5 @@ class RpcClient(WebClient):
         return answer["arguments"]
 
 
-def _with_hyphens(named):
+def with_hyphens(named):
     return {name.replace("_", "-"): value for name, value in named.items()}

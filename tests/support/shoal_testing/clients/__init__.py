@@ -2,8 +2,7 @@
 
 `CLIENTS` and `ALL` seed and download in folders of their own on a host (`Place`), each with its own defaults. What is set is what the
 conditions need (ports, folders, no search for peers outside), nothing that makes a client slower or faster; where one would stop seeding
-by itself it is told not to. `daemons.ShoalDaemon` takes orders on loopback. The functions below start a program on a host, as the tests of
-other projects' clients want them."""
+by itself it is told not to. The functions below start a program on a host, as the tests of other projects' clients want them."""
 
 import pathlib
 
@@ -16,10 +15,10 @@ from .libtorrent import Libtorrent
 from .qbittorrent import QBittorrent
 from .rtorrent import RTorrent
 from .shoal import Shoal
-from .trackers import TRACKER_PORT, announce_url, local_tracker, make_torrent, opentracker, seeds, shoal_tracker, wait_for_port
+from .trackers import TRACKER_PORT, announce_url, make_torrent, opentracker, seeds, shoal_tracker, wait_for_port
 from .transmission import Transmission, TransmissionDaemon
 
-__all__ = ["ALL", "CLIENTS", "TRACKER_PORT", "announce_url", "local_tracker", "make_torrent", "opentracker", "seeds", "shoal_tracker", "start_aria2", "start_shoal",
+__all__ = ["ALL", "CLIENTS", "TRACKER_PORT", "announce_url", "make_torrent", "opentracker", "seeds", "shoal_tracker", "start_aria2", "start_shoal",
            "start_transmission", "wait_for_port"]
 
 # One command each, which the races start.

@@ -9,6 +9,7 @@ import urllib.parse
 
 from .. import namespaces
 from ..processes import Background, run
+from ..programs import Tracker
 from ..tools import program, tool
 
 TRACKER_PORT = 6969
@@ -20,19 +21,9 @@ def announce_url(host):
 
 def shoal_tracker(folder, host):
     """shoal-tracker on every address of `host`; ready on return."""
-    tracker = Background(
-        [program("shoal-tracker"), "--listen", f"0.0.0.0:{TRACKER_PORT}", "--listen", f"[::]:{TRACKER_PORT}",
-         "--db", pathlib.Path(folder) / "tracker.db", "--interval", "5s"],
-        pathlib.Path(folder) / "tracker.log", host)
-    tracker.wait_for(rf"listening .*:{TRACKER_PORT}")
-    return tracker
-
-
-def local_tracker(folder, *options):
-    """shoal-tracker on a free port of this machine alone, which keeps nothing, and the URL to announce to."""
-    tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", *options], pathlib.Path(folder) / "tracker.log")
-    port = tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
-    return tracker, f"http://127.0.0.1:{port}/announce"
+    folder = pathlib.Path(folder)
+    return Tracker("--interval", "5s", listen=(f"0.0.0.0:{TRACKER_PORT}", f"[::]:{TRACKER_PORT}"), db=folder / "tracker.db",
+                   log=folder / "tracker.log", host=host)
 
 
 def opentracker(folder, host, info_hash, **options):
