@@ -1,6 +1,5 @@
 """The cable that the random faults put in loses some packets, and TCP gets all through it."""
 
-import contextlib
 import pathlib
 import random
 import socket
@@ -20,11 +19,6 @@ class Cable(unittest.TestCase):
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-cable-"))
         node = types.SimpleNamespace(host=self.network.hosts[1])
         self.fault = BadCable(types.SimpleNamespace(network=self.network, logs=pathlib.Path(folder), nodes={"it": node}), "it")
-
-    def enterContext(self, manager):
-        stack = contextlib.ExitStack()
-        self.addCleanup(stack.close)
-        return stack.enter_context(manager)
 
     def carry(self, content):
         """What arrives of it."""

@@ -4,30 +4,24 @@ import hashlib
 import json
 import os
 import pathlib
-import tempfile
-import unittest
 
-from shoal_testing.processes import run, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import wait_until
 from shoal_testing.programs import Daemon
-from shoal_testing.tools import program
 
 
-class Growth(unittest.TestCase):
+class Growth(ProgramTest):
     TORRENTS, ROUNDS = 40, 6
     MORE_MEMORY = 8 << 20  # bytes: an allocator keeps some, and 160 torrents would show
 
     def setUp(self):
-        temporary = tempfile.TemporaryDirectory(prefix="shoal-growth-")
-        self.addCleanup(temporary.cleanup)
-        self.folder = pathlib.Path(temporary.name)
+        super().setUp()
         # The address sanitizer, where there is one, would keep what was freed.
         sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=0:detect_stack_use_after_return=0"
         self.daemon = self.enterContext(Daemon(self.folder / "state", self.folder / "downloads", environment={"ASAN_OPTIONS": sanitizer}))
 
     def call(self, *words):
-        done = run([program("shoal"), *words, "--rpc", self.daemon.rpc_address])
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        return self.run_program("shoal", *words, "--rpc", self.daemon.rpc_address).stdout
 
     def make_torrent(self, number):
         name, digest = f"file-{number}", hashlib.sha1(str(number).encode()).digest()

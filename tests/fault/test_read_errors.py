@@ -3,11 +3,9 @@
 import errno
 import json
 import os
-import pathlib
 import shutil
-import tempfile
-import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.clients import make_torrent
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon
@@ -16,9 +14,9 @@ from shoal_testing.tools import program
 ALONE = ["--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"]
 
 
-class ReadErrors(unittest.TestCase):
+class ReadErrors(ProgramTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-reads-")))
+        super().setUp()
         self.content, self.torrent = self.folder / "model.bin", self.folder / "model.torrent"
         self.content.write_bytes(os.urandom(1 << 20))
         make_torrent(self.content, self.torrent)
@@ -30,13 +28,11 @@ class ReadErrors(unittest.TestCase):
 
     def test_seed_and_get_name_the_error(self):
         for words in (["seed", self.torrent, self.content], ["get", self.torrent, "-o", self.folder]):
-            done = run([program("shoal"), *words, *ALONE, "--seed-for", "1s"], env=self.failing(self.content))
-            self.assertEqual(done.returncode, 5, done.stderr)
+            done = self.run_program("shoal", *words, *ALONE, "--seed-for", "1s", code=5, env=self.failing(self.content))
             self.assertIn("model.bin: Input/output error", done.stderr)
 
     def test_verify_names_the_error(self):
-        done = run([program("torrentgen"), "verify", self.torrent, self.content], env=self.failing(self.content))
-        self.assertEqual(done.returncode, 6, done.stderr)
+        done = self.run_program("torrentgen", "verify", self.torrent, self.content, code=6, env=self.failing(self.content))
         self.assertIn("Input/output error", done.stdout + done.stderr)
 
     def test_force_replaces_what_cannot_be_read(self):
@@ -45,9 +41,8 @@ class ReadErrors(unittest.TestCase):
         copy = self.folder / "copy" / "model.bin"
         copy.parent.mkdir()
         copy.write_bytes(bytes(1 << 20))
-        done = run([program("shoal"), "get", self.torrent, "-o", copy.parent, "--force", "--peer", peer, *ALONE, "--seed-for", "0"],
-                   env=self.failing(copy))
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("shoal", "get", self.torrent, "-o", copy.parent, "--force", "--peer", peer, *ALONE, "--seed-for", "0",
+                         env=self.failing(copy))
         self.assertEqual(copy.read_bytes(), self.content.read_bytes())
 
     def test_a_daemon_goes_on_with_a_piece_that_it_could_not_read_back(self):
@@ -70,8 +65,7 @@ class ReadErrors(unittest.TestCase):
     def test_a_daemon_leaves_its_state_where_it_is(self):
         state, saved = self.folder / "state", self.folder / "saved"
         with Daemon(state, self.folder) as daemon:
-            added = run([program("shoal"), "add", self.torrent, "--rpc", daemon.rpc_address])
-            self.assertEqual(added.returncode, 0, added.stderr)
+            self.run_program("shoal", "add", self.torrent, "--rpc", daemon.rpc_address)
         state.rename(saved)
         for every in range(1, 100):  # each read of its start in turn is the first that fails
             shutil.copytree(saved, state)

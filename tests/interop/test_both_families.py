@@ -1,11 +1,9 @@
 """One swarm over IPv4 and IPv6 at once: aria2, Transmission and shoal, each with one family or with both."""
 
-import pathlib
-import shutil
-import tempfile
 import unittest
 
 from shoal_testing import clients, content
+from shoal_testing.case import ProgramTest
 from shoal_testing.network import Network
 from shoal_testing.processes import run
 from shoal_testing.tools import tool
@@ -13,15 +11,12 @@ from shoal_testing.tools import tool
 SIZE = 24 * 1024 * 1024 + 12345  # five pieces, the last one short
 
 
-class BothFamilies(unittest.TestCase):
+class BothFamilies(ProgramTest):
     """The tracker and the seed have both families. Who has only one finds, and is found by, those that share it."""
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-families-"))
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        network = Network(6)
-        network.__enter__()
-        self.addCleanup(network.__exit__, None, None, None)
+        super().setUp()
+        network = self.enterContext(Network(6))
         self.hub, self.seed_host, *self.hosts = network.hosts
         (self.folder / "source").mkdir()
         self.content = content.large_file(self.folder / "source" / "model.bin", SIZE)
@@ -29,15 +24,11 @@ class BothFamilies(unittest.TestCase):
         self.info_hash = clients.make_torrent(
             self.content, self.torrent, "-a", clients.announce_url(self.hub), "-a",
             f"http://[{self.hub.address6}]:{clients.TRACKER_PORT}/announce")
-        self.tracker = self.keep(clients.shoal_tracker(self.folder, self.hub))
-
-    def keep(self, process):
-        self.addCleanup(process.stop)
-        return process
+        self.tracker = self.enterContext(clients.shoal_tracker(self.folder, self.hub))
 
     def shoal(self, host, command, *args):
-        return self.keep(clients.start_shoal(self.folder, command, self.torrent, *args, "--no-dht", "--no-lsd", "--no-pex",
-                                             host=host))
+        return self.enterContext(clients.start_shoal(self.folder, command, self.torrent, *args, "--no-dht", "--no-lsd", "--no-pex",
+                                                     host=host))
 
     def seed(self):
         process = self.shoal(self.seed_host, "seed", self.content)
@@ -75,9 +66,9 @@ class BothFamilies(unittest.TestCase):
         self.seed()
         only4, only6, both, last = self.hosts
         old, new, mixed, ours = (self.target(name) for name in ("aria2-4", "aria2-6", "transmission", "shoal"))
-        aria4 = self.keep(clients.start_aria2(self.folder, self.torrent, old, self.without(only4, 6)))
-        aria6 = self.keep(clients.start_aria2(self.folder, self.torrent, new, self.without(only6, 4)))
-        transmission = self.keep(clients.start_transmission(self.folder, self.torrent, mixed, both))
+        aria4 = self.enterContext(clients.start_aria2(self.folder, self.torrent, old, self.without(only4, 6)))
+        aria6 = self.enterContext(clients.start_aria2(self.folder, self.torrent, new, self.without(only6, 4)))
+        transmission = self.enterContext(clients.start_transmission(self.folder, self.torrent, mixed, both))
         get = self.shoal(last, "get", "-o", ours)
         transmission.wait_for("Seeding")
         self.assertEqual(content.digest(mixed / self.content.name), content.digest(self.content))
@@ -93,7 +84,7 @@ class BothFamilies(unittest.TestCase):
         only4, _, _, both = self.hosts
         bridge, far = self.target("bridge"), self.target("far")
         self.shoal(both, "get", "-o", bridge, "--seed-for", "10m")
-        last = self.keep(clients.start_aria2(self.folder, self.torrent, far, self.without(only4, 6)))
+        last = self.enterContext(clients.start_aria2(self.folder, self.torrent, far, self.without(only4, 6)))
         self.assert_got(far, last)
         self.assertEqual(content.digest(bridge / self.content.name), content.digest(self.content))
         self.assertNotIn(4, self.peers()[self.seed_host.number])

@@ -1,11 +1,9 @@
 """Every way of finding peers, each alone with the others switched off, on hosts with addresses of their own."""
 
-import pathlib
-import shutil
-import tempfile
 import unittest
 
 from shoal_testing import clients, content, ways
+from shoal_testing.case import ProgramTest
 from shoal_testing.network import Network
 from shoal_testing.processes import Background
 from shoal_testing.swarm_hosts import PORT, SwarmHosts
@@ -14,15 +12,12 @@ from shoal_testing.tools import program, tool
 SIZE = 12 * 1024 * 1024 + 345
 
 
-class OnHosts(unittest.TestCase):
+class OnHosts(ProgramTest):
     """A hub, an origin with the content, and three hosts that want it."""
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-discovery-"))
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        network = Network(5)
-        network.__enter__()
-        self.addCleanup(network.__exit__, None, None, None)
+        super().setUp()
+        network = self.enterContext(Network(5))
         self.swarm = SwarmHosts(self.folder, network.hosts, SIZE)
         self.addCleanup(self.swarm.close)
 

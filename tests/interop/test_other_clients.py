@@ -1,25 +1,18 @@
 """Other projects' clients and trackers in one swarm with ours, over real addresses, compared byte for byte."""
 
-import pathlib
-import shutil
-import tempfile
-import unittest
-
 from shoal_testing import clients, content
+from shoal_testing.case import ProgramTest
 from shoal_testing.network import Network
 
 SINGLE_FILE_BYTES = 48 * 1024 * 1024 + 12345  # ten pieces, the last one short
 
 
-class Swarm(unittest.TestCase):
+class Swarm(ProgramTest):
     """A tracker on one host, a seed on another, a leecher on a third."""
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-interop-"))
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        network = Network(5)
-        network.__enter__()
-        self.addCleanup(network.__exit__, None, None, None)
+        super().setUp()
+        network = self.enterContext(Network(5))
         self.tracker_host, self.seed_host, *self.leech_hosts = network.hosts
         self.source = self.folder / "source"
         self.source.mkdir()
@@ -33,15 +26,11 @@ class Swarm(unittest.TestCase):
         self.torrent = self.folder / "content.torrent"
         self.info_hash = clients.make_torrent(path, self.torrent, "-a", clients.announce_url(self.tracker_host))
 
-    def start(self, process):
-        self.addCleanup(process.stop)
-        return process
-
     def start_tracker(self, kind):
         if kind == "opentracker":
-            self.start(clients.opentracker(self.folder, self.tracker_host, self.info_hash))
+            self.enterContext(clients.opentracker(self.folder, self.tracker_host, self.info_hash))
         else:
-            self.start(clients.shoal_tracker(self.folder, self.tracker_host))
+            self.enterContext(clients.shoal_tracker(self.folder, self.tracker_host))
 
     def target(self, name):
         folder = self.folder / name
@@ -54,20 +43,20 @@ class Swarm(unittest.TestCase):
     def aria2_downloads_from_shoal(self, tracker, kind):
         self.make_content(kind)
         self.start_tracker(tracker)
-        self.start(clients.start_shoal(self.folder, "seed", self.torrent, self.content, "--no-dht", "--no-lsd",
-                                       host=self.seed_host))
+        self.enterContext(clients.start_shoal(self.folder, "seed", self.torrent, self.content, "--no-dht", "--no-lsd",
+                                              host=self.seed_host))
         target = self.target("aria2")
-        leecher = self.start(clients.start_aria2(self.folder, self.torrent, target, self.leech_hosts[0]))
+        leecher = self.enterContext(clients.start_aria2(self.folder, self.torrent, target, self.leech_hosts[0]))
         self.assertEqual(leecher.wait(), 0, leecher.output())
         self.assert_downloaded(target)
 
     def shoal_downloads_from_transmission(self, tracker, kind):
         self.make_content(kind)
         self.start_tracker(tracker)
-        self.start(clients.start_transmission(self.folder, self.torrent, self.source, self.seed_host))
+        self.enterContext(clients.start_transmission(self.folder, self.torrent, self.source, self.seed_host))
         target = self.target("shoal")
-        leecher = self.start(clients.start_shoal(self.folder, "get", self.torrent, "-o", target, "--no-dht", "--no-lsd",
-                                                 "--seed-for", "0", "--timeout", "150s", host=self.leech_hosts[0]))
+        leecher = self.enterContext(clients.start_shoal(self.folder, "get", self.torrent, "-o", target, "--no-dht", "--no-lsd",
+                                                        "--seed-for", "0", "--timeout", "150s", host=self.leech_hosts[0]))
         self.assertEqual(leecher.wait(), 0, leecher.output())
         self.assert_downloaded(target)
 
@@ -89,25 +78,25 @@ class ThroughShoalTracker(Swarm):
         # It dials over uTP first, and there is nobody else; a finished host dials nobody.
         self.make_content("file", 8 * 1024 * 1024 + 12345)
         self.start_tracker("shoal-tracker")
-        finished = self.start(clients.start_shoal(self.folder, "get", self.torrent, "-o", self.source, "--no-dht",
-                                                  "--no-lsd", "--seed-for", "10m", "--json", host=self.seed_host))
+        finished = self.enterContext(clients.start_shoal(self.folder, "get", self.torrent, "-o", self.source, "--no-dht",
+                                                         "--no-lsd", "--seed-for", "10m", "--json", host=self.seed_host))
         finished.wait_for('"done"')
         target = self.target("transmission")
-        leecher = self.start(clients.start_transmission(self.folder, self.torrent, target, self.leech_hosts[0]))
+        leecher = self.enterContext(clients.start_transmission(self.folder, self.torrent, target, self.leech_hosts[0]))
         leecher.wait_for("Seeding")
         self.assert_downloaded(target)
 
     def test_aria2_transmission_and_shoal_share_one_swarm(self):
         self.make_content("file")
         self.start_tracker("shoal-tracker")
-        self.start(clients.start_shoal(self.folder, "seed", self.torrent, self.content, "--no-dht", "--no-lsd",
-                                       host=self.seed_host))
+        self.enterContext(clients.start_shoal(self.folder, "seed", self.torrent, self.content, "--no-dht", "--no-lsd",
+                                              host=self.seed_host))
         targets = {name: self.target(name) for name in ("aria2", "shoal", "transmission")}
-        aria2 = self.start(clients.start_aria2(self.folder, self.torrent, targets["aria2"], self.leech_hosts[0]))
-        shoal = self.start(clients.start_shoal(self.folder, "get", self.torrent, "-o", targets["shoal"], "--no-dht",
-                                               "--no-lsd", host=self.leech_hosts[1]))
-        transmission = self.start(clients.start_transmission(self.folder, self.torrent, targets["transmission"],
-                                                             self.leech_hosts[2]))
+        aria2 = self.enterContext(clients.start_aria2(self.folder, self.torrent, targets["aria2"], self.leech_hosts[0]))
+        shoal = self.enterContext(clients.start_shoal(self.folder, "get", self.torrent, "-o", targets["shoal"], "--no-dht",
+                                                      "--no-lsd", host=self.leech_hosts[1]))
+        transmission = self.enterContext(clients.start_transmission(self.folder, self.torrent, targets["transmission"],
+                                                                    self.leech_hosts[2]))
         transmission.wait_for("Seeding")
         self.assertEqual(aria2.wait(), 0, aria2.output())
         self.assertEqual(shoal.wait(), 0, shoal.output())

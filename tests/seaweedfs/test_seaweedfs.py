@@ -87,12 +87,10 @@ class SeaweedFs(OriginTest):
 
     def push(self, url, variables, code=0):
         """To the directory `out` of this machine. Returns all output."""
-        launcher = self.folder / "launch"
-        launcher.write_text('#!/bin/sh\nexec sh -c "$2"\n')
-        launcher.chmod(0o755)
-        done = run([program("shoal"), "push", url, "--to", "out", "--hosts", "a", "--launcher", launcher, "--cache-dir", "cache"], cwd=self.folder,
-                   env={**CLEAN, "HOME": str(self.folder), **variables, "PATH": f"{pathlib.Path(program('shoal')).parent}:{os.environ['PATH']}"})
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        launcher = self.script("launch", 'exec sh -c "$2"')
+        done = self.run_program("shoal", "push", url, "--to", "out", "--hosts", "a", "--launcher", launcher, "--cache-dir", "cache", code=code,
+                                cwd=self.folder,
+                                env={**CLEAN, "HOME": str(self.folder), **variables, "PATH": f"{pathlib.Path(program('shoal')).parent}:{os.environ['PATH']}"})
         return done.stdout + done.stderr
 
     def test_a_public_object_is_a_web_seed(self):

@@ -5,15 +5,14 @@ import copy
 import ctypes
 import json
 import os
-import pathlib
 import shutil
-import tempfile
 import time
 import unittest
 import unittest.mock
 
 from client_support import random_file
-from shoal_testing.processes import Background, free_port, run, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import free_port, run, wait_until
 from shoal_testing.programs import LOOPBACK, NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program, tool
 
@@ -28,16 +27,13 @@ def clock(ahead):
     return {"LD_PRELOAD": program("libtime_scale.so"), "TIME_SCALE": "2", "TIME_SCALE_ORIGIN": str(int(time.time()) + 2 * ahead)}
 
 
-class ChannelCase(unittest.TestCase):
+class ChannelCase(ProgramTest):
     tracker_options = ()
     publisher_bin = tracker_bin = None  # the directories of their programs; None: SHOAL_BIN
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-e2e-"))
-        self.addCleanup(shutil.rmtree, self.folder)
-        token = self.folder / "token"
-        token.write_text(TOKEN)
-        token.chmod(0o600)
+        super().setUp()
+        self.write("token", TOKEN, 0o600)
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, listen=(f"127.0.0.1:{self.port}",),
@@ -47,8 +43,7 @@ class ChannelCase(unittest.TestCase):
         self.content = random_file(self.folder / "today", 300_000)
 
     def shoal(self, *words, code=0, programs=None):
-        done = run([program("shoal", programs or self.publisher_bin), *map(str, words)], cwd=self.folder)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program("shoal", *words, code=code, programs=programs or self.publisher_bin, cwd=self.folder)
         return done.stderr if code else done.stdout
 
     def create(self, *words, publisher="camera"):
@@ -110,19 +105,11 @@ class FollowingCase(ChannelCase):
         """Publishes other content, and goes on serving it. The content."""
         self.publishers += 1
         kept = random_file(self.folder / f"content{self.publishers}" / "today", size, seed=seed)
-        publisher = Background([program("shoal", self.publisher_bin), "publish", "camera-latest.channel", kept, "--key", f"{key}.key",
-                                "--seed-for", "1h", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words],
-                               self.folder / f"publisher{self.publishers}", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera-latest.channel", kept, "--key", f"{key}.key", "--seed-for", "1h",
+                                       "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words, programs=self.publisher_bin, cwd=self.folder)
         self.running.append(publisher)
         publisher.wait_for("published: ")
         return kept.read_bytes()
-
-    def program(self, name, text):
-        path = self.folder / name
-        path.write_text(f"#!/bin/sh\n{text}\n")
-        path.chmod(0o755)
-        return path
 
 
 class Machine:

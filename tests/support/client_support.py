@@ -4,17 +4,14 @@ import hashlib
 import http.server
 import json
 import os
-import pathlib
 import random
-import shutil
 import socket
-import tempfile
 import threading
-import unittest
 import urllib.parse
 
 from shoal_testing.bittorrent import bencode
-from shoal_testing.processes import Background, run
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import run
 from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 from shoal_testing.withholding import WithholdingSeed
@@ -151,17 +148,9 @@ class Redirector(_Server):
         self.url = f"http://127.0.0.1:{self.port}"
 
 
-class ClientTest(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-client-"))
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        self.serial = 0
-
+class ClientTest(ProgramTest):
     def start(self, *args, **options):
-        self.serial += 1
-        process = Background([program("shoal"), *args], self.folder / f"{args[0]}-{self.serial}.log", **options)
-        self.addCleanup(process.stop)
-        return process
+        return self.start_program("shoal", *args, **options)
 
     def serve(self, server):
         self.addCleanup(server.close)
@@ -169,8 +158,7 @@ class ClientTest(unittest.TestCase):
 
     def make_torrent(self, content, *options, name="content.torrent"):
         torrent = self.folder / name
-        made = run([program("torrentgen"), "create", content, "-o", torrent, *options])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", content, "-o", torrent, *options)
         return torrent
 
     def seed(self, torrent, content, *options):

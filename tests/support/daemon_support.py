@@ -1,29 +1,24 @@
 """What the tests of shoal daemon share: the daemon on folders of its own, a tracker, seeds, and requests to its control port."""
 
 import json
-import pathlib
 import re
 import sqlite3
-import subprocess
-import tempfile
-import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
-from shoal_testing.processes import PATIENCE, Background, run, wait_until
+from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 from shoal_testing.withholding import WithholdingSeed
 
 # For the tests, beside what is here.
 __all__ = ["DaemonTest", "wait_until"]
 
 
-class DaemonTest(unittest.TestCase):
+class DaemonTest(ProgramTest):
     def setUp(self):
-        temporary = tempfile.TemporaryDirectory(prefix="shoal-daemon-")
-        self.addCleanup(temporary.cleanup)
-        self.folder = pathlib.Path(temporary.name)
+        super().setUp()
         self.state = self.folder / "state"
         self.downloads = self.folder / "downloads"
         self.tracker = self.enterContext(Tracker("--interval", "5s"))
@@ -36,10 +31,7 @@ class DaemonTest(unittest.TestCase):
         return content, torrent
 
     def seed(self, torrent, content, *options):
-        seed = Background([program("shoal"), "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
-                          self.folder / f"seed-{content.name}.log")
-        self.addCleanup(seed.stop)
-        return seed
+        return self.start_program("shoal", "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options)
 
     def withholding_seed(self, torrent, content, *options, **allowed):
         return self.enterContext(WithholdingSeed(torrent, content, self.folder, *options, **allowed))
@@ -49,8 +41,7 @@ class DaemonTest(unittest.TestCase):
         return self.enterContext(Daemon(self.state, self.downloads, *options, **more))
 
     def shoal(self, daemon, *args, expect=0):
-        done = run([program("shoal"), *args, "--rpc", f"127.0.0.1:{daemon.port}"])
-        self.assertEqual(done.returncode, expect, f"{args}: {done.stdout}{done.stderr}")
+        done = self.run_program("shoal", *args, "--rpc", f"127.0.0.1:{daemon.port}", code=expect)
         return done.stdout if expect == 0 else done.stderr
 
     def rows(self, daemon):
@@ -96,11 +87,3 @@ class DaemonTest(unittest.TestCase):
         wait_until(lambda: self.get(daemon, torrent, "haveValid") > 0, "a verified piece")
         daemon.rpc("torrent-set", ids=torrent, labels=["saved"])
         self.wait_for_saved_pieces(torrent)
-
-    def small_disk(self, name, size):
-        """A file system of its own, `size` as mount(8) takes it."""
-        disk = self.folder / name
-        disk.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", disk], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
-        return disk

@@ -6,10 +6,9 @@ import json
 import os
 import pathlib
 import shutil
-import tempfile
 import tomllib
-import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
@@ -25,12 +24,11 @@ def derived(fleet_file, purpose):
     return "".join(hmac.new(secret.encode(), f"shoal fleet 1 {purpose}".encode(), hashlib.sha256).hexdigest()[:32] for secret in secrets)
 
 
-class FleetCase(unittest.TestCase):
+class FleetCase(ProgramTest):
     """Three hosts and a fleet whose tracker is to run on `origin`. A program is in the fleet only if it gets `fleet=FILE`."""
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-fleet-"))
-        self.addCleanup(shutil.rmtree, self.folder)
+        super().setUp()
         self.origin, self.member, self.outsider = self.enterContext(Network(3)).hosts
         self.tracker_url = f"http://{self.origin.address}:6969/announce"
         self.programs = []

@@ -1,11 +1,9 @@
 """Daemons with mirrors on loopback, their tracker, and a mock hub as the upstream."""
 
 import http.client
-import pathlib
 import random
-import tempfile
-import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.hub import Fault, Hub
 from shoal_testing.processes import free_port, run, wait_until
 from shoal_testing.programs import NO_DISCOVERY, Daemon, Tracker
@@ -45,11 +43,11 @@ class MirrorHost:
         return list(self.state.glob("mirror/*/sha256-*"))
 
 
-class MirrorSite(unittest.TestCase):
+class MirrorSite(ProgramTest):
     closed = True
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-mirror-")))
+        super().setUp()
         self.hub = Hub(xet=True, page_size=2)
         self.addCleanup(self.hub.close)
         self.commit = self.hub.commit("org/model", {"config.json": b"{}", "empty": b"", "weights": WEIGHTS})

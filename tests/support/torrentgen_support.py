@@ -2,12 +2,10 @@
 
 import hashlib
 import os
-import shutil
 import subprocess
-import tempfile
-import unittest
 from pathlib import Path
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import PATIENCE
 
 TORRENTGEN = str(Path(os.environ["SHOAL_BIN"]) / "torrentgen")
@@ -24,11 +22,7 @@ def noise(size, seed):
     return bytes(out[:size])
 
 
-class TorrentgenCase(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(tempfile.mkdtemp(prefix="shoal-e2e-"))
-        self.addCleanup(shutil.rmtree, self.folder)
-
+class TorrentgenCase(ProgramTest):
     def run_it(self, *arguments, code=0, **options):
         options.setdefault("cwd", self.folder)
         done = subprocess.run([TORRENTGEN, *map(str, arguments)], capture_output=True, timeout=PATIENCE, **options)
@@ -42,12 +36,6 @@ class TorrentgenCase(unittest.TestCase):
 
     def err(self, *arguments, **options):
         return self.run_it(*arguments, **options).stderr.decode()
-
-    def write(self, name, content):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content)
-        return path
 
     def tree(self):
         self.write("tree/b.bin", noise(6 * MIB, "b"))

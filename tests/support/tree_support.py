@@ -6,8 +6,7 @@ import os
 import stat
 
 from channel_support import ChannelCase, Machine, enter_own_network, start_local_daemon
-from shoal_testing.processes import Background, run, wait_until
-from shoal_testing.tools import program
+from shoal_testing.processes import wait_until
 
 LOCAL = ("--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
 
@@ -70,21 +69,17 @@ class TreeCase(ChannelCase):
         """Serves `source` until the test ends, and returns the path of its manifest."""
         self.shares += 1
         torrent = self.folder / f"{self.shares}.torrent"
-        self.sharer = Background([program("shoal"), "share", source, "-t", self.announce, "-o", torrent, "--piece-size", "32KiB",
-                                  *LOCAL, *words], self.folder / f"share{self.shares}.log")
-        self.addCleanup(self.sharer.stop)
+        self.sharer = self.start_program("shoal", "share", source, "-t", self.announce, "-o", torrent, "--piece-size", "32KiB", *LOCAL, *words)
         self.sharer.wait_for("listening")
         return torrent
 
     def get(self, torrent, *words, code=0):
         """Downloads into `got`, and returns standard output and standard error together."""
-        done = run([program("shoal"), "get", torrent, "-o", self.folder / "got", "--seed-for", "0", *LOCAL, *words])
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program("shoal", "get", torrent, "-o", self.folder / "got", "--seed-for", "0", *LOCAL, *words, code=code)
         return done.stdout + done.stderr
 
     def torrentgen(self, *words, code=0):
-        done = run([program("torrentgen"), *words], cwd=self.folder)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program("torrentgen", *words, code=code, cwd=self.folder)
         return done.stdout + done.stderr
 
     def start_publisher(self):
@@ -92,8 +87,7 @@ class TreeCase(ChannelCase):
         self.publisher = start_local_daemon(self)
 
     def publish_tree(self, source, *words, code=0):
-        done = run([program("shoal"), "publish", "camera/latest", source, "--key", "camera.key", *LOCAL, *words], cwd=self.folder)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program("shoal", "publish", "camera/latest", source, "--key", "camera.key", *LOCAL, *words, code=code, cwd=self.folder)
         return done.stdout + done.stderr
 
     def follower(self, name, *words):

@@ -6,11 +6,10 @@ import pathlib
 import signal
 import subprocess
 import sys
-import tempfile
 import time
-import unittest
 
 from shoal_testing import namespaces
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import PATIENCE, Background, run
 
 _BENCH = pathlib.Path(__file__).resolve().parents[3] / "bench" / "fanout"
@@ -19,12 +18,7 @@ _STATE = pathlib.Path("/run/shoal-fanout")
 _SETTINGS = ["net/ipv4/neigh/default/gc_thresh3", "net/core/netdev_max_backlog", "net/ipv4/tcp_allowed_congestion_control"]
 
 
-class Fanout(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="shoal-fanout-test-")
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
-
+class Fanout(ProgramTest):
     def measure(self, *arguments):
         """Standard output and the JSON's races of a measurement in which every host got the content."""
         result = self.folder / "result.json"

@@ -2,7 +2,6 @@
 
 import pathlib
 import sys
-import tempfile
 import unittest
 
 _BENCH = pathlib.Path(__file__).resolve().parents[3] / "bench"
@@ -12,6 +11,7 @@ from harness import units  # noqa: E402
 from harness.testbed.conditions import Churn, Conditions  # noqa: E402
 from harness.testbed.piece_map import PieceMap, holes, same_bytes  # noqa: E402
 from proving_ground import row, session  # noqa: E402
+from shoal_testing.case import ProgramTest  # noqa: E402
 
 MIB = 1 << 20
 
@@ -138,12 +138,7 @@ class Figures(unittest.TestCase):
         self.assertEqual(row.merge([race(None), race(10)])["repeats_finished"], 1)
 
 
-class Disks(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
-
+class Disks(ProgramTest):
     def test_whole_pieces_are_seen_in_a_sparse_file_and_parts_of_pieces_are_not(self):
         size, piece = 10 * 65536 + 5, 65536
         path = self.folder / "below" / "content.part"

@@ -3,21 +3,16 @@
 import json
 import pathlib
 import sys
-import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run
 from shoal_testing.tools import program
 
 _RUN = [sys.executable, pathlib.Path(__file__).resolve().parents[3] / "bench" / "transfer" / "run"]
 
 
-class Transfer(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="shoal-transfer-test-")
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
-
+class Transfer(ProgramTest):
     def test_small_files_by_shoal_and_by_plain_copies(self):
         result = self.folder / "result.json"
         clients = ["shoal", "curl", "bare"]  # tests/interop runs the other BitTorrent clients

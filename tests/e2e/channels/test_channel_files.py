@@ -2,27 +2,20 @@
 
 import json
 import os
-import pathlib
-import shutil
-import tempfile
 import unittest
 
 from shoal_testing.bittorrent import bdecode, bencode
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 
 TRACKER = "http://10.0.0.1:6969/announce"
 REFUSED = 9
 
 
-class ChannelCase(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-e2e-"))
-        self.addCleanup(shutil.rmtree, self.folder)
-
+class ChannelCase(ProgramTest):
     def shoal(self, *words, code=0):
-        done = run([program("shoal"), *map(str, words)], cwd=self.folder)
-        self.assertEqual(done.returncode, code, done.stderr)
+        done = self.run_program("shoal", *words, code=code, cwd=self.folder)
         if code:
             self.assertRegex(done.stderr, r"\Ashoal: [^\n]+\n\Z", "an error is one line")
             return done.stderr

@@ -20,8 +20,7 @@ class Roles(ChannelCase):
         self.tokens.write_text(f"read {READ} wall\npublish {PUBLISH} camera\noperate {OPERATE} me\n")
         self.tracker = self.enterContext(Tracker("--token-file", self.tokens, listen=(f"127.0.0.1:{self.port}",), db=self.folder / "db"))
         for name, token in (("reader", READ), ("publisher", PUBLISH), ("operator", OPERATE)):
-            (self.folder / name).write_text(token)
-            (self.folder / name).chmod(0o600)
+            self.write(name, token, 0o600)
         self.create()
 
     def register_as(self, who, code=0):

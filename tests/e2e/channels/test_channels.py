@@ -97,9 +97,8 @@ class WithADaemon(ChannelCase):
         @param reflinks  whether the file system seems to have them
         """
         environment = {"LD_PRELOAD": program("libreflinks.so"), "REFLINKS": str(int(reflinks))}
-        done = run([program("shoal"), "publish", "camera/latest", self.content, "--key", "camera.key", "--json"],
-                   cwd=self.folder, env={**os.environ, **environment})
-        self.assertEqual(done.returncode, code, done.stderr)
+        done = self.run_program("shoal", "publish", "camera/latest", self.content, "--key", "camera.key", "--json", code=code, cwd=self.folder,
+                                env={**os.environ, **environment})
         return json.loads(done.stdout.splitlines()[-1])
 
     def served(self):

@@ -16,17 +16,10 @@ from shoal_testing.tools import program
 MISMATCH = 6
 
 
-def mount(case, folder, size):
-    """A small file system at `folder`."""
-    folder.mkdir(exist_ok=True)
-    subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", folder], check=True)
-    case.addCleanup(subprocess.run, ["umount", "--lazy", folder], check=True)
-
-
 class Disks(FollowingCase):
     def test_room_for_two_releases_is_enough(self):
         machine = Machine(self, "one")
-        mount(self, machine.to, "700k")
+        self.small_disk(machine.to, "700k")
         machine.follow()
         for number in (1, 2, 3):
             content = self.release(number)
@@ -35,7 +28,7 @@ class Disks(FollowingCase):
 
     def test_where_no_room_can_be_made_it_fails_and_the_current_release_stays_until_there_is_some(self):
         machine = Machine(self, "one")
-        mount(self, machine.to, "700k")
+        self.small_disk(machine.to, "700k")
         machine.follow()
         for number in (1, 2):
             second = self.release(number)
@@ -55,7 +48,7 @@ class Disks(FollowingCase):
 
     def test_a_download_that_meets_a_full_disk_gives_its_space_back(self):
         machine = Machine(self, "one")
-        mount(self, machine.to, "30m")
+        self.small_disk(machine.to, "30m")
         machine.follow()
         content = self.release(1, "--limit-up", "2MB/s", size=20_000_000)
         wait_until(lambda: shutil.disk_usage(machine.to).used > 2_000_000, "a part of the release")
@@ -87,7 +80,7 @@ class Disks(FollowingCase):
         machine = Machine(self, "one")
         machine.daemon.stop()
         shutil.rmtree(machine.folder / "state")
-        mount(self, machine.folder / "state", "2m")
+        self.small_disk(machine.folder / "state", "2m")
         machine.start()
         machine.follow()
         first = self.release(1)
@@ -109,8 +102,7 @@ class TrackersDisk(FollowingCase):
         self.release(1)
         machine.wait("healthy", 1)
         self.tracker.stop()
-        disk = self.folder / "small"
-        mount(self, disk, "1m")
+        disk = self.small_disk("small", "1m")
         shutil.move(self.folder / "db", disk)
         self.tracker.options[self.tracker.options.index("--db") + 1] = str(disk / "db")
         self.tracker.start()
@@ -134,7 +126,7 @@ class Edits(FollowingCase):
         file.write_bytes(b"something else")
 
     def test_a_rollback_leads_to_the_release_as_it_was_published(self):
-        told = self.program("told", f'cat "$SHOAL_HOOK_PATH/today" >{self.folder}/used')
+        told = self.script("told", f'cat "$SHOAL_HOOK_PATH/today" >{self.folder}/used')
         self.machine.follow("--on-switch", told)
         first = self.release(1)
         self.machine.wait("healthy", 1)

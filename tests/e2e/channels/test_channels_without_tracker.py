@@ -10,8 +10,7 @@ import urllib.parse
 from channel_support import QUICK, REFUSED, FollowingCase, Machine
 from client_support import FileServer, random_file
 from shoal_testing.bittorrent import bdecode, bencode
-from shoal_testing.processes import Background, wait_until
-from shoal_testing.tools import program
+from shoal_testing.processes import wait_until
 
 NO_WAY = {"SHOAL_PROXY": "http://127.0.0.1:1", "no_proxy": "", "NO_PROXY": ""}  # to the tracker's API; its announces go another way
 
@@ -31,16 +30,14 @@ def stored_item(node, key, salt):
 
 class WithoutTracker(FollowingCase):
     def dht_node(self):
-        self.node = Background([program("shoal"), "dht-node", "--listen", "127.0.0.1:0"], self.folder / "node")
-        self.addCleanup(self.node.stop)
+        self.node = self.start_program("shoal", "dht-node", "--listen", "127.0.0.1:0")
         return self.node.wait_for(r"listening on (\S+)").group(1)
 
     def publish_alone(self, seed, *network):
         """Release 2, while no tracker answers. The content."""
         content = random_file(self.folder / "alone" / "today", 300_000, seed=seed)
-        publisher = Background([program("shoal"), "publish", "camera/latest", content, "--key", "camera.key", "--no-lsd", "--listen", "127.0.0.1:0",
-                                *network], self.folder / "alone.log", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera/latest", content, "--key", "camera.key", "--no-lsd", "--listen", "127.0.0.1:0",
+                                       *network, cwd=self.folder)
         publisher.wait_for("published: camera/latest release 2")
         self.assertIn("followers get it from the DHT", publisher.output())
         return content.read_bytes()
@@ -59,9 +56,8 @@ class WithoutTracker(FollowingCase):
     def test_a_standard_client_finds_the_release_by_the_channels_magnet(self):
         node = self.dht_node()
         content = random_file(self.folder / "served" / "today", 300_000, seed=1)
-        publisher = Background([program("shoal"), "publish", "camera/latest", content, "--key", "camera.key", "--seed-for", "1h", "--no-lsd",
-                                "--listen", "127.0.0.1:0", "--dht-bootstrap", node], self.folder / "publisher", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        self.start_program("shoal", "publish", "camera/latest", content, "--key", "camera.key", "--seed-for", "1h", "--no-lsd", "--listen",
+                           "127.0.0.1:0", "--dht-bootstrap", node, cwd=self.folder)
         magnet, = json.loads(self.shoal("channel", "show", "camera-latest.channel", "--json"))["magnets"]
         fields = dict(urllib.parse.parse_qsl(magnet.removeprefix("magnet:?")))
         key, salt = bytes.fromhex(fields["xs"].removeprefix("urn:btpk:")), bytes.fromhex(fields["s"])

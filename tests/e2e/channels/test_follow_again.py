@@ -14,7 +14,7 @@ class FollowAgain(FollowingCase):
     def setUp(self):
         super().setUp()
         self.machine = Machine(self, "one")
-        self.check = self.program("check", 'test "$SHOAL_HOOK_RELEASE" != 2')
+        self.check = self.script("check", 'test "$SHOAL_HOOK_RELEASE" != 2')
         self.machine.follow("--check", self.check, "--on-switch", "/bin/true a", "--hook-timeout", "5m", "--label", "a", "--place", "exchange")
         self.expected = dict(zip(OPTIONS, (str(self.machine.to), "exchange", ["a"], str(self.check), "/bin/true a", 300)))
 

@@ -5,7 +5,6 @@ import os
 import pathlib
 import shutil
 import signal
-import subprocess
 import unittest
 
 from channel_support import QUICK, REFUSED, FollowingCase, Machine
@@ -40,8 +39,8 @@ class Following(FollowingCase):
         self.assertIn("camera/latest        2       2  healthy", self.shoal("follow", "--rpc", machines[0].rpc))
 
     def test_programs_check_a_release_and_are_told_of_it(self):
-        check = self.program("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }')
-        told = self.program("told", f'echo "$SHOAL_HOOK_RELEASE" >>{self.folder}/releases')
+        check = self.script("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }')
+        told = self.script("told", f'echo "$SHOAL_HOOK_RELEASE" >>{self.folder}/releases')
         machine = Machine(self, "one")
         machine.follow("--check", check, "--on-switch", told)
         first = self.release(1)
@@ -170,17 +169,14 @@ class Following(FollowingCase):
 
     def follower_with_a_disk_of(self, size):
         machine = Machine(self, "one")
-        machine.to.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", machine.to], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", machine.to], check=True)
+        self.small_disk(machine.to, size)
         machine.follow()
         return machine
 
     def test_room_that_is_only_promised_to_another_torrent_holds_up_no_release(self):
         machine = self.follower_with_a_disk_of("8m")
         (self.folder / "unshared").write_bytes(bytes((8 << 20) - (200 << 10)))
-        made = run([program("torrentgen"), "create", self.folder / "unshared", "-o", self.folder / "unshared.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", self.folder / "unshared", "-o", self.folder / "unshared.torrent")
         self.shoal("add", self.folder / "unshared.torrent", "--dir", machine.to / "other", "--rpc", machine.rpc)
         for number in (1, 2):
             self.release(number)

@@ -3,12 +3,10 @@
 import json
 import os
 import shutil
-import subprocess
 import unittest
 
 from channel_support import FollowingCase, Machine
-from shoal_testing.processes import run, wait_until
-from shoal_testing.tools import program
+from shoal_testing.processes import wait_until
 
 
 class Recovery(FollowingCase):
@@ -30,8 +28,7 @@ class Recovery(FollowingCase):
             self.assertIn("its directory had vanished", machine.wait("healthy", 2)["why"])
         wait_until(lambda: self.shoal("channel", "status", "camera/latest").count("vanished") == 2, "the warning reaches the tracker")
         for machine in machines.values():
-            subprocess.run(["mount", "--bind", machine.folder / "disk", machine.to], check=True)
-            self.addCleanup(subprocess.run, ["umount", "--lazy", machine.to], check=True)
+            self.mount(machine.to, "--bind", machine.folder / "disk")
         for machine in machines.values():
             wait_until(lambda: machine.current() == {"today": content}, "release 2 on the mounted disk")
             self.assertEqual(machine.wait("healthy", 2)["why"], "")
@@ -48,9 +45,7 @@ class Recovery(FollowingCase):
         self.assertEqual(machine.wait("healthy", 2)["why"], "")
 
         def rollback(number):
-            done = run([program("shoal"), "rollback", "camera/latest", "--key", "camera.key", "--release", number], cwd=self.folder)
-            self.assertEqual(done.returncode, 0, done.stderr)
-            return done.stderr
+            return self.run_program("shoal", "rollback", "camera/latest", "--key", "camera.key", "--release", number, cwd=self.folder).stderr
         self.assertIn("release 1: the trackers know no host that has it", rollback("1"))
         self.assertEqual(rollback("2"), "")
 

@@ -13,10 +13,9 @@ import unittest.mock
 
 from channel_support import TOKEN, FollowingCase, clock
 from named_machine import NamedMachine
-from shoal_testing.processes import Background, wait_until
+from shoal_testing.processes import wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
-from shoal_testing.tools import program
 
 
 class HostListCase(FollowingCase):
@@ -49,7 +48,7 @@ class RealHosts(HostListCase):
         self.release(1)
         wait_until(lambda: list(self.states().values()) == ["healthy"] * 3, "three healthy hosts")
         dead.daemon.stop(signal.SIGKILL)
-        failed.follow("--check", self.program("check", "echo too dark; exit 1"))
+        failed.follow("--check", self.script("check", "echo too dark; exit 1"))
         self.release(2, size=4 << 20)  # one piece, which takes the slow host seven minutes
         wait_until(lambda: self.states() == {"dead": "behind", "failed": "failed", "good": "healthy"} or self.states()["dead"] == "silent",
                    "the dead host to be off the current release")
@@ -111,9 +110,8 @@ class RealHosts(HostListCase):
         self.release(1)
         other.wait("healthy", 1)
         self.release(2, "--staged")
-        rollout = Background([program("shoal"), "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary,100%", "--soak", "1h"],
-                             self.folder / "rollout", cwd=self.folder)
-        self.addCleanup(rollout.stop)
+        rollout = self.start_program("shoal", "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary,100%", "--soak",
+                                     "1h", cwd=self.folder)
         rollout.wait_for("1 of 1 healthy")
         canary.daemon.stop(signal.SIGKILL)
         self.restart_later(3600)

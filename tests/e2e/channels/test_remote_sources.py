@@ -7,8 +7,6 @@ import unittest.mock
 from channel_support import QUICK, ChannelCase, Machine, enter_own_network, start_local_daemon
 from shoal_testing.hub import Fault, Hub
 from shoal_testing.nginx import Nginx
-from shoal_testing.processes import run
-from shoal_testing.tools import program
 
 PUBLISH = ["publish", "camera/latest", "--key", "camera.key"]
 
@@ -28,8 +26,7 @@ class RemoteSources(ChannelCase):
         self.content = "hf://org/model"
 
     def output_of(self, command):
-        done = run([program("shoal"), *command, self.content, *QUICK], cwd=self.folder)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = self.run_program("shoal", *command, self.content, *QUICK, cwd=self.folder)
         return done.stdout + done.stderr
 
     def test_a_release_is_served_whatever_happens_to_the_download(self):

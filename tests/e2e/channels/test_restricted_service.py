@@ -7,8 +7,8 @@ import unittest
 
 from channel_support import FollowingCase, Machine
 from client_support import random_file, tree
-from shoal_testing.processes import Background, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.processes import wait_until
+from shoal_testing.tools import tool
 
 
 class BelowASetgidDirectory(FollowingCase):
@@ -23,9 +23,8 @@ class BelowASetgidDirectory(FollowingCase):
     def release_directory(self, number):
         content = self.folder / f"content{number}" / "set"
         random_file(content / "sub" / "a.bin", 100_000, seed=number)
-        publisher = Background([program("shoal"), "publish", "camera-latest.channel", content, "--key", "camera.key", "--seed-for", "1h",
-                                "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"], self.folder / f"publisher{number}", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera-latest.channel", content, "--key", "camera.key", "--seed-for", "1h", "--no-dht",
+                                       "--no-lsd", "--listen", "127.0.0.1:0", cwd=self.folder)
         publisher.wait_for("published: ")
         return content
 

@@ -6,8 +6,7 @@ import socket
 import unittest
 
 from channel_support import QUICK, REFUSED, FollowingCase, Machine, enter_own_network
-from shoal_testing.processes import Background, wait_until
-from shoal_testing.tools import program
+from shoal_testing.processes import wait_until
 
 STOPPED, DEADLINE = 7, 8
 
@@ -30,15 +29,13 @@ class Rollout(FollowingCase):
 
     def begin(self, *words):
         """A rollout of release 2 that goes on in the background."""
-        rollout = Background([program("shoal"), "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary,100%", *words],
-                             self.folder / "rollout", cwd=self.folder)
-        self.addCleanup(rollout.stop)
-        return rollout
+        return self.start_program("shoal", "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary,100%", *words,
+                                  cwd=self.folder)
 
     def test_each_wave_begins_when_the_one_before_is_healthy(self):
         # The second wave's machine notes what the first one's has by then.
         seen = self.folder / "seen"
-        told = self.program("told", f'readlink {self.canary.to}/current >>{seen}')
+        told = self.script("told", f'readlink {self.canary.to}/current >>{seen}')
         first = self.follow()
         self.other.follow("--on-switch", told)
         second = self.release(2, "--staged")
@@ -51,7 +48,7 @@ class Rollout(FollowingCase):
         self.assertEqual(seen.read_text().splitlines()[-1], "2")
 
     def test_a_bad_release_ends_in_the_first_wave_and_all_go_back(self):
-        told = self.program("told", f'echo "$SHOAL_HOOK_RELEASE" >>{self.folder}/releases; test "$SHOAL_HOOK_RELEASE" != 2 || {{ echo too dark; exit 1; }}')
+        told = self.script("told", f'echo "$SHOAL_HOOK_RELEASE" >>{self.folder}/releases; test "$SHOAL_HOOK_RELEASE" != 2 || {{ echo too dark; exit 1; }}')
         content = self.follow("--on-switch", told)
         self.release(2, "--staged")
         said = self.rollout(2, code=STOPPED)
@@ -142,7 +139,7 @@ class Rollout(FollowingCase):
         self.assertIn("for everybody", self.rollout(4))
 
     def test_the_first_release_waits_for_its_wave_too(self):
-        refuses = self.program("refuses", "echo too dark; exit 1")
+        refuses = self.script("refuses", "echo too dark; exit 1")
         self.canary.follow("--label", "canary", "--on-switch", refuses)
         self.other.follow()
         content = self.release(1, "--staged")
@@ -223,8 +220,7 @@ class CutOff(FollowingCase):
         back = ("rollback", "camera/latest", "--key", "camera.key")
         # The daemon of this machine is told last, after the trackers. This one takes the call and never answers.
         with socket.create_server(("127.0.0.1", 9091)) as daemon:
-            call = Background([program("shoal"), *back], self.folder / "back", cwd=self.folder)
-            self.addCleanup(call.stop)
+            call = self.start_program("shoal", *back, cwd=self.folder)
             daemon.settimeout(60)
             connection = daemon.accept()[0]
             call.stop(signal.SIGKILL)

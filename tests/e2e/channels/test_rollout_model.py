@@ -60,9 +60,7 @@ class Fleet(ChannelCase):
         self.key = "camera"
         self.restored_at = 0
         self.transcript = []
-        self.hook = self.folder / "hook"
-        self.hook.write_text(HOOK)
-        self.hook.chmod(0o755)
+        self.hook = self.write("hook", HOOK, 0o755)
         self.channel()
         self.origin = Machine(self, "origin")
         for host in FIRST_HOSTS:

@@ -21,7 +21,7 @@ class WaitingCase(FollowingCase):
         super().setUp()
         self.bad = self.folder / "bad"
         self.bad.touch()
-        self.check = self.program("check", f'! grep -qx "$SHOAL_HOOK_RELEASE" {self.bad} || {{ echo too dark; exit 1; }}')
+        self.check = self.script("check", f'! grep -qx "$SHOAL_HOOK_RELEASE" {self.bad} || {{ echo too dark; exit 1; }}')
 
     def host(self, name, *words):
         machine = Machine(self, name)
@@ -76,9 +76,7 @@ class Publishing(WaitingCase):
         self.assertEqual(publisher.stop(signal.SIGTERM), INTERRUPTED)
 
     def test_a_release_that_another_replaces_is_no_success(self):
-        publisher = Background([program("shoal"), "publish", "camera/latest", self.version(1), "--key", "camera.key", *SERVING],
-                               self.folder / "publisher", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera/latest", self.version(1), "--key", "camera.key", *SERVING, cwd=self.folder)
         publisher.wait_for("published: ")
         self.release(2)
         publisher.wait_for("another publisher has changed the channel")
@@ -161,15 +159,14 @@ class Previous(WaitingCase):
 class Canary(WaitingCase):
     def test_a_service_that_dies_during_the_soak_stops_the_rollout(self):
         dead = self.folder / "dead"
-        health = self.program("health", f'test "$SHOAL_HOOK_RELEASE" = 1 || test ! -e {dead} || {{ echo no answer; exit 1; }}')
+        health = self.script("health", f'test "$SHOAL_HOOK_RELEASE" = 1 || test ! -e {dead} || {{ echo no answer; exit 1; }}')
         canary = self.host("canary", "--label", "canary", "--health", health, "--health-interval", "1s")
         other = self.host("other")
         self.await_hosts("waiting", 2)
         self.publish_and_wait(1)
         self.publish_and_wait(2, "--staged")
-        rollout = Background([program("shoal"), "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary", "--soak", "1h"],
-                             self.folder / "rollout", cwd=self.folder)
-        self.addCleanup(rollout.stop)
+        rollout = self.start_program("shoal", "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary", "--soak", "1h",
+                                     cwd=self.folder)
         rollout.wait_for("1 of 1 healthy")
         dead.touch()
         rollout.wait_for("--health: .*no answer.*all hosts are rolled back")
@@ -188,7 +185,7 @@ class Canary(WaitingCase):
 
     def test_wait_does_not_depend_on_the_service_that_it_starts(self):
         stopped = self.folder / "stopped"
-        machine = self.host("one", "--health", self.program("health", f"test ! -e {stopped}"), "--health-interval", "1s")
+        machine = self.host("one", "--health", self.script("health", f"test ! -e {stopped}"), "--health-interval", "1s")
         self.publish_and_wait(1)
         stopped.touch()
         machine.wait("failed", 1)

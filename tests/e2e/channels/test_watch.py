@@ -27,11 +27,6 @@ class WatchCase(ClipCase):
     def events(self, name):
         return [event for event in map(json.loads, self.watcher.output().splitlines()) if event["event"] == name]
 
-    def mount(self, directory, *source):
-        directory.mkdir(exist_ok=True)
-        subprocess.run(["mount", *(source or ("-t", "tmpfs", "-o", "size=4m", "tmpfs")), directory], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", "--quiet", directory], check=False)
-
     def snapshots(self):
         return list(self.folder.glob(".shoal-snapshot-*"))
 
@@ -124,7 +119,7 @@ class WithoutADaemon(WatchCase):
             self.assertEqual(len(self.snapshots()), 1)
 
     def test_a_mount_point_holds_its_own_snapshots(self):
-        self.mount(self.clips)
+        self.small_disk(self.clips, "4m")
         self.watch("--no-whole-tree", "--hidden")
         for names in ("a", "ab"):
             self.record(names[-1], size=SMALL)
@@ -159,7 +154,7 @@ class WithoutADaemon(WatchCase):
         self.assertIn("removed 2 files (97.66 KiB): b, c", self.publish("--max-delete", "2"))
 
     def test_a_lost_disk_stops_releases_until_it_is_back_also_after_a_restart(self):
-        self.mount(self.folder / "disk")
+        self.small_disk(self.folder / "disk", "4m")
         self.mount(self.clips, "--bind", self.folder / "disk")
         self.record("a", size=SMALL)
         self.watch()
@@ -187,7 +182,7 @@ class WithoutADaemon(WatchCase):
 
     def publish_with_a_disk(self):
         self.content = self.clips
-        self.mount(self.clips / "disk")
+        self.small_disk(self.clips / "disk", "4m")
         self.record("a", "disk/b", size=SMALL)
         self.publish()
 
@@ -208,7 +203,7 @@ class WithoutADaemon(WatchCase):
     def test_a_single_publish_accepts_a_new_volume_an_exclusion_and_another_source(self):
         self.publish_with_a_disk()
         subprocess.run(["umount", "--lazy", self.clips / "disk"], check=True)
-        self.mount(self.clips / "disk")
+        self.small_disk(self.clips / "disk", "4m")
         self.record("disk/c", size=SMALL)
         self.publish()
         self.content = self.folder / "other"
@@ -297,7 +292,7 @@ class WithADaemon(WatchCase):
 
     def test_a_full_disk_gets_its_space_back_even_if_nothing_can_be_published(self):
         self.start_publisher()
-        self.mount(self.clips)
+        self.small_disk(self.clips, "4m")
         self.record(*"abcd", size=1 << 20)
         self.watch("--max-delete", "0")
         self.wait_for_files(self.follower("host"), *"abcd")

@@ -60,8 +60,7 @@ class OddBytes(ClientTest):
         self.assert_got(result)
         self.assertIn("at the end of the torrent file", json.dumps([e for e in result[1] if e["event"] == "warning"]))
         for command in (["show"], ["magnet"], ["verify"]):
-            done = run([program("torrentgen"), *command, self.torrent, *([self.content] if command == ["verify"] else [])])
-            self.assertEqual(done.returncode, 0, done.stderr)
+            done = self.run_program("torrentgen", *command, self.torrent, *([self.content] if command == ["verify"] else []))
             self.assertIn("at the end of the torrent file", done.stdout + done.stderr)
 
     def test_other_bytes_after_the_manifest(self):
@@ -71,9 +70,8 @@ class OddBytes(ClientTest):
 
     def test_a_trackers_words_do_not_act_on_the_terminal(self):
         tracker = self.serve(Tracker(failure=b"bad \xff \x1b[31m\n line2\xe2\x80\xae" + b"x" * 20_000))
-        done = run([program("shoal"), "get", self.torrent, "-o", self.folder / "target", "--listen", "127.0.0.1:0", "--no-dht",
-                    "--no-lsd", "--tracker", tracker.url, *IN_VAIN])
-        self.assertEqual(done.returncode, 4, done.stderr)
+        done = self.run_program("shoal", "get", self.torrent, "-o", self.folder / "target", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
+                                "--tracker", tracker.url, *IN_VAIN, code=4)
         self.assertIn("\\x1b[31m\\x0a line2\\u202exxx", done.stderr)
         for line in done.stderr.splitlines():
             self.assertTrue(line.startswith("shoal: "), line[:200])

@@ -47,13 +47,11 @@ class MagnetTest(ClientTest):
         yield shown["magnet"] + peer
 
     def list(self, daemon):
-        done = run([program("shoal"), "list", "--json", "--rpc", daemon.rpc_address])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = self.run_program("shoal", "list", "--json", "--rpc", daemon.rpc_address)
         return json.loads(done.stdout)
 
     def add(self, daemon, *args):
-        done = run([program("shoal"), "add", *args, "--rpc", daemon.rpc_address])
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.run_program("shoal", "add", *args, "--rpc", daemon.rpc_address)
 
 
 class ByGet(MagnetTest):

@@ -3,8 +3,6 @@
 import unittest
 
 from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
-from shoal_testing.processes import run
-from shoal_testing.tools import program
 
 PROFILES = ("fleet", "wan", "internet")
 
@@ -49,8 +47,7 @@ class Profiles(ClientTest):
 
     def test_another_name_is_a_usage_error_that_names_the_three(self):
         for command in (["get", self.torrent], ["seed", self.torrent, self.content], ["share", self.content], ["daemon"]):
-            done = run([program("shoal"), *command, "--profile", "lan"])
-            self.assertEqual(done.returncode, 2, done.stderr)
+            done = self.run_program("shoal", *command, "--profile", "lan", code=2)
             self.assertEqual(len(done.stderr.splitlines()), 1, done.stderr)
             for word in ("--profile", "lan", *PROFILES):
                 self.assertIn(word, done.stderr)

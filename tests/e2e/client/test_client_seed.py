@@ -74,8 +74,7 @@ class Seed(ClientTest):
 
     def test_a_port_that_is_taken(self):
         _, address = self.seed(self.torrent, self.content)
-        done = run([program("shoal"), "seed", self.torrent, self.content, "--listen", address])
-        self.assertEqual(done.returncode, 2, done.stderr)
+        done = self.run_program("shoal", "seed", self.torrent, self.content, "--listen", address, code=2)
         self.assertIn("already in use", done.stderr)
 
     def test_a_port_that_is_taken_for_udp_alone(self):
@@ -139,8 +138,7 @@ class Share(ClientTest):
         self.assertEqual((self.folder / "shared.torrent").read_bytes(), made.read_bytes())
 
     def test_what_cannot_be_shared(self):
-        done = run([program("shoal"), "share", self.folder / "nowhere", "--tracker", self.tracker.url])
-        self.assertEqual(done.returncode, 5, done.stderr)
+        self.run_program("shoal", "share", self.folder / "nowhere", "--tracker", self.tracker.url, code=5)
 
 
 if __name__ == "__main__":

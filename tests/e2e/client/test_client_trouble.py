@@ -3,7 +3,6 @@
 import hashlib
 import os
 import signal
-import subprocess
 import unittest
 
 from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
@@ -197,10 +196,7 @@ class FullDisk(ClientTest):
         super().setUp()
         self.content = random_file(self.folder / "origin" / "model.bin", 24 * MIB)
         self.torrent = self.make_torrent(self.content, "--piece-size", "1MiB")
-        self.disk = self.folder / "disk"
-        self.disk.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m", "none", self.disk], check=True)
-        self.addCleanup(subprocess.run, ["umount", "-l", self.disk], check=True)
+        self.disk = self.small_disk("disk", "32m")
 
     def test_too_little_space_is_said_before_the_download(self):
         _, address = self.seed(self.torrent, self.content)

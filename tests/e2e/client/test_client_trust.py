@@ -4,7 +4,7 @@ import unittest
 
 from client_support import MIB, ClientTest, digest, random_file, tree
 from shoal_testing.processes import run
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 
 
 class Certificates(ClientTest):
@@ -61,8 +61,7 @@ class Certificates(ClientTest):
         pem, key = self.folder / "seed.pem", self.folder / "seed.key"
         self.assert_failed(self.get(self.torrent, self.target, "--cert", pem), 2, "--key")
         self.assert_failed(self.get(self.torrent, self.target, "--cert", key, "--key", key), 2, "CERTIFICATE")
-        published = run([program("torrentgen"), "create", self.content, "-o", self.folder / "x.torrent", "--ssl-ca", key])
-        self.assertEqual(published.returncode, 2)
+        published = self.run_program("torrentgen", "create", self.content, "-o", self.folder / "x.torrent", "--ssl-ca", key, code=2)
         self.assertIn("private key", published.stderr)
 
 
@@ -87,8 +86,7 @@ class Networks(ClientTest):
         self.assertRegex(closed.output(), r"stopped, 0")
 
     def test_what_is_no_network(self):
-        refused = run([program("shoal"), "get", self.torrent, "--peers-from", "10.0.0.0/33"])
-        self.assertEqual(refused.returncode, 2)
+        refused = self.run_program("shoal", "get", self.torrent, "--peers-from", "10.0.0.0/33", code=2)
         self.assertIn("10.0.0.0/8", refused.stderr)
 
     def test_encryption_that_both_want_or_allow(self):

@@ -8,7 +8,7 @@ import unittest
 from channel_support import ChannelCase, Machine
 from client_support import MIB, ClientTest, digest, random_file, tree
 from shoal_testing.bittorrent import bencode
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program, tool
 
 SIZE = 24 * MIB
@@ -90,9 +90,8 @@ class Releases(ChannelCase):
         path = self.folder / f"content{number}" / "model.bin"
         path.parent.mkdir()
         path.write_bytes(content)
-        publisher = Background([program("shoal"), "publish", "camera-latest.channel", path, "--key", "camera.key", "--no-daemon", "--no-dht",
-                                "--no-lsd", "--listen", "127.0.0.1:0"], self.folder / f"publisher{number}", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera-latest.channel", path, "--key", "camera.key", "--no-daemon", "--no-dht",
+                                       "--no-lsd", "--listen", "127.0.0.1:0", cwd=self.folder)
         publisher.wait_for("published: ")
 
     def test_who_follows_a_channel_fetches_what_is_new_in_a_release(self):

@@ -14,8 +14,7 @@ from shoal_testing.tools import program
 class Doctor(ClientTest):
     def doctor(self, *options, expect=0):
         """The checks by name."""
-        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--listen", "127.0.0.1:0", *options])
-        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        done = self.run_program("shoal", "doctor", "--json", "--to", self.folder, "--listen", "127.0.0.1:0", *options, code=expect)
         report = json.loads(done.stdout)
         self.assertEqual(report["ok"], expect == 0)
         return {check["check"]: check for check in report["checks"]}
@@ -124,8 +123,7 @@ class Doctor(ClientTest):
         self.assertEqual(self.doctor("--tracker", tracker.url)[f"tracker {tracker.url}"]["state"], "ok")
 
     def test_the_table_and_the_exit_code(self):
-        shown = run([program("shoal"), "doctor", "--to", self.folder, "--listen", "127.0.0.1:0", "--tracker", "udp://127.0.0.1:1"])
-        self.assertEqual(shown.returncode, 1)
+        shown = self.run_program("shoal", "doctor", "--to", self.folder, "--listen", "127.0.0.1:0", "--tracker", "udp://127.0.0.1:1", code=1)
         self.assertRegex(shown.stdout, r"ok +port 127\.0\.0\.1:0 +free")
         self.assertRegex(shown.stdout, r"FAIL +tracker udp://127\.0\.0\.1:1 +does not answer")
         self.assertIn("-> check the address", shown.stdout)

@@ -24,7 +24,7 @@ class FileSystemTest(ClientTest):
         self.assert_got(result)
         self.assertEqual(([event for event in result[1] if event["event"] == "warning"], result[2]), ([], ""))
 
-    def mount(self, *command):
+    def mount_with(self, *command):
         mounted = self.folder / "mounted"
         mounted.mkdir()
         subprocess.run([*command, mounted], check=True)
@@ -37,7 +37,7 @@ class Fuse(FileSystemTest):
         super().setUp()
         self.behind = self.folder / "behind"
         self.behind.mkdir()
-        self.target = self.mount(tool("bindfs"), self.behind)
+        self.target = self.mount_with(tool("bindfs"), self.behind)
 
     def test_get_delivers_replaces_and_leaves_nothing_hidden(self):
         for name, files in (("file", ()), ("directory", ("a", "b/c"))):
@@ -56,8 +56,7 @@ class Fuse(FileSystemTest):
     def test_the_daemon_leaves_nothing_hidden(self):
         content, torrent, _ = self.served("file", tracker=self.serve(Tracker()))
         daemon = self.daemon()
-        added = run([program("shoal"), "add", torrent, "--dir", self.target, "--rpc", daemon.rpc_address])
-        self.assertEqual(added.returncode, 0, added.stderr)
+        self.run_program("shoal", "add", torrent, "--dir", self.target, "--rpc", daemon.rpc_address)
         wait_until(lambda: os.listdir(self.behind) == ["file"] or "stays" in daemon.output(), "the hidden folder goes")
         self.assertNotIn("stays", daemon.output())
         self.assertEqual((self.target / "file").stat().st_ctime_ns, (self.behind / "file").stat().st_ctime_ns,
@@ -85,8 +84,7 @@ class Fuse(FileSystemTest):
     def test_torrentgen_writes_a_manifest_for_each(self):
         for name in "ab":
             random_file(self.folder / "many" / name, 100)
-        done = run([program("torrentgen"), "create", self.folder / "many", "--each", "-o", self.target])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("torrentgen", "create", self.folder / "many", "--each", "-o", self.target)
         self.assertEqual(sorted(os.listdir(self.behind)), [".torrentgen", "a.torrent", "b.torrent"])
 
 
@@ -97,16 +95,13 @@ class Overlay(FileSystemTest):
         super().setUp()
         self.content, self.torrent, self.peer = self.served("model", ("weights", "more/words"))
         # An overlay's upper layer cannot be on another overlay, where the tests themselves may run.
-        layers = self.folder / "layers"
-        layers.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", layers], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", layers], check=True)
+        layers = self.mount(self.folder / "layers", "-t", "tmpfs", "tmpfs")
         for name in ("weights", "deep/below/notes"):
             random_file(layers / "image/model" / name, 100, seed=7)
         self.old = tree(layers / "image/model")
         for name in ("upper", "work"):
             (layers / name).mkdir()
-        self.target = self.mount("mount", "-t", "overlay", "-o",
+        self.target = self.mount(self.folder / "mounted", "-t", "overlay", "-o",
                                  f"lowerdir={layers}/image,upperdir={layers}/upper,workdir={layers}/work,redirect_dir=off", "overlay")
 
     def test_force_replaces_it(self):
@@ -124,7 +119,7 @@ class Overlay(FileSystemTest):
 class AnotherMount(FileSystemTest):
     def test_old_content_stays_where_the_new_cannot_follow(self):
         _, torrent, peer = self.served("mounted", ("weights", "words"))
-        mounted = self.mount("mount", "-t", "tmpfs", "tmpfs")
+        mounted = self.mount(self.folder / "mounted", "-t", "tmpfs", "tmpfs")
         random_file(mounted / "weights/precious", 100)
         before = tree(mounted)
         for more in ([], ["--keep-old"]):

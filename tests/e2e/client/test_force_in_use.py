@@ -79,7 +79,6 @@ class ForceInUse(ClientTest):
     def test_add(self):
         daemon = self.daemon()
         magnet = json.loads(run([program("torrentgen"), "show", self.torrent, "--json"]).stdout)["magnet"]
-        added = run([program("shoal"), "add", f"{magnet}&x.pe={self.address}", "--force", "--rpc", daemon.rpc_address])
-        self.assertEqual(added.returncode, 0, added.stderr + daemon.output())
+        self.run_program("shoal", "add", f"{magnet}&x.pe={self.address}", "--force", "--rpc", daemon.rpc_address)
         wait_until(lambda: (self.app / "sub" / "new").exists() and not self.hidden(self.downloads), "the daemon has delivered")
         self.assert_updated()

@@ -1,11 +1,9 @@
 """The programs refuse to run with another libtorrent than the one that they were compiled with."""
 
 import os
-import pathlib
 import re
-import tempfile
-import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run
 from shoal_testing.tools import program
 
@@ -16,9 +14,9 @@ COMMANDS = {
 }
 
 
-class LibtorrentVersion(unittest.TestCase):
+class LibtorrentVersion(ProgramTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         (self.folder / "model.bin").write_bytes(b"weights")
         self.compiled = re.search(r"\(libtorrent (\d+\.\d+\.\d+),", run([program("shoal"), "--version"]).stdout)[1]
 

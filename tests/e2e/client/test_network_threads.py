@@ -9,7 +9,6 @@ import re
 import signal
 import socket
 import ssl
-import subprocess
 import tempfile
 import time
 import unittest
@@ -20,7 +19,7 @@ from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.clients import aria2
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 
 SIZE = 16 * MIB  # enough for four stripes
 PIECES = ("--piece-size", "256KiB")
@@ -457,9 +456,7 @@ class Damage(StripesTest):
         self.assert_striped()
 
     def test_a_disk_that_fills_up(self):
-        self.target.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=24m", "none", self.target], check=True)
-        self.addCleanup(subprocess.run, ["umount", "-l", self.target], check=True)
+        self.small_disk(self.target, "24m")
         seed, get = self.start_withheld(1)
         with self.assertRaises(OSError):
             (self.target / "other").write_bytes(bytes(24 * MIB))
@@ -476,16 +473,14 @@ class Options(ClientTest):
             for option, values in (("--network-threads", ("0", "-1", "1000", "many")), ("--extra-ports", ("0", "65535", "70000", "7000-7003"))):
                 for value in values:
                     with self.subTest(command=command[0], option=option, value=value):
-                        done = run([program("shoal"), *command, f"{option}={value}"], cwd=self.folder)
-                        self.assertEqual(done.returncode, 2, done.stderr)
+                        done = self.run_program("shoal", *command, f"{option}={value}", code=2, cwd=self.folder)
                         self.assertRegex(done.stderr, rf"\Ashoal: .*{option}.*\n\Z")
 
     def test_extra_ports_that_include_the_ordinary_port(self):
         content = random_file(self.folder / "model.bin", MIB)
         ports = consecutive_ports(4)
-        done = run([program("shoal"), "seed", self.make_torrent(content), content, "--listen", f"127.0.0.1:{ports[2]}", "--no-dht", "--no-lsd",
-                    "--seed-for", "1s", *THREADS, "--extra-ports", ports[0]])
-        self.assertEqual(done.returncode, 2, done.stderr)
+        done = self.run_program("shoal", "seed", self.make_torrent(content), content, "--listen", f"127.0.0.1:{ports[2]}", "--no-dht", "--no-lsd",
+                                "--seed-for", "1s", *THREADS, "--extra-ports", ports[0], code=2)
         self.assertIn("--extra-ports", done.stderr)
 
 

@@ -9,8 +9,7 @@ import unittest
 import urllib.parse
 
 from channel_support import TOKEN, FollowingCase, Machine
-from shoal_testing.processes import free_port, run, wait_until
-from shoal_testing.tools import program
+from shoal_testing.processes import free_port, wait_until
 
 NO_PEER = 4
 CLEAN = dict.fromkeys(("http_proxy", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY", "no_proxy", "NO_PROXY", "SHOAL_PROXY"), "")
@@ -51,8 +50,7 @@ class Proxies(FollowingCase):
         self.through = f"(through the proxy {self.address})"
 
     def said(self, *words, code=0, tool="shoal", **variables):
-        done = run([program(tool), *map(str, words)], cwd=self.folder, env={**os.environ, **CLEAN, **variables})
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program(tool, *words, code=code, cwd=self.folder, env={**os.environ, **CLEAN, **variables})
         return done.stdout + done.stderr
 
     def test_channels_ignore_the_standard_variables(self):

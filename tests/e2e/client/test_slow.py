@@ -6,7 +6,7 @@ import unittest
 
 from client_support import MIB, ClientTest, Tracker, random_file
 from shoal_testing.processes import free_port, run, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 
 
 class Slow(ClientTest):
@@ -18,9 +18,7 @@ class Slow(ClientTest):
         return self.make_torrent(self.content, "--piece-size", "256KiB", *options)
 
     def shoal(self, *args):
-        done = run([program("shoal"), *args, "--rpc", self.host.rpc_address])
-        self.assertEqual(done.returncode, 0, f"{args}: {done.stdout}{done.stderr}")
-        return done.stdout
+        return self.run_program("shoal", *args, "--rpc", self.host.rpc_address).stdout
 
     def slow(self):
         return json.loads(self.shoal("status", "1", "--json"))[0]["slow"]

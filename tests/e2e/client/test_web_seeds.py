@@ -215,8 +215,7 @@ class Sources(ClientTest):
         url = "s3://bucket/model.torrent"
         self.assert_failed(self.get(url, self.folder / "target"), 2, f"aws s3 presign {url}", "presigned HTTPS URL")
         for words in (["shoal", "add", url], ["torrentgen", "create", self.make_file(), "--web-seed", url]):
-            done = run([program(words[0]), *words[1:]])
-            self.assertEqual(done.returncode, 2, done.stderr)
+            done = self.run_program(words[0], *words[1:], code=2)
             self.assertIn("presign", done.stderr)
 
     def make_file(self):

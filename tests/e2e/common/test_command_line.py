@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run
 from shoal_testing.tools import program
 
@@ -143,11 +144,9 @@ class Slips(unittest.TestCase):
             self.assertIn("standard output: No space left on device", cut.stderr)
 
 
-class Names(unittest.TestCase):
+class Names(ProgramTest):
     def setUp(self):
-        temporary = tempfile.TemporaryDirectory(prefix="shoal-names-")
-        self.addCleanup(temporary.cleanup)
-        self.folder = pathlib.Path(temporary.name)
+        super().setUp()
         self.content = self.folder / "content.bin"
         self.content.write_bytes(b"x" * 50_000)
 

@@ -3,9 +3,9 @@
 import os
 import pathlib
 import re
-import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run
 from shoal_testing.tools import program, tool
 
@@ -17,13 +17,10 @@ COMMANDS = {
 }
 
 
-class ConfigurationTest(unittest.TestCase):
+class ConfigurationTest(ProgramTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-config-")))
+        super().setUp()
         (self.folder / "content").write_bytes(b"content")
-
-    def write(self, text):
-        (self.folder / "a.toml").write_text(text)
 
     def run_it(self, name, *arguments, environment=None):
         return run([program(name), *arguments], cwd=self.folder, env={**os.environ, **(environment or {})})
@@ -48,7 +45,7 @@ class EveryProgram(ConfigurationTest):
         for name, (arguments, table) in COMMANDS.items():
             for text, why in self.FAULTS:
                 with self.subTest(program=name, text=text):
-                    self.write(table + text)
+                    self.write("a.toml", table + text)
                     line = table.count("\n") + 2
                     said = self.refusal(name, *arguments)
                     self.assertTrue(said.startswith(f"a.toml:{line}: {why}"), said)
@@ -72,7 +69,7 @@ class EveryProgram(ConfigurationTest):
                  "a.toml:1: there is no option 'limit-up': move it to the table [seed]"),
                 ("shoal", "[deamon]\n", "a.toml:1: there is no command 'deamon': did you mean [daemon]?")):
             with self.subTest(text=text):
-                self.write(text)
+                self.write("a.toml", text)
                 if name == "shoal-tracker":
                     self.assertEqual(self.refusal(name, *COMMANDS[name][0]), says)
                     continue
@@ -81,7 +78,7 @@ class EveryProgram(ConfigurationTest):
                 self.assertEqual(done.returncode, self.run_it(name, *COMMANDS[name][0]).returncode)
 
     def test_the_daemons_check_refuses_unknown_keys(self):
-        self.write("[daemon]\nlimit-upp = '1MB/s'\n")
+        self.write("a.toml", "[daemon]\nlimit-upp = '1MB/s'\n")
         self.assertEqual(self.refusal("shoal", "daemon", "--check-config"),
                          "a.toml:2: there is no option 'limit-upp': did you mean 'limit-up'?")
 
@@ -102,13 +99,13 @@ class EveryProgram(ConfigurationTest):
                  "a.toml:2: --limit-up: invalid value 'fast', expected a value such as 300MB/s or 40Gbit/s"),
                 ("shoal", "[daemon]\nmax-peers = 0\n", "a.toml:2: --max-peers: Value 0 not in range 1 to 65535")):
             with self.subTest(text=text):
-                self.write(text)
+                self.write("a.toml", text)
                 said = self.refusal(name, *COMMANDS[name][0])
                 said = re.sub(r"range \[(\d+) - (\d+)\]", r"range \1 to \2", said)  # as CLI11 2.4 writes it
                 self.assertTrue(said.startswith(says), said)
 
     def test_the_line_is_only_named_for_what_the_file_says(self):
-        self.write("interval = '30s'\n")
+        self.write("a.toml", "interval = '30s'\n")
         done = self.run_it("shoal-tracker", "--config", "a.toml", "--interval", "25h", "--check-config")
         self.assertTrue(done.stderr.startswith("shoal-tracker: --interval: "), done.stderr)
         done = self.run_it("shoal-tracker", "--config", "a.toml", "--check-config",
@@ -116,7 +113,7 @@ class EveryProgram(ConfigurationTest):
         self.assertTrue(done.stderr.startswith("shoal-tracker: --interval: "), done.stderr)
 
     def test_texts_keep_their_commas_and_hashes(self):
-        self.write("[create]\ncomment = 'one, two # three'  # a comment\n")
+        self.write("a.toml", "[create]\ncomment = 'one, two # three'  # a comment\n")
         done = self.run_it("torrentgen", "create", "content", "-o", "a.torrent", "--config", "a.toml")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn(b"one, two # three", (self.folder / "a.torrent").read_bytes())
@@ -131,12 +128,6 @@ class Daemon(ConfigurationTest):
     def check(self, *options, environment=None):
         return self.run_it("shoal", "daemon", *self.FLEET, *options, "--check-config", environment=environment)
 
-    def secret(self, name, text):
-        path = self.folder / name
-        path.write_text(text)
-        path.chmod(0o600)
-        return path
-
     def certificate(self, days):
         """cert.pem and key.pem, valid until so many days from now."""
         made = run([tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout",
@@ -150,7 +141,7 @@ class Daemon(ConfigurationTest):
         self.assertIn(" warning the certificate expires soon", done.stderr.replace('"', ""))
 
     def test_a_valid_configuration(self):
-        self.write("[daemon]\nlimit-up = '1MB/s'\non-done = 'true'\n[get]\ntimeout = '5m'\n")
+        self.write("a.toml", "[daemon]\nlimit-up = '1MB/s'\non-done = 'true'\n[get]\ntimeout = '5m'\n")
         done = self.check("--config", "a.toml")
         self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "the configuration is valid\n", ""))
         self.assertEqual(sorted(path.name for path in self.folder.iterdir()), ["a.toml", "content"], "it must leave nothing behind")
@@ -158,14 +149,12 @@ class Daemon(ConfigurationTest):
     def test_the_example_is_valid_with_all_options_set(self):
         text = re.sub(r"^#(?=[a-z-]+ = )", "", self.EXAMPLE.read_text(), flags=re.M)
         for path in ("/usr/local/bin/model-arrived", "/usr/local/bin/alert"):
-            program_file = self.folder / pathlib.Path(path).name
-            program_file.write_text("#!/bin/sh\n")
-            program_file.chmod(0o755)
+            program_file = self.write(pathlib.Path(path).name, "#!/bin/sh\n", 0o755)
             text = text.replace(path, str(program_file))
         self.certificate(90)
-        self.secret("rpc-auth", "user:password\n")
-        self.secret("rpc-token", "a-long-token\n")
-        self.write(text.replace("/etc/shoal", str(self.folder)))
+        self.write("rpc-auth", "user:password\n", 0o600)
+        self.write("rpc-token", "a-long-token\n", 0o600)
+        self.write("a.toml", text.replace("/etc/shoal", str(self.folder)))
         done = self.check("--config", "a.toml")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 
@@ -177,9 +166,9 @@ class Daemon(ConfigurationTest):
         self.assertEqual(named, options - left_out)
 
     def test_what_cannot_be_is_refused(self):
-        self.secret("empty", "\n")
-        self.secret("blank", "\ufeff  \n")
-        self.secret("half", "user:\n")
+        self.write("empty", "\n", 0o600)
+        self.write("blank", "\ufeff  \n", 0o600)
+        self.write("half", "user:\n", 0o600)
         (self.folder / "open").write_text("user:password\n")
         (self.folder / "open").chmod(0o644)
         for options, code, says in (

@@ -97,9 +97,8 @@ class Get(ClientTest):
             random_file(self.content / f"small{number:02}", 4096, number)
         self.start_seed()
         self.disk.lose(names="small10")
-        done = run([program("shoal"), *self.get_args(self.torrent, self.target, *self.peer)],
-                   preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (128, 128)))
-        self.assertEqual(done.returncode, 5, done.stderr)
+        done = self.run_program("shoal", *self.get_args(self.torrent, self.target, *self.peer), code=5,
+                                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (128, 128)))
         self.assertIn(f"small10: {QUOTA}", done.stderr)
         self.recovers()
 
@@ -151,9 +150,7 @@ class Push(ClientTest):
         self.disk = mount(self, self.folder / "target")
         self.content = make_set(self.folder)
         self.origin = self.enterContext(Network(1)).hosts[0]
-        launcher = self.folder / "launch"
-        launcher.write_text(f'#!/bin/sh\nPATH=$(dirname {program("shoal")}):$PATH exec sh -c "$2"\n')
-        launcher.chmod(0o755)
+        launcher = self.script("launch", f'PATH=$(dirname {program("shoal")}):$PATH exec sh -c "$2"')
         self.command = [program("shoal"), "push", self.content, "--to", self.disk.mount_point, "--hosts", "a", "--launcher", launcher]
 
     def fails(self, message, *options):

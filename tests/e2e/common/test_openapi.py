@@ -3,11 +3,9 @@
 import base64
 import hashlib
 import json
-import os
 import pathlib
 import re
 import sqlite3
-import tempfile
 import unittest
 import unittest.mock
 import urllib.parse
@@ -16,9 +14,8 @@ import jsonschema
 import yaml
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.bittorrent import bdecode, bencode, peer_id
-from shoal_testing.processes import run
+from shoal_testing.content import fill_disk
 from shoal_testing.programs import Tracker
-from shoal_testing.tools import program
 from shoal_testing.web import WebClient
 
 DOCUMENT = pathlib.Path(__file__).resolve().parents[3] / "docs" / "openapi.yaml"
@@ -202,8 +199,7 @@ class Answers(DaemonTest):
         self.check(port, "DELETE", one, 404, headers=ADMIN, info_hash=HASH)
 
     def signed(self, *words):
-        done = run([program("shoal"), *map(str, words)], cwd=self.folder)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("shoal", *words, cwd=self.folder)
 
     def files_of_a_channel(self):
         """A channel's first two roots and two publications of it."""
@@ -214,8 +210,7 @@ class Answers(DaemonTest):
                   "--tracker", tracker.url + "/announce")
         self.signed(*create, "-o", "1.channel")
         self.signed(*create, "-o", "2.channel", "--after", "1.channel")
-        (self.folder / "token").write_text(TOKEN)
-        (self.folder / "token").chmod(0o600)
+        self.write("token", TOKEN, 0o600)
         self.signed("channel", "register", "1.channel", "--admin-token-file", "token")
         publications = []
         for number in (1, 2):
@@ -307,8 +302,7 @@ class Answers(DaemonTest):
         self.assertEqual((host["state"], host["digest"], host["checked_at"]), ("healthy", self.digest, host["seen_at"] - 5))
 
     def unwritable_database(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        database = os.path.join(folder, "db")
+        database = self.folder / "db"
         port = self.tracker_of("--admin-token", TOKEN, db=database).port
         other = sqlite3.connect(database, isolation_level=None)
         self.addCleanup(other.close)
@@ -326,9 +320,7 @@ class Answers(DaemonTest):
         other.execute("ROLLBACK")
 
     def daemon_pages(self):
-        secret = self.folder / "secret"
-        secret.write_text("me:secret")
-        secret.chmod(0o600)
+        secret = self.write("secret", "me:secret", 0o600)
         daemon = self.daemon("--rpc-auth-file", secret, "--metrics-listen", "127.0.0.1:0")
         port = daemon.port
         pages = next(int(found) for found in re.findall(r"control port address=127\.0\.0\.1:(\d+)", daemon.output()) if int(found) != port)
@@ -364,10 +356,7 @@ class Answers(DaemonTest):
     def daemon_with_a_full_disk(self):
         self.state = self.small_disk("disk", "64k")
         daemon = self.daemon()
-        with open(self.state / "filler", "wb", buffering=0) as out:
-            with self.assertRaises(OSError):
-                while out.write(bytes(1 << 12)):
-                    pass
+        fill_disk(self.state)
         daemon.rpc("session-set", speed_limit_down=7)
         wait_until(lambda: daemon.request("/healthz").status == 503, "a state that cannot be saved")
         self.assertIn("No space", self.check(daemon.port, "GET", "/healthz", 503)[1])

@@ -22,8 +22,8 @@ class PrivateAuthority(ClientTest):
         self.settings = {**dict.fromkeys(FILES, str(self.nginx.authority)), "SSL_CERT_DIR": f"/missing:{self.nginx.authority.parent}"}
 
     def create(self, url: str, code: int = 0, **variables: str) -> str:
-        done = run([program("torrentgen"), "create", url, "-o", self.folder / "made.torrent", "--force"], env={**os.environ, **UNSET, **variables})
-        self.assertEqual(done.returncode, code, done.stderr)
+        done = self.run_program("torrentgen", "create", url, "-o", self.folder / "made.torrent", "--force", code=code,
+                                env={**os.environ, **UNSET, **variables})
         return str(done.stderr)
 
     def test_a_source_a_manifest_a_web_seed_and_a_tracker(self) -> None:

@@ -86,9 +86,7 @@ class ReuseContract(TreeCase):
         self.check(update)
 
     def test_push(self):
-        launcher = self.folder / "launch"
-        launcher.write_text('#!/bin/sh\nexec sh -c "$2"\n')
-        launcher.chmod(0o755)
+        launcher = self.script("launch", 'exec sh -c "$2"')
         self.check(lambda source: (self.folder / "pushed" / "model", self.downloaded_by_command(self.shoal(
             "push", source, "--to", self.folder / "pushed", "--hosts", "host", "--launcher", launcher, "--remote-program", program("shoal"), "--json"))))
 

@@ -4,9 +4,9 @@ import contextlib
 import json
 import os
 import pathlib
-import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import Background, run, wait_until
@@ -15,16 +15,13 @@ from shoal_testing.tools import program
 from shoal_testing.web import bearer
 
 
-class Secrets(unittest.TestCase):
+class Secrets(ProgramTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.credentials = {"CREDENTIALS_DIRECTORY": str(self.folder)}
 
     def secret(self, name, content, mode=0o400):
-        path = self.folder / name
-        path.write_text(content)
-        path.chmod(mode)
-        return str(path)
+        return str(self.write(name, content, mode))
 
     def check(self, *command, env=None):
         return run([program(command[0]), *command[1:], "--check-config"], env={**os.environ, **(env or {})}, cwd=self.folder)
@@ -100,9 +97,7 @@ class Secrets(unittest.TestCase):
         keys = self.secret("keys", f"{key} hall-1\n")
         content = large_file(self.folder / "model.bin", 1 << 20)
         seen = self.folder / "hook"
-        hook = self.folder / "hook.sh"
-        hook.write_text(f"#!/bin/sh\nenv > {seen}.part && mv {seen}.part {seen}\n")
-        hook.chmod(0o755)
+        hook = self.script("hook.sh", f"env > {seen}.part && mv {seen}.part {seen}")
         with contextlib.ExitStack() as stack:
             def start(command, *words, wait_for):
                 process = stack.enter_context(Background([program("shoal"), command, *words], self.folder / f"{command}.log"))
@@ -116,9 +111,8 @@ class Secrets(unittest.TestCase):
             seed = start("seed", self.folder / "model.torrent", content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", wait_for="listening on")
             daemon = stack.enter_context(Daemon(self.folder / "state", None, "--rpc-auth", f"me:{password}", "--on-done", hook,
                                                 "--log-level", "debug", environment={"SHOAL_RPC_AUTH": f"me:{password}"}))
-            added = run([program("shoal"), "add", self.folder / "model.torrent", "--rpc", daemon.rpc_address],
-                        env={**os.environ, "SHOAL_RPC_AUTH": f"me:{password}"})
-            self.assertEqual(added.returncode, 0, added.stderr)
+            self.run_program("shoal", "add", self.folder / "model.torrent", "--rpc", daemon.rpc_address,
+                             env={**os.environ, "SHOAL_RPC_AUTH": f"me:{password}"})
             wait_until(seen.exists, "the hook")
             make_torrent(content, self.folder / "lost.torrent")
             get = start("get", self.folder / "lost.torrent", "--tracker", gone, "-o", self.folder / "got", "--listen",

@@ -24,15 +24,10 @@ def magnet(number):
 
 class TextFiles(DaemonTest):
     def write(self, name, content):
-        path = self.folder / name
-        path.write_bytes(content)
-        path.chmod(0o600)
-        return path
+        return super().write(name, content, 0o600)
 
     def output(self, name, *arguments):
-        done = run([program(name), *arguments], cwd=self.folder)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        return self.run_program(name, *arguments, cwd=self.folder).stdout
 
     def test_lists_of_hosts_and_torrents(self):
         daemon = self.daemon()
@@ -94,8 +89,7 @@ class TextFiles(DaemonTest):
         path.write_bytes(b"\xef\xbb\xbf" + clean + b"\r\n\n")
         self.assertEqual(self.output("shoal", "channel", "show", path), shown)
         path.write_bytes(clean.replace(b"\n", b"\r\n"))
-        done = run([program("shoal"), "channel", "show", path])
-        self.assertEqual(done.returncode, 9)
+        done = self.run_program("shoal", "channel", "show", path, code=9)
         self.assertIn("its line breaks were converted", done.stderr)
 
 
@@ -111,8 +105,7 @@ class FirstVersion(DaemonTest):
         for line in (1, 3, 4, 5, 6, 7, 8):
             self.assertIn(f"shoal: warning: {config}:{line}: ", log)
         config.write_text("log-format = json\n")
-        done = run([program("shoal-tracker"), "--config", config, "--check-config"])
-        self.assertEqual(done.returncode, 0)
+        done = self.run_program("shoal-tracker", "--config", config, "--check-config")
         self.assertIn(f"{config}:1: the value of 'log-format' is not valid TOML", json.loads(done.stderr)["reason"])
 
 

@@ -147,9 +147,7 @@ class Daemon(DaemonTest):
         self.assertEqual([p for p in self.folder.rglob("oops")], [])
 
     def test_strangers_are_refused(self):
-        secret = self.folder / "auth"
-        secret.write_text("ann:open sesame\n")
-        secret.chmod(0o600)
+        secret = self.write("auth", "ann:open sesame\n", 0o600)
         daemon = self.daemon("--rpc-auth-file", secret)
         body = '{"method":"session-get"}'
         status, headers, _ = daemon.post(body)
@@ -169,8 +167,7 @@ class Daemon(DaemonTest):
         self.assertIn("Sum:", listed.stdout)
         self.assertIn("the credentials are missing or wrong", self.shoal(daemon, "list", expect=2))
         self.assertEqual(json.loads(self.shoal(daemon, "list", "--json", "--rpc-auth-file", secret)), [])
-        refused = run([program("shoal"), "daemon", "--state-dir", self.folder / "s2", "--rpc-listen", "0.0.0.0:0"])
-        self.assertEqual(refused.returncode, 2)
+        refused = self.run_program("shoal", "daemon", "--state-dir", self.folder / "s2", "--rpc-listen", "0.0.0.0:0", code=2)
         self.assertIn("--rpc-auth-file", refused.stderr)
         secret.chmod(0o644)
         self.assertIn("chmod", self.shoal(daemon, "list", "--rpc-auth-file", secret, expect=2))
@@ -206,8 +203,7 @@ class Daemon(DaemonTest):
         self.assertTrue((self.folder / "elsewhere" / "content.bin").exists(), "remove keeps the content")
         self.assertEqual(daemon.stop(), 0)
         self.assertFalse(control.exists())
-        nobody = run([program("shoal"), "list", "--rpc", daemon.rpc_address])
-        self.assertEqual(nobody.returncode, 4)
+        nobody = self.run_program("shoal", "list", "--rpc", daemon.rpc_address, code=4)
         self.assertIn("is 'shoal daemon' running there?", nobody.stderr)
 
     def test_service_manager_metrics_and_reload(self):

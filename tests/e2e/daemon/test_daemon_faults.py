@@ -9,7 +9,7 @@ import unittest
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.content import digest, large_file
+from shoal_testing.content import digest, fill_disk, large_file
 from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
@@ -22,17 +22,6 @@ def page(daemon, path):
 
 
 class FullDisks(DaemonTest):
-    def fill(self, disk):
-        """Takes all of its space: the file to remove for it to come back."""
-        filler = disk / "filler"
-        with open(filler, "ab", buffering=0) as out:
-            try:
-                while out.write(bytes(1 << 14)):
-                    pass
-            except OSError:
-                pass
-        return filler
-
     def test_of_the_content(self):
         content, torrent = self.torrent()
         disk = self.small_disk("disk", "8m")
@@ -159,11 +148,11 @@ class FullDisks(DaemonTest):
         daemon = self.daemon()
         self.shoal(daemon, "add", torrent)
         self.save_pieces(daemon)
-        filler = self.fill(disk)
+        filler = fill_disk(disk)
         seed.allow(4)  # for the next periodic save to fail
 
         def complaint():
-            self.fill(disk)  # also what SQLite gives back when it has to
+            fill_disk(disk)  # also what SQLite gives back when it has to
             return [found for found in [page(daemon, "/healthz")] if found[0] != 200]
         status, text = wait_until(complaint, "the complaint")[0]
         before = self.saved(1)
@@ -276,16 +265,14 @@ class DamagedState(DaemonTest):
     def test_a_file_in_the_place_of_the_control_socket_stays(self):
         precious = self.folder / "precious"
         precious.write_text("precious")
-        refused = run([program("shoal"), "daemon", "--state-dir", self.state, "--download-dir", self.downloads, "--no-rpc-port",
-                       "--rpc-socket", precious, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"])
-        self.assertEqual(refused.returncode, 1, refused.stderr)
+        refused = self.run_program("shoal", "daemon", "--state-dir", self.state, "--download-dir", self.downloads, "--no-rpc-port", "--rpc-socket",
+                                   precious, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", code=1)
         self.assertIn("precious: Address already in use", refused.stderr)
         self.assertEqual(precious.read_text(), "precious")
 
     def test_two_daemons_do_not_share_a_state_folder(self):
         self.daemon()
-        second = run([program("shoal"), "daemon", "--state-dir", self.state, "--no-rpc-port"])
-        self.assertEqual(second.returncode, 1)
+        second = self.run_program("shoal", "daemon", "--state-dir", self.state, "--no-rpc-port", code=1)
         self.assertIn("another daemon is using this state directory", second.stderr)
 
 

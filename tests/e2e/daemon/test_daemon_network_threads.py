@@ -7,8 +7,6 @@ import unittest
 from daemon_support import DaemonTest, wait_until
 from extra_ports import ExtraPorts
 from shoal_testing.content import digest
-from shoal_testing.processes import Background
-from shoal_testing.tools import program
 
 MIB = 1 << 20
 SIZE = 16 * MIB  # enough for four stripes
@@ -162,10 +160,8 @@ class Uploads(StripesTest):
         wait_until(lambda: self.field("status") == 6, "seeding")
 
     def start_get(self, name, *options):
-        get = Background([program("shoal"), "get", self.manifest, "-o", self.folder / name, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
-                          "--seed-for", "0", "--json", *options], self.folder / f"{name}.log")
-        self.addCleanup(get.stop)
-        return get
+        return self.start_program("shoal", "get", self.manifest, "-o", self.folder / name, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd",
+                                  "--seed-for", "0", "--json", *options)
 
     def test_totals(self):
         get = self.start_get("target", *THREADS)

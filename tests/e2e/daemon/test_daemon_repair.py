@@ -8,8 +8,8 @@ from collections.abc import Mapping
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.processes import Background, run
-from shoal_testing.tools import program
+from shoal_testing.content import read_files
+from shoal_testing.processes import Background
 
 PIECE = 16384
 LISTED = {"a": b"a" * PIECE, "b": b"b" * PIECE, "sub/c": b"c" * PIECE}
@@ -21,10 +21,6 @@ def write(root: pathlib.Path, files: Mapping[str, bytes]) -> pathlib.Path:
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_bytes(content)
     return root
-
-
-def read(root: pathlib.Path) -> dict[str, bytes]:
-    return {str(path.relative_to(root)): path.read_bytes() for path in root.rglob("*") if path.is_file()}
 
 
 def replaced(daemon: Background) -> list[str]:
@@ -52,8 +48,7 @@ class Repair(DaemonTest):
     def resume(self, daemon, number=1):
         """Resumes a torrent once it has failed, and returns the files that the command names."""
         self.wait_for(daemon, "error", number)
-        done = run([program("shoal"), "resume", str(number), "--rpc", daemon.rpc_address])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = self.run_program("shoal", "resume", str(number), "--rpc", daemon.rpc_address)
         return re.findall(r"warning: (\S+) will be replaced", done.stderr)
 
     def repair(self, *options):
@@ -67,14 +62,14 @@ class Repair(DaemonTest):
     def test_unlisted_files_stay_and_replaced_ones_are_named(self):
         write(self.data, {"a": b"partial", "b": LISTED["b"], **MINE})
         daemon, named = self.repair()
-        self.assertEqual(read(self.data), LISTED | MINE)
+        self.assertEqual(read_files(self.data), LISTED | MINE)
         self.assertEqual((named, replaced(daemon)), ([str(self.data / "a")],) * 2)
         self.assertFalse(self.extra.exists())
 
     def test_keep_old_gets_the_replaced_files(self):
         write(self.data, {**LISTED, "a": b"partial", **MINE})
         self.repair("--keep-old")
-        self.assertEqual((read(self.data), read(self.downloads / "data.old")), (LISTED | MINE, {**LISTED, "a": b"partial"}))
+        self.assertEqual((read_files(self.data), read_files(self.downloads / "data.old")), (LISTED | MINE, {**LISTED, "a": b"partial"}))
 
     def test_entries_of_another_type_move_aside(self):
         in_the_way = {"a/inside": b"mine", "sub": b"mine too"}
@@ -82,21 +77,21 @@ class Repair(DaemonTest):
         write(self.extra, {"earlier": b"earlier"})
         daemon, _ = self.repair()
         second = self.downloads / "data.extra.2"
-        self.assertEqual((read(self.data), read(self.extra), read(second)), (LISTED, {"earlier": b"earlier"}, in_the_way))
+        self.assertEqual((read_files(self.data), read_files(self.extra), read_files(second)), (LISTED, {"earlier": b"earlier"}, in_the_way))
         self.assertEqual(second.stat().st_mode & 0o777, 0o700)
         self.assertIn(f"to={second}/sub", daemon.output())
 
     def test_a_file_in_the_place_of_the_directory_moves_aside(self):
         write(self.downloads, {"data": b"mine"})
         self.repair()
-        self.assertEqual((read(self.data), self.extra.read_bytes()), (LISTED, b"mine"))
+        self.assertEqual((read_files(self.data), self.extra.read_bytes()), (LISTED, b"mine"))
 
     def test_a_directory_in_the_place_of_a_single_file_moves_aside(self):
         self.content /= "a"
         self.manifest = self.create(self.content)
         write(self.downloads / "a", MINE)
         self.repair()
-        self.assertEqual(read(self.downloads), {"a": LISTED["a"], **{f"a.extra/{name}": content for name, content in MINE.items()}})
+        self.assertEqual(read_files(self.downloads), {"a": LISTED["a"], **{f"a.extra/{name}": content for name, content in MINE.items()}})
 
     def test_unselected_files_stay(self):
         write(self.data, {"a/inside": b"mine", "b": b"my own b", "sub/c": b"old", **MINE})
@@ -105,7 +100,7 @@ class Repair(DaemonTest):
         daemon.rpc("torrent-add", metainfo=base64.b64encode(self.manifest.read_bytes()).decode(), files_unwanted=[1])
         self.assertEqual(self.resume(daemon), [str(self.data / "sub/c")])
         wait_until(lambda: self.get(daemon, 1, "doneDate"), "the delivery")
-        self.assertEqual((read(self.data), read(self.extra)), ({**LISTED, "b": b"my own b", **MINE}, {"a/inside": b"mine"}))
+        self.assertEqual((read_files(self.data), read_files(self.extra)), ({**LISTED, "b": b"my own b", **MINE}, {"a/inside": b"mine"}))
         self.assertEqual(replaced(daemon), [str(self.data / "sub/c")])
 
     def test_content_that_was_complete_and_then_changed(self):
@@ -118,7 +113,7 @@ class Repair(DaemonTest):
         self.wait_for(daemon, "error")
         self.assertEqual(daemon.rpc("torrent-start"), {"replacing": [{"id": 1, "count": 1, "paths": [str(self.data / "b")]}]})
         self.wait_for(daemon, "seeding")
-        self.assertEqual((read(self.data), replaced(daemon)), (LISTED | MINE, [str(self.data / "b")]))
+        self.assertEqual((read_files(self.data), replaced(daemon)), (LISTED | MINE, [str(self.data / "b")]))
 
     def test_a_directory_that_appeared_during_the_download(self):
         seed = self.withholding_seed(self.manifest, self.content)
@@ -128,7 +123,7 @@ class Repair(DaemonTest):
         seed.release()
         self.assertEqual(self.resume(daemon), [str(self.data / "a")])
         self.wait_for(daemon, "seeding")
-        self.assertEqual(read(self.data), LISTED | MINE)
+        self.assertEqual(read_files(self.data), LISTED | MINE)
 
     def test_a_restart_does_not_widen_the_permission(self):
         write(self.data, {"a": b"partial", **MINE})
@@ -137,11 +132,11 @@ class Repair(DaemonTest):
         self.shoal(daemon, "add", self.manifest)
         self.resume(daemon)
         daemon.kill()
-        self.assertEqual(read(self.data), {"a": b"partial", **MINE})
+        self.assertEqual(read_files(self.data), {"a": b"partial", **MINE})
         seed.release()
         again = self.daemon()
         self.wait_for(again, "seeding")
-        self.assertEqual((read(self.data), replaced(again)), (LISTED | MINE, [str(self.data / "a")]))
+        self.assertEqual((read_files(self.data), replaced(again)), (LISTED | MINE, [str(self.data / "a")]))
 
     def test_only_the_files_of_the_replaced_torrent_are_deleted(self):
         older = {**LISTED, "a": b"first version", "dropped/d": b"d", "results/dropped": b"e"}
@@ -153,7 +148,7 @@ class Repair(DaemonTest):
         self.shoal(daemon, "add", self.manifest)
         self.resume(daemon, 2)
         self.wait_for(daemon, "seeding", 2)
-        self.assertEqual(read(self.data), LISTED | MINE)
+        self.assertEqual(read_files(self.data), LISTED | MINE)
         self.assertFalse((self.data / "dropped").exists())
         self.assertIn(f"path={self.data}/results/dropped", daemon.output())
 
@@ -164,7 +159,7 @@ class Repair(DaemonTest):
         self.shoal(daemon, "add", self.manifest, "--force", "--paused")
         self.shoal(daemon, "resume", "1")
         wait_until(lambda: self.get(daemon, 1, "doneDate"), "the delivery")
-        self.assertEqual(read(self.data), LISTED)
+        self.assertEqual(read_files(self.data), LISTED)
         self.assertFalse(self.extra.exists())
 
 

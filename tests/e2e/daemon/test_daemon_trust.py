@@ -63,9 +63,7 @@ class WebPages(DaemonTest):
                 self.assertEqual(int(connection.makefile("rb").readline().split()[1]), answer)
 
     def test_need_the_token_where_there_is_one(self):
-        secret = self.folder / "token"
-        secret.write_text("correct-horse\n")
-        secret.chmod(0o600)
+        secret = self.write("token", "correct-horse\n", 0o600)
         daemon = self.daemon("--rpc-token-file", secret, "--rpc-socket", self.folder / "control.sock")
         here = {"Host": "localhost"}
         for given, status in [({}, 401), ({"Authorization": "Bearer correct-hors"}, 401), ({"Authorization": "Bearer "}, 401),
@@ -128,9 +126,7 @@ class Names(DaemonTest):
         runs = self.folder / "runs"
         hold = self.folder / "hold"
         hold.touch()
-        hook = self.folder / "hook"
-        hook.write_text(f'#!/bin/sh\necho "$SHOAL_HOOK_PATH" >>{runs}\nwhile [ -e {hold} ]; do sleep 0.05; done\n')
-        hook.chmod(0o755)
+        hook = self.script("hook", f'echo "$SHOAL_HOOK_PATH" >>{runs}\nwhile [ -e {hold} ]; do sleep 0.05; done')
         self.downloads.mkdir()
         content = large_file(self.downloads / "content.bin", 1000)
         make_torrent(content, self.folder / "content.torrent")
@@ -152,9 +148,7 @@ class Names(DaemonTest):
 
     def test_a_hook_that_hangs_is_killed_with_its_children(self):
         pids = self.folder / "pids"
-        hook = self.folder / "hook"
-        hook.write_text(f'#!/bin/sh\necho begun\nsleep 3600 &\necho $$ $! >{pids}.new\nmv {pids}.new {pids}\nsleep 3600\n')
-        hook.chmod(0o755)
+        hook = self.script("hook", f'echo begun\nsleep 3600 &\necho $$ $! >{pids}.new\nmv {pids}.new {pids}\nsleep 3600')
         daemon = self.daemon("--on-done", hook, "--hook-timeout", "5s")
         content = large_file(self.downloads / "content.bin", 1000)
         make_torrent(content, self.folder / "content.torrent")

@@ -8,8 +8,7 @@ import unittest
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import digest, stamp
-from shoal_testing.processes import PATIENCE, run
-from shoal_testing.tools import program
+from shoal_testing.processes import PATIENCE
 
 MIB = 1 << 20
 
@@ -212,9 +211,8 @@ class ChangedContent(UpdateTest):
         self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps({**self.saved(1), "content_mark": "0"}))
         liar = self.daemon()
         address = liar.wait_for(r"listening for peers address=(127\.0\.0\.1:\d+)").group(1)
-        got = run([program("shoal"), "get", self.old_torrent, "-o", self.folder / "target", "--peer", address, "--listen", "127.0.0.1:0",
-                   "--no-dht", "--no-lsd", "--timeout", "8s", "-q"])
-        self.assertEqual(got.returncode, 4, got.stderr)
+        got = self.run_program("shoal", "get", self.old_torrent, "-o", self.folder / "target", "--peer", address, "--listen", "127.0.0.1:0",
+                               "--no-dht", "--no-lsd", "--timeout", "8s", "-q", code=4)
         self.assertRegex(got.stderr, rf"piece 20 from {address}.* failed its hash check")
         self.assertRegex(got.stderr.splitlines()[-1], rf"timed out: {address}.* sent corrupt data for piece 20")
         self.assertLessEqual(got.stderr.count("failed its hash check"), 2, got.stderr)

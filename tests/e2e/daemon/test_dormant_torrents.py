@@ -6,9 +6,7 @@ import unittest
 
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
-from shoal_testing.processes import run
 from shoal_testing.programs import Tracker
-from shoal_testing.tools import program
 
 DORMANT = "torrent is dormant"
 BACK = "dormant torrent reloaded"
@@ -30,9 +28,8 @@ class DormantTorrents(DaemonTest):
     def assert_served(self, name="copy"):
         """Somebody new finds it by the tracker, and gets all of it."""
         target = self.folder / name
-        done = run([program("shoal"), "get", self.manifest, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0",
-                    "--seed-for", "0", "--timeout", "100s"])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("shoal", "get", self.manifest, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", "--seed-for", "0",
+                         "--timeout", "100s")
         self.assertEqual((target / self.content.name).read_bytes(), self.content.read_bytes())
 
     def test_it_is_served_to_who_dials(self):

@@ -32,9 +32,7 @@ class FleetTest(DaemonTest):
                                         environment=environment))
 
     def fleet(self, *words, expect=0):
-        done = run([program("shoal"), "fleet", *words])
-        self.assertEqual(done.returncode, expect, f"{words}: {done.stdout}{done.stderr}")
-        return done
+        return self.run_program("shoal", "fleet", *words, code=expect)
 
     def fleet_json(self, *words, expect=0):
         return json.loads(self.fleet(*words, "--json", expect=expect).stdout)

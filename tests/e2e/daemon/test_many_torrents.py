@@ -13,7 +13,7 @@ import termios
 import unittest
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
 COUNT = 40
@@ -27,9 +27,7 @@ class ManyTorrents(DaemonTest):
         for number in range(COUNT):
             (self.blobs / f"blob-{number:02}").write_bytes(os.urandom(20_000))
         self.manifests = self.folder / "manifests"
-        made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "-a",
-                    self.tracker.announce_url])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", "--each", self.blobs, "-o", self.manifests, "-a", self.tracker.announce_url)
 
     def origin(self, **more):
         """A daemon that has them all."""
@@ -52,8 +50,7 @@ class ManyTorrents(DaemonTest):
         names.write_text(f"# ours\n{self.manifests}\n\n{self.folder}/missing.torrent\n")
         self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
         daemon = self.daemon()
-        failed = run([program("shoal"), "add", "--from-list", names, "--json", "--rpc", daemon.rpc_address])
-        self.assertEqual(failed.returncode, 1)
+        failed = self.run_program("shoal", "add", "--from-list", names, "--json", "--rpc", daemon.rpc_address, code=1)
         self.assertIn("missing.torrent", failed.stderr)
         self.assertIn(f"2 of {COUNT + 2} torrents: could not be added", failed.stderr.splitlines()[-1])
         listed = json.loads(failed.stdout)
@@ -82,8 +79,7 @@ class ManyTorrents(DaemonTest):
         origin = self.origin()
         (self.manifests / "again.torrent").write_bytes((self.manifests / "blob-00.torrent").read_bytes())
         target = self.folder / "got"
-        done = run([program("shoal"), "get", self.manifests, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = self.run_program("shoal", "get", self.manifests, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
         self.assertIn("specified more than once", done.stderr)
         self.assert_copied(target)
         self.assertEqual(origin.stop(), 0)
@@ -105,9 +101,8 @@ class ManyTorrents(DaemonTest):
     def test_torrents_of_several_pieces_share_the_origin(self):
         for blob in self.blobs.iterdir():
             blob.write_bytes(os.urandom(100_000))
-        made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
-                    self.tracker.announce_url])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
+                         self.tracker.announce_url)
         self.origin()
         hosts = {}
         for name in ("one", "two", "three"):
@@ -140,8 +135,7 @@ class ManyTorrents(DaemonTest):
         """The manifest of another blob that has this one's name."""
         (self.folder / "twins").mkdir()
         (self.folder / "twins" / name).write_bytes(b"another")
-        made = run([program("torrentgen"), "create", self.folder / "twins" / name, "-o", self.manifests / "twin.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", self.folder / "twins" / name, "-o", self.manifests / "twin.torrent")
 
     def test_get_names_what_is_wrong_and_fetches_the_rest(self):
         self.origin()
@@ -177,8 +171,7 @@ class ManyTorrents(DaemonTest):
         (self.manifests / "broken.torrent").write_text("no manifest")
         reasons = {one: "/proc/nowhere", two: "/proc/nowhere", broken: "not a valid torrent"}
         for torrents, code in [([one, two], 1), ([broken, one], 1), ([one], 1), ([broken], 3)]:
-            done = run([program("shoal"), "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", daemon.rpc_address])
-            self.assertEqual(done.returncode, code, done.stderr)
+            done = self.run_program("shoal", "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", daemon.rpc_address, code=code)
             listed = json.loads(done.stdout)
             self.assertEqual([entry["source"] for entry in listed], torrents)
             for entry in listed:
@@ -313,11 +306,8 @@ class ManyTorrents(DaemonTest):
         self.assert_copied(self.downloads)
 
     def share_each(self, *options):
-        share = Background([program("shoal"), "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker",
-                            self.tracker.announce_url, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
-                           self.folder / "share.log")
-        self.addCleanup(share.stop)
-        return share
+        return self.start_program("shoal", "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker", self.tracker.announce_url,
+                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options)
 
     def test_share_each_names_a_bad_blob_at_once_and_serves_the_rest(self):
         (self.blobs / "empty").touch()
@@ -353,8 +343,7 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(share.stop(), 6)
 
     def test_share_each_of_a_folder_that_is_not_there(self):
-        failed = run([program("shoal"), "share", "--each", self.folder / "nowhere", "--json"])
-        self.assertEqual(failed.returncode, 5, failed.stderr)
+        failed = self.run_program("shoal", "share", "--each", self.folder / "nowhere", "--json", code=5)
         self.assertIn("nowhere: No such file", json.loads(failed.stdout)["message"])
 
     def test_get_fills_a_small_disk_with_whole_blobs(self):
@@ -425,9 +414,8 @@ class ManyTorrents(DaemonTest):
     def test_get_does_not_read_again_what_it_has_put_into_place(self):
         self.origin()
         disk = self.small_disk("disk", "8m,strictatime")
-        get = Background([program("shoal"), "get", self.manifests, "-o", disk, "--parallel", "4", "--limit-down", "200kB/s", "--seed-for", "0",
-                          "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], self.folder / "get.log")
-        self.addCleanup(get.stop)
+        get = self.start_program("shoal", "get", self.manifests, "-o", disk, "--parallel", "4", "--limit-down", "200kB/s", "--seed-for", "0",
+                                 "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
         get.wait_for(r"(?s)(verified.*){5}")
         get.stop(signal.SIGKILL)
         # The kill may come between the renaming of a further file and the note that it is verified.
@@ -448,8 +436,7 @@ class ManyTorrents(DaemonTest):
     def test_the_largest_first(self):
         self.origin()
         (self.folder / "large").write_bytes(os.urandom(400_000))
-        made = run([program("torrentgen"), "create", self.folder / "large", "-o", self.manifests / "z-large.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", self.folder / "large", "-o", self.manifests / "z-large.torrent")
         done = self.get(self.manifests, "--sort", "size", "--parallel", "1", "--timeout", "2s", "--json", target=self.folder / "got")
         first = next(event for event in map(json.loads, done.stdout.splitlines()) if event["event"] == "metadata")
         self.assertEqual(first["name"], "large")
@@ -497,15 +484,13 @@ class MoreThanAreUnderWay(DaemonTest):
         for number in range(260):
             (blobs / f"blob-{number:03}").write_bytes(b"%d" % number)
         self.manifests = self.folder / "manifests"
-        made = run([program("torrentgen"), "create", "--each", blobs, "-o", self.manifests])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", "--each", blobs, "-o", self.manifests)
         self.blobs = blobs
 
     def test_one_is_removed_and_one_is_urgent_while_they_wait(self):
         urgent = self.folder / "urgent"
         urgent.write_bytes(b"now")
-        made = run([program("torrentgen"), "create", urgent, "-o", self.folder / "urgent.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", urgent, "-o", self.folder / "urgent.torrent")
         daemon = self.daemon()
         # One request, and none of the daemon's ticks in between.
         self.shoal(daemon, "add", self.manifests, self.folder / "urgent.torrent", "--priority", "normal")

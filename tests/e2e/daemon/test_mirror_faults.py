@@ -4,7 +4,6 @@ import json
 import signal
 
 from mirror_site import MIB, WEIGHTS, MirrorSite
-from shoal_testing.processes import run
 
 SIZE = len(WEIGHTS)
 REST = WEIGHTS[MIB:]
@@ -154,10 +153,7 @@ class Cache(MirrorSite):
         self.assertEqual([path.read_bytes() == WEIGHTS for path in host.files()], [True])
 
     def test_a_file_passes_through_a_full_disk_and_is_still_verified(self):
-        disk = self.folder / "disk"
-        disk.mkdir()
-        run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk], check=True)
-        self.addCleanup(run, ["umount", "--lazy", disk], check=True)
+        disk = self.small_disk("disk", "1m")
         host = self.host("a", "--mirror-dir", disk)
         self.assert_body(host.open())
         self.assert_body(host.open(Range=f"bytes={MIB}-"), REST, 206)

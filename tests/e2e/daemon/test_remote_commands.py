@@ -12,7 +12,7 @@ import unicodedata
 import unittest
 
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import PATIENCE
 from shoal_testing.tools import program
 
 NOBODY = "127.0.0.1:1"
@@ -50,9 +50,7 @@ class RemoteCommands(DaemonTest):
         return self.daemon()
 
     def run_it(self, *words, expect=0):
-        done = run([program("shoal"), *words])
-        self.assertEqual(done.returncode, expect, f"{words}: {done.stdout}{done.stderr}")
-        return done
+        return self.run_program("shoal", *words, code=expect)
 
     def test_several_daemons(self):
         _, torrent = self.torrent()
@@ -188,9 +186,7 @@ class RemoteCommands(DaemonTest):
 
     def test_the_progress_line_is_cut(self):
         content, torrent = self.torrent(name="模型" * 12 + ".bin", size=2 << 20)
-        seed = Background([program("shoal"), "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"],
-                          self.folder / "the-seed.log")
-        self.addCleanup(seed.stop)
+        seed = self.start_program("shoal", "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
         address = seed.wait_for(r"listening on (127\.0\.0\.1:\d+)").group(1)
         lines = on_a_terminal([program("shoal"), "get", torrent, "-o", self.folder / "got", "--peer", address, "--no-dht", "--no-lsd",
                                "--listen", "127.0.0.1:0", "--limit-down", "1MB/s", "--seed-for", "0"], 60)

@@ -115,7 +115,7 @@ class Channels(FollowingCase):
         def wait(*words, code=0):
             return self.shoal("wait", "camera/latest", "--rpc", machine.rpc, *words, code=code)
 
-        machine.follow("--check", self.program("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }'))
+        machine.follow("--check", self.script("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }'))
         self.assertIn("no release is known yet", wait("--timeout", "0", code=4))
         first = self.release(1)
         self.assertEqual(wait(), f"{current}\n")
@@ -139,7 +139,7 @@ class Channels(FollowingCase):
 
     def test_a_service_that_the_switch_restarts_may_wait(self):
         machine = Machine(self, "one")
-        machine.follow("--on-switch", self.program("restart", f"{program('shoal')} wait camera/latest --rpc {machine.rpc} >{self.folder}/path"))
+        machine.follow("--on-switch", self.script("restart", f"{program('shoal')} wait camera/latest --rpc {machine.rpc} >{self.folder}/path"))
         self.release(1)
         machine.wait("healthy", 1)
         self.assertEqual((self.folder / "path").read_text(), f"{machine.to}/current\n")

@@ -3,14 +3,14 @@
 import http.server
 import json
 import os
-import pathlib
 import shutil
 import stat
-import tempfile
 import threading
 import unittest
 
 from fleet_support import derived
+from shoal_testing.case import ProgramTest
+from shoal_testing.content import read_files
 from shoal_testing.processes import run
 from shoal_testing.tools import program
 
@@ -20,22 +20,18 @@ FILE_SYSTEM = 5
 TRACKER = "http://127.0.0.1:1/announce"
 
 
-class FleetFile(unittest.TestCase):
+class FleetFile(ProgramTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-fleet-")))
+        super().setUp()
         self.file = self.folder / "f" / "fleet.toml"
 
     def shoal(self, *words, code=0, name="shoal", **options):
-        done = run([program(name), *words], cwd=self.folder, **options)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program(name, *words, code=code, cwd=self.folder, **options)
         self.assertNotRegex(done.stdout + done.stderr, "shoal-secret-[0-9a-f]")
         return done.stderr if code else done.stdout
 
     def init(self, *words, **more):
         return self.shoal("init", "-o", "f", *words, **more)
-
-    def files(self):
-        return {str(path.relative_to(self.folder)): path.read_bytes() for path in self.folder.rglob("*") if path.is_file()}
 
     def server(self, location=None):
         """(origin of its URL, the Authorization headers of the requests that it got)"""
@@ -61,7 +57,7 @@ class FleetFile(unittest.TestCase):
         modes = {name: stat.S_IMODE((self.folder / "f" / name).stat().st_mode)
                  for name in ("fleet.toml", "operator", "operator/admin.token", "operator/root.key")}
         self.assertEqual(modes, {"fleet.toml": 0o640, "operator": 0o700, "operator/admin.token": 0o600, "operator/root.key": 0o600})
-        before = self.files()
+        before = read_files(self.folder)
         self.assertIn(TRACKER.encode(), before["f/fleet.toml"])
         self.assertNotIn(before["f/operator/admin.token"].strip(), before["f/fleet.toml"])
         self.assertIn("never overwritten", self.init("--tracker", TRACKER, code=FILE_SYSTEM))
@@ -71,7 +67,7 @@ class FleetFile(unittest.TestCase):
                             (["--admit", "x=0.0.0.0/0"], "admit everyone"), (["--add-secret", "--retire-secrets"], "excludes"),
                             *((["-t", url], "is not a tracker's HTTP URL") for url in invalid_urls)):
             self.assertIn(says, self.init(*words, code=USAGE))
-        self.assertEqual(self.files(), before)
+        self.assertEqual(read_files(self.folder), before)
 
     def test_changes_keep_the_group_and_mode(self):
         self.assertIn("No such file", self.init("--add-secret", code=FILE_SYSTEM))

@@ -97,9 +97,7 @@ class Roles(FleetCase):
         self.assertEqual(self.request(self.member, "/", headers=password)[0], 200)
         self.assertEqual(self.latest(), 1)
 
-        token = self.folder / "build.token"
-        token.write_text("a-build-servers-token")
-        token.chmod(0o600)
+        token = self.write("build.token", "a-build-servers-token", 0o600)
         self.publish(self.host_file, *key, "--token-file", token)
         self.assertEqual(self.latest(), 2)
         self.shoal(self.origin, "rollback", "llm/prod", fleet=self.fleet)

@@ -5,17 +5,17 @@ import pathlib
 import re
 import subprocess
 import sys
-import tempfile
 import unittest
 import urllib.parse
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.certificates import make_certificate
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import large_file
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.redis import Redis
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 from shoal_testing.web import WebClient, bearer, unverified_tls
 
 PACKAGING = pathlib.Path(__file__).resolve().parents[3] / "packaging"
@@ -81,11 +81,9 @@ class Rules(unittest.TestCase):
         self.assertEqual(uids, {"shoal-fleet", "shoal-host", "shoal-tracker"})
 
 
-class Fleet(unittest.TestCase):
+class Fleet(ProgramTest):
     def setUp(self):
-        temporary = tempfile.TemporaryDirectory(prefix="shoal-prometheus-")
-        self.addCleanup(temporary.cleanup)
-        self.folder = pathlib.Path(temporary.name)
+        super().setUp()
         self.redis = self.enterContext(Redis())
         self.certificate, key = self.folder / "tls.pem", self.folder / "tls.key"
         make_certificate(self.certificate, key, 90)
@@ -109,17 +107,14 @@ class Fleet(unittest.TestCase):
         return torrent
 
     def add(self, host, torrent, *options):
-        done = run([program("shoal"), "add", torrent, "--rpc", host, *options])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("shoal", "add", torrent, "--rpc", host, *options)
 
     def report_a_failed_host(self):
         def shoal(*words):
-            done = run([program("shoal"), *words], cwd=self.folder)
-            self.assertEqual(done.returncode, 0, done.stderr)
+            self.run_program("shoal", *words, cwd=self.folder)
         shoal("key", "new", "root")
         shoal("channel", "create", "app", "--root", "root.key", "--publisher", "root.pub", "--tracker", self.tracker.announce_url)
-        (self.folder / "token").touch(0o600)
-        (self.folder / "token").write_text(TOKEN)
+        self.write("token", TOKEN, 0o600)
         shoal("channel", "register", "app", "--token-file", "token")
         (self.folder / "release").write_text("a release, whose head has an expiry")
         shoal("publish", "app", "release", "--key", "root.key", "--seed-for", "0s", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")

@@ -69,9 +69,7 @@ class Module(DaemonTest):
 
     def test_what_goes_wrong_is_named(self):
         content, torrent = self.torrent()
-        secret = self.folder / "secret"
-        secret.write_text("me:secret")
-        secret.chmod(0o600)
+        secret = self.write("secret", "me:secret", 0o600)
         socket = self.folder / "control.sock"
         daemon = self.daemon("--rpc-auth-file", secret, "--rpc-socket", socket)
         with self.assertRaisesRegex(shoal.Refused, "401: a valid user name and password") as refused:
@@ -124,15 +122,12 @@ class Module(DaemonTest):
     def test_a_release(self):
         content, _ = self.torrent()
         tracker = self.enterContext(Tracker("--admin-token", TOKEN, db=":memory:"))
-        token = self.folder / "token"
-        token.write_text(TOKEN)
-        token.chmod(0o600)
+        token = self.write("token", TOKEN, 0o600)
         channel = self.folder / "camera-latest.channel"
         for words in (("key", "new", "camera"),
                       ("channel", "create", "camera/latest", "--root", "camera.key", "--publisher", "camera.pub", "--tracker", f"{tracker.url}/announce"),
                       ("channel", "register", "camera/latest", "--admin-token-file", token)):
-            done = run([program("shoal"), *words], cwd=self.folder)
-            self.assertEqual(done.returncode, 0, done.stderr)
+            self.run_program("shoal", *words, cwd=self.folder)
 
         def publish(key="camera.key"):
             return shoal.publish(channel, content, key=self.folder / key, note="the morning", program=program("shoal"),

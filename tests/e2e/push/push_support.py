@@ -7,11 +7,10 @@ import os
 import pathlib
 import shlex
 import sys
-import tempfile
-import unittest
 
 from client_support import MIB, random_file, tree
 from shoal_testing import namespaces
+from shoal_testing.case import ProgramTest
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program
@@ -36,11 +35,11 @@ def record_name(name):
     return ".shoal-push-" + hashlib.sha256(os.fsencode(name)).hexdigest()[:16]
 
 
-class PushCase(unittest.TestCase):
+class PushCase(ProgramTest):
     """`origin` is the test host on which push runs, and `common` are options for every push."""
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-push-")))
+        super().setUp()
         self.source = self.folder / "source" / "model"
         random_file(self.source / "weights.bin", 3 * MIB)
         random_file(self.source / "sub" / ".config", 1000, seed=2)
@@ -89,9 +88,7 @@ class LauncherCase(PushCase):
     def launcher(self, **special):
         """`special` has shell code for some hosts, which runs before the command "$2"."""
         cases = "".join(f"{host}) {code};;\n" for host, code in special.items())
-        script = self.folder / "launch"
-        script.write_text(f'#!/bin/sh\nmkdir -p {self.folder}/hosts/$1 && cd {self.folder}/hosts/$1\ncase $1 in\n{cases}esac\nexec sh -c "$2"\n')
-        script.chmod(0o755)
+        self.script("launch", f'mkdir -p {self.folder}/hosts/$1 && cd {self.folder}/hosts/$1\ncase $1 in\n{cases}esac\nexec sh -c "$2"')
 
     @contextlib.contextmanager
     def withheld_push(self, hosts, *options):

@@ -5,6 +5,7 @@ import random
 from client_support import MIB
 from push_support import LauncherCase
 from shoal_testing import namespaces
+from shoal_testing.content import read_files
 from shoal_testing.hub import Hub
 from shoal_testing.processes import Background
 from shoal_testing.s3 import ObjectStore
@@ -12,10 +13,6 @@ from shoal_testing.s3 import ObjectStore
 
 def noise(size, seed=0):
     return random.Random(seed).randbytes(size)
-
-
-def contents(directory):
-    return {str(path.relative_to(directory)): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
 
 
 class RemoteCase(LauncherCase):
@@ -47,7 +44,7 @@ class RemoteCase(LauncherCase):
                                             env=self.environment))
 
     def assert_has(self, directory, files=None):
-        found = contents(directory)
+        found = read_files(directory)
         self.assertCountEqual(found, files or self.files)
         self.assertTrue(found == (files or self.files), "the bytes differ")
 

@@ -168,9 +168,8 @@ class Failures(LauncherCase):
         torrent = self.folder / "model.torrent"
         run([program("torrentgen"), "create", self.source, "--whole-tree", "--piece-size", "128KiB", "-o", torrent]).check_returncode()
         host = events(push.output(), "host_ready")[0]
-        result = run([program("shoal"), "get", torrent, "-o", self.folder / "outsider", "--json", "--timeout", "4s", "--no-lsd", "--no-dht",
-                      "--peer", host["address"], "--peer", f"{self.origin.address}:7000"], self.other)
-        self.assertEqual(result.returncode, 4, result.stdout)
+        result = self.run_program("shoal", "get", torrent, "-o", self.folder / "outsider", "--json", "--timeout", "4s", "--no-lsd", "--no-dht",
+                                  "--peer", host["address"], "--peer", f"{self.origin.address}:7000", code=4, host=self.other)
         self.assertEqual({(event["info_hash"], event["downloaded"]) for event in events(result.stdout, "progress")}, {(host["info_hash"], 0)})
         self.assertIsNone(push.process.poll())
 
@@ -179,8 +178,8 @@ class Failures(LauncherCase):
                                      ("a[3-1]", [], "ascending range"), (",", [], "names no host"),
                                      ("a", ["--timeout", "0"], "at least 3s"), ("a", ["--name", ".."], "--name '..'"),
                                      ("a", ["--ssh-option", "Port=1"], "does not apply")):
-            result = run([program("shoal"), "push", self.source, "--to", "out", f"--hosts={hosts}", *self.common, *options], self.origin)
-            self.assertEqual(result.returncode, 2, result.stderr)
+            result = self.run_program("shoal", "push", self.source, "--to", "out", f"--hosts={hosts}", *self.common, *options, code=2,
+                                      host=self.origin)
             self.assertIn(text, result.stderr)
         self.source = pathlib.Path("/nonexistent")
         self.assertIn("No such file", self.push("a", code=5).stderr)

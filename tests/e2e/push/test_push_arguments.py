@@ -83,9 +83,7 @@ class EmptyContent(RsyncCase):
 
 class Fill(RsyncCase):
     def test_a_mount_point_keeps_its_other_files(self):
-        self.out("a").mkdir(parents=True)
-        run([tool("mount"), "-t", "tmpfs", "-o", "size=4m", "shoal", self.out("a")]).check_returncode()
-        self.addCleanup(run, [tool("umount"), "--lazy", self.out("a")])
+        self.small_disk(self.out("a"), "4m")
         self.source.chmod(0o755)
         self.assertIn("--fill", self.push("a", "--name", "out", to=".", code=5).stderr)
         for path in ("own", "sub/own", "lost+found/file", "model.old/file"):

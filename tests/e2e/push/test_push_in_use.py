@@ -12,7 +12,7 @@ from push_site import Site, errors, event
 from push_support import LauncherCase
 from shoal_testing.access import ACCESS_ACL, DEFAULT_ACL, access_of, bind_mount, identities, set_acl
 from shoal_testing.processes import Background, run, wait_until
-from shoal_testing.tools import as_nobody, program, tool
+from shoal_testing.tools import as_nobody, program
 
 SERVICE, TEAM, NOBODY = 4242, 4343, 65534
 
@@ -26,17 +26,17 @@ class InUseCase(LauncherCase):
         self.folder.chmod(0o755)
         self.site = Site(self.source.parent, self.origin, self.USER, as_nobody(self, "shoal")["executable"])
         self.model = self.site.target
-        self.write({"train.py": "rate = 1", "sub/util.py": "steps = 1", "results.csv": "step,loss\n", "empty": ""})
+        self.write_files({"train.py": "rate = 1", "sub/util.py": "steps = 1", "results.csv": "step,loss\n", "empty": ""})
         self.update()
 
-    def write(self, files, top=None):
+    def write_files(self, files, top=None):
         for path, text in files.items():
             file = (top or self.source) / path
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(text)
 
     def change(self):
-        self.write({"train.py": "rate = 22", "sub/util.py": "steps = 22"})
+        self.write_files({"train.py": "rate = 22", "sub/util.py": "steps = 22"})
 
     def update(self, *options):
         result = self.site.push(*options)
@@ -63,7 +63,7 @@ class RunningPrograms(InUseCase):
         os.chown(self.model, SERVICE, TEAM)
         set_acl(self.model, NOBODY)
         before = identities(self.model, ".", "results.csv")
-        self.write({"train.py": "counted", "sub/util.py": "counted"})
+        self.write_files({"train.py": "counted", "sub/util.py": "counted"})
         self.site.push(**preload, CRASH_AT=0).check_returncode()
         step = int(re.search(r"(\d+) rename .*/old/train.py", log.read_text())[1])
         self.change()
@@ -93,14 +93,14 @@ class RunningPrograms(InUseCase):
         self.assertEqual(self.update()["outcome"], "unchanged")
         self.assertEqual(len(list(self.model.rglob("*.pyc"))), 2)
         before = (self.source / "train.py").stat()
-        self.write({"train.py": "rate = 2"})
+        self.write_files({"train.py": "rate = 2"})
         os.utime(self.source / "train.py", ns=(before.st_atime_ns, before.st_mtime_ns))
         self.assertEqual(self.update()["moved"], 0)
         self.assertEqual(values(), "2 1\n")
         shutil.rmtree(self.source / "sub")
         self.assertEqual(self.update()["moved"], 0)
         self.assertFalse((self.model / "sub").exists())
-        self.write({"__pycache__/notes": "own"}, self.model)
+        self.write_files({"__pycache__/notes": "own"}, self.model)
         self.assertEqual(self.update()["moved"], 1)
 
     def test_the_record_of_a_subdirectory_is_no_extra_file(self):
@@ -111,9 +111,9 @@ class RunningPrograms(InUseCase):
         self.assertEqual(self.update()["moved"], 0)
 
     def test_a_ref_moves_after_what_it_names(self):
-        self.write({"refs/main": "one", "snapshots/one/file": "1", "blobs/one": "1"})
+        self.write_files({"refs/main": "one", "snapshots/one/file": "1", "blobs/one": "1"})
         self.update("--fill")
-        self.write({"refs/main": "two", "snapshots/two/file": "2", "blobs/two": "2"})
+        self.write_files({"refs/main": "two", "snapshots/two/file": "2", "blobs/two": "2"})
         log = self.site.home / "steps"
         self.site.push("--fill", LD_PRELOAD=os.path.abspath(program("libcrash_point.so")), CRASH_UNDER=self.site.directory,
                        CRASH_LOG=log).check_returncode()
@@ -145,9 +145,9 @@ class Owners(InUseCase):
             directory.chmod(0o2755)
             set_acl(directory, number, DEFAULT_ACL)
         paths = ("plain", "sub/file", "sub/new/file")
-        self.write(dict.fromkeys(paths, "new"))
+        self.write_files(dict.fromkeys(paths, "new"))
         self.update()
-        self.write({path.replace("plain", "oracle").replace("file", "oracle").replace("new", "made"): "" for path in paths}, self.model)
+        self.write_files({path.replace("plain", "oracle").replace("file", "oracle").replace("new", "made"): "" for path in paths}, self.model)
         for path, oracle in (("plain", "oracle"), ("sub/file", "sub/oracle"), ("sub/new", "sub/made"), ("sub/new/file", "sub/made/oracle")):
             self.assertEqual(access_of(self.model / path), access_of(self.model / oracle), path)
         self.assertEqual((access_of(self.model / "sub/file").group, self.mode("sub/new"), self.mode("sub/file")), (TEAM, 0o2755, 0o644))
@@ -170,7 +170,7 @@ class OrdinaryUser(InUseCase):
             os.chown(path, NOBODY, TEAM)
         self.model.chmod(0o2755)
         self.change()
-        self.write({"new/file": "new"})
+        self.write_files({"new/file": "new"})
         self.update()
         self.assertEqual((tree(self.model), self.warning), (tree(self.source), ""))
         self.assertEqual({access_of(self.model / path).group for path in (".", "train.py", "new", "new/file")}, {TEAM})
@@ -184,7 +184,7 @@ class OrdinaryUser(InUseCase):
         self.assertIn("cannot set the group", self.warning)
 
     def test_what_belongs_to_root_stays(self):
-        self.write({"outputs/result": "of a container"}, self.model)
+        self.write_files({"outputs/result": "of a container"}, self.model)
         os.chown(self.model / "weights.bin", 0, 0)
         before = identities(self.model, ".", "weights.bin", "outputs", "outputs/result")
         self.change()
@@ -204,7 +204,7 @@ class OrdinaryUser(InUseCase):
         os.chown(self.model / "sub", 0, 0)
         before, old = identities(self.model, ".", "sub", "train.py"), tree(self.model)
         self.change()
-        self.write({"first": "is renamed before the failure"})
+        self.write_files({"first": "is renamed before the failure"})
         self.assertIn("sub/util.py: Permission denied", errors(self.site.push()))
         self.assertEqual((identities(self.model, *before), tree(self.model), list(self.site.directory.glob("model.*"))), (before, old, []))
 
@@ -216,8 +216,7 @@ class ContainerImage(InUseCase):
         for directory in (self.site.directory, *layers.values()):
             directory.mkdir(exist_ok=True)
         options = ",".join(["redirect_dir=off", *(f"{name}={path}" for name, path in layers.items())])
-        run([tool("mount"), "-t", "overlay", "-o", options, "shoal", self.site.directory]).check_returncode()
-        self.addCleanup(run, [tool("umount"), "--lazy", self.site.directory])
+        self.mount(self.site.directory, "-t", "overlay", "-o", options, "shoal")
         with bind_mount(self.model, self.folder / "volume") as volume:
             self.change()
             self.update()

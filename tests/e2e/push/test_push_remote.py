@@ -10,7 +10,8 @@ import zlib
 
 from client_support import MIB
 from push_support import by_host, events
-from remote_support import RemoteCase, contents, noise
+from remote_support import RemoteCase, noise
+from shoal_testing.content import read_files
 from shoal_testing.hub import Fault
 from shoal_testing.processes import wait_until
 
@@ -35,7 +36,7 @@ class FromHub(RemoteCase):
                 ("@refs%2Fpr%2F1/a/z", [], {"x": b"3"}))):
             self.source = "hf://datasets/org/data" + url
             self.assertNotIn("matches nothing", self.push(host, "--name", "x", *options).stderr)
-            self.assertEqual({path: data for path, data in contents(self.out(host)).items() if path[0] != "."}, expected)
+            self.assertEqual({path: data for path, data in read_files(self.out(host)).items() if path[0] != "."}, expected)
         self.assertEqual(self.hub.body_bytes, 5)
 
     def test_only_the_hub_gets_the_token(self):
@@ -45,7 +46,7 @@ class FromHub(RemoteCase):
         self.launcher(a='tee input | sh -c "$2"; exit')
         self.environment["HF_TOKEN"] = self.hub.token
         done = self.push("a")
-        for data in (done.stdout.encode(), done.stderr.encode(), *contents(self.folder).values()):
+        for data in (done.stdout.encode(), done.stderr.encode(), *read_files(self.folder).values()):
             self.assertFalse(self.hub.token.encode() in data)
         self.assertEqual({request.server for request in self.hub.requests if "authorization" in request.headers}, {"hub"})
         self.assertEqual([request.status for request in self.hub.requests if request.status in (302, 403)], [302], "all ranges use one redirect")
@@ -92,7 +93,7 @@ class FromHub(RemoteCase):
         self.assertEqual((outcome(), self.hub.body_bytes, self.cache.exists(), self.out("a").exists()), ("created", 0, False, False))
         self.push("a")
         self.assertEqual(outcome(), "unchanged")
-        cached = contents(self.cache)
+        cached = read_files(self.cache)
         self.upload({"config.json": b"[]"})
         self.assertEqual((outcome(), self.hub.body_bytes), ("replaced", self.size))
         self.assert_has(self.cache, cached)
@@ -301,7 +302,7 @@ class FromStore(RemoteCase):
         self.push("a,b")
         self.assert_has(self.out("b"), {name: self.files[name] for name in ("model.bin", "config.json")})
         self.assertLess(self.store.body_bytes, MIB + 10)
-        self.assertFalse(any(b"s3cret" in data for data in contents(self.folder).values()))
+        self.assertFalse(any(b"s3cret" in data for data in read_files(self.folder).values()))
         self.store.objects.clear()
         self.assertNotIn("s3cret", self.push("a", code=1).stderr)
 

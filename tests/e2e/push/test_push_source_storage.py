@@ -17,10 +17,7 @@ class StorageCase(LauncherCase):
         self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
 
     def mount_disk(self, point):
-        point.mkdir(parents=True, exist_ok=True)
-        run([tool("mount"), "-t", "tmpfs", "-o", "mode=755", "shoal", point]).check_returncode()
-        self.addCleanup(run, [tool("umount"), "--lazy", point])
-        return point
+        return self.mount(point, "-t", "tmpfs", "-o", "mode=755", "shoal")
 
     def export(self, directory, point, *options):
         """Returns the server's process."""

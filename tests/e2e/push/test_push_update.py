@@ -80,7 +80,7 @@ class Update(LauncherCase):
 
     def test_thousands_of_small_files(self):
         """From this number on, files are checked on several threads and are not kept open."""
-        self.mount("-t", "tmpfs", "shoal")
+        self.mount(self.out("a"), "-t", "tmpfs", "shoal")
         for number in range(2500):
             path = self.source / f"part{number % 5}" / str(number)
             path.parent.mkdir(exist_ok=True)
@@ -179,13 +179,8 @@ class Update(LauncherCase):
         self.assertNotIn("out/model/weights.bin", log.read_text())
         self.assert_delivered(site.directory)
 
-    def mount(self, *arguments):
-        self.out("a").mkdir(parents=True)
-        run([tool("mount"), *arguments, self.out("a")]).check_returncode()
-        self.addCleanup(run, [tool("umount"), "--lazy", self.out("a")])
-
     def test_unchanged_files_need_no_space(self):
-        self.mount("-t", "tmpfs", "-o", "size=4m", "shoal")
+        self.mount(self.out("a"), "-t", "tmpfs", "-o", "size=4m", "shoal")
         self.push("a")
         self.change_in_two_places("changed")
         self.push("a", "--dry-run")
@@ -195,7 +190,7 @@ class Update(LauncherCase):
         self.assertIn("No space left", self.push("a", code=5).stderr)
 
     def test_removing_files_needs_no_space(self):
-        self.mount("-t", "tmpfs", "-o", "size=4m", "shoal")
+        self.mount(self.out("a"), "-t", "tmpfs", "-o", "size=4m", "shoal")
         self.push("a")
         with self.assertRaises(OSError):
             (self.out("a") / "filler").write_bytes(bytes(4 * MIB))
@@ -209,7 +204,7 @@ class Update(LauncherCase):
         image.touch()
         os.truncate(image, 300 * MIB)
         run([*mkfs, image]).check_returncode()
-        self.mount("-o", "loop", image)
+        self.mount(self.out("a"), "-o", "loop", image)
         random_file(self.source / "weights.bin", 24 * MIB)
         self.push("a", "--sync")
         space = os.statvfs(self.out("a"))

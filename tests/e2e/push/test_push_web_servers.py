@@ -4,7 +4,8 @@ import hashlib
 import unittest
 
 from client_support import MIB
-from remote_support import RemoteCase, contents, noise
+from remote_support import RemoteCase, noise
+from shoal_testing.content import read_files
 from shoal_testing.nginx import Nginx
 from shoal_testing.processes import run
 from shoal_testing.tools import tool
@@ -79,7 +80,7 @@ class FromNginx(RemoteCase):
         self.source = nginx.url.replace("//", "//ops:s3cret%40@") + "/data.tar"
         done = self.push("a", "--json")
         self.assert_has(self.out("a"))
-        self.assertFalse(any(b"s3cret" in data for data in (done.stdout.encode(), done.stderr.encode(), *contents(self.cache).values())))
+        self.assertFalse(any(b"s3cret" in data for data in (done.stdout.encode(), done.stderr.encode(), *read_files(self.cache).values())))
         (self.folder / "home").mkdir(exist_ok=True)
         (self.folder / "home/.netrc").write_text("machine 127.0.0.1 login ops password s3cret@\n")
         self.source = nginx.url + "/data.tar"

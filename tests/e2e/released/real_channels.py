@@ -101,14 +101,14 @@ class MixedCase(channel_support.FollowingCase):
 
     def add_check(self, follower):
         """Makes the follower reject each release whose name begins with "broken"."""
-        follower.follow("--check", self.program(f"check-{follower.folder.name}", '! grep -rqa ^broken "$SHOAL_HOOK_PATH"'))
+        follower.follow("--check", self.script(f"check-{follower.folder.name}", '! grep -rqa ^broken "$SHOAL_HOOK_PATH"'))
 
     def log_switches(self):
         """Returns a function that lists the hosts that have switched to a release, in the order of their switches."""
         log = self.folder / "switches"
         log.touch()
         for host, follower in self.followers.items():
-            follower.follow("--on-switch", self.program(f"switch-{host}", f'echo "{host} $(head -n 1 {follower.to}/current/today)" >>{log}'))
+            follower.follow("--on-switch", self.script(f"switch-{host}", f'echo "{host} $(head -n 1 {follower.to}/current/today)" >>{log}'))
         return lambda name: [host for host, release in map(str.split, log.read_text().splitlines()) if release == name]
 
 

@@ -12,6 +12,7 @@ import time
 import urllib.parse
 
 from shoal_testing.bittorrent import bdecode, peer_id
+from shoal_testing.content import read_files
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.tools import program, tool
@@ -63,9 +64,7 @@ def write(path, data):
 def read(path):
     """The reverse of write()."""
     path = ROOT / path
-    if path.is_dir():
-        return {str(file.relative_to(path)): file.read_bytes() for file in path.rglob("*") if file.is_file()}
-    return path.read_bytes()
+    return read_files(path) if path.is_dir() else path.read_bytes()
 
 
 def fetch(port, path, body=None, headers=None):

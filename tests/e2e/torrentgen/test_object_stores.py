@@ -6,7 +6,7 @@ import signal
 import unittest
 
 from client_support import random_file
-from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.processes import Background, wait_until
 from shoal_testing.s3 import ObjectStore
 from shoal_testing.tools import program
 from test_origins import CLEAN, MIB, OriginTest
@@ -30,10 +30,8 @@ class StoreTest(OriginTest):
     def warnings_of_create(self, environment, *options):
         """Checks that the torrent is the content's."""
         torrent = self.folder / "made.torrent"
-        done = run([program("torrentgen"), "create", URL, "-o", torrent, "--force", *options], env={**CLEAN, **environment})
-        self.assertEqual(done.returncode, 0, done.stderr)
-        verified = run([program("torrentgen"), "verify", torrent, self.content])
-        self.assertEqual(verified.returncode, 0, verified.stdout + verified.stderr)
+        done = self.run_program("torrentgen", "create", URL, "-o", torrent, "--force", *options, env={**CLEAN, **environment})
+        self.run_program("torrentgen", "verify", torrent, self.content)
         return done.stderr
 
 

@@ -75,8 +75,8 @@ class OriginTest(ClientTest):
         folder.mkdir(exist_ok=True)
         torrent = folder / "made.torrent"
         torrent.unlink(missing_ok=True)
-        done = run([program("torrentgen"), "create", url, "-o", torrent.name, *options], cwd=folder, env={**CLEAN, **(environment or {})})
-        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        done = self.run_program("torrentgen", "create", url, "-o", torrent.name, *options, code=expect, cwd=folder,
+                                env={**CLEAN, **(environment or {})})
         self.assertEqual([path.name for path in folder.iterdir()], ["made.torrent"] if expect == 0 else [])
         return torrent if expect == 0 else done.stderr
 
@@ -87,8 +87,7 @@ class OriginTest(ClientTest):
         """What is made of the same content on this machine."""
         torrent = self.folder / "reference.torrent"
         torrent.unlink(missing_ok=True)
-        done = run([program("torrentgen"), "create", content, "-o", torrent, "-w", web_seed])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.run_program("torrentgen", "create", content, "-o", torrent, "-w", web_seed)
         return torrent.read_bytes()
 
 

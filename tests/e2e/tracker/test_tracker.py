@@ -1,11 +1,10 @@
 import os
 import signal
-import subprocess
-import tempfile
 import unittest
 
 from shoal_testing.bittorrent import bdecode, peer_id, peers
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
@@ -200,13 +199,13 @@ class Http(unittest.TestCase):
         self.assertEqual(answer.count(b"Connection: close\r\n"), 1)
 
 
-class Program(unittest.TestCase):
+class Program(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.db = os.path.join(self.folder, "t.db")
 
-    def run_program(self, *options):
-        return subprocess.run([program("shoal-tracker"), *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder)
+    def run_tracker(self, *options):
+        return run([program("shoal-tracker"), *options], cwd=self.folder)
 
     def test_a_restart_keeps_the_swarms(self):
         for sig in (signal.SIGTERM, signal.SIGINT):
@@ -223,7 +222,7 @@ class Program(unittest.TestCase):
 
     def test_a_taken_port_is_named(self):
         with Tracker() as tracker:
-            result = self.run_program("--listen", tracker.addresses[0])
+            result = self.run_tracker("--listen", tracker.addresses[0])
             self.assertEqual(result.returncode, 1)
             self.assertEqual(result.stderr.count("\n"), 1, result.stderr)
             self.assertIn(f"shoal-tracker: cannot listen on {tracker.addresses[0]}: Address already in use: ",
@@ -231,14 +230,14 @@ class Program(unittest.TestCase):
 
     def test_a_database_in_use_is_named(self):
         with Tracker(db=self.db):
-            result = self.run_program("--listen", "127.0.0.1:0", "--db", self.db)
+            result = self.run_tracker("--listen", "127.0.0.1:0", "--db", self.db)
             self.assertEqual(result.returncode, 5)
             self.assertIn("another tracker is using this database", result.stderr)
 
     def test_a_file_that_is_no_database_is_kept(self):
         with open(self.db, "w") as file:
             file.write("precious" * 100)
-        result = self.run_program("--listen", "127.0.0.1:0", "--db", self.db)
+        result = self.run_tracker("--listen", "127.0.0.1:0", "--db", self.db)
         self.assertEqual(result.returncode, 5)
         self.assertIn("not a database", result.stderr)
         with open(self.db) as file:
@@ -248,7 +247,7 @@ class Program(unittest.TestCase):
         for options in (["--listen", "nowhere"], ["--interval", "soon"], ["--interval", "0"], ["--threads", "x"],
                         ["--nonsense"], ["word"], ["--external-address", "example.org"], ["--tracker-id", "a b"]):
             with self.subTest(options=options):
-                result = self.run_program("--db", ":memory:", *options)
+                result = self.run_tracker("--db", ":memory:", *options)
                 self.assertEqual(result.returncode, 2, result.stderr)
                 self.assertEqual(result.stderr.count("\n"), 1, result.stderr)
 

@@ -3,27 +3,18 @@ import os
 import re
 import ssl
 import subprocess
-import tempfile
 import unittest
 
 from shoal_testing.bittorrent import bdecode, peers
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
 HASH = b"a" * 20
 
 
-class Lists(unittest.TestCase):
-    def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
-
-    def write(self, name, content):
-        path = os.path.join(self.folder, name)
-        with open(path, "w") as file:
-            file.write(content)
-        return path
-
+class Lists(ProgramTest):
     def test_keys_can_be_revoked(self):
         keys = self.write("keys", "first-key hall1\nsecond-key hall2\n")
         tracker = self.enterContext(Tracker("--key-file", keys))
@@ -146,8 +137,7 @@ class Lists(unittest.TestCase):
 
     def test_check_config(self):
         def check(*options):
-            return subprocess.run([program("shoal-tracker"), "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE,
-                                  cwd=self.folder)
+            return run([program("shoal-tracker"), "--check-config", *options], cwd=self.folder)
 
         good = check("--listen", "127.0.0.1:1", "--db", "none.db", "--site", "a=10.0.0.0/8")
         self.assertEqual((good.returncode, good.stderr), (0, ""))
@@ -168,13 +158,13 @@ class Lists(unittest.TestCase):
         self.assertTrue(100 <= tracker.announce(1)["interval"] <= 120)
 
 
-class Example(unittest.TestCase):
+class Example(ProgramTest):
     """examples/shoal-tracker.toml must stay true."""
 
     PATH = os.path.join(os.path.dirname(__file__), "..", "..", "..", "examples", "shoal-tracker.toml")
 
     def test_it_names_every_option(self):
-        result = subprocess.run([program("shoal-tracker"), "--help-all"], capture_output=True, text=True, timeout=PATIENCE)
+        result = run([program("shoal-tracker"), "--help-all"])
         options = set(re.findall(r"^ +(?:-., )?--([a-z][a-z-]+)", result.stdout, re.M)) - {
             "help", "help-all", "version", "config", "check-config",
             "admin-token", "shared-file"}  # the one is better in a file, the other is told beside `shared`
@@ -183,23 +173,17 @@ class Example(unittest.TestCase):
         self.assertEqual(named, options)
 
     def test_it_is_valid_with_all_options_set(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
         files = {"torrents": "a1" * 20 + "\n", "keys": "f3Kq09xTz2 hall-1\n", "admin-token": "s3cret\n",
                  "tokens": "publish f3Kq09xTz2 camera\n"}
-        make_certificate(os.path.join(folder, "cert.pem"), os.path.join(folder, "key.pem"), "x")
+        make_certificate(self.folder / "cert.pem", self.folder / "key.pem")
         for name, content in files.items():
-            with open(os.path.join(folder, name), "w") as file:
-                file.write(content)
-            os.chmod(os.path.join(folder, name), 0o600)
+            self.write(name, content, 0o600)
         with open(self.PATH) as file:
             text = re.sub(r"^#(?=[a-z-]+ = )", "", file.read(), flags=re.M)
-        config = os.path.join(folder, "all.toml")
-        with open(config, "w") as file:
-            # An authority is for TLS.
-            text = text.replace('"redis://', '"rediss://').replace("/etc/redis/ca.pem", f"{folder}/cert.pem")
-            file.write(text.replace("/etc/shoal-tracker", folder))
-        result = subprocess.run([program("shoal-tracker"), "--config", config, "--check-config"], capture_output=True, text=True,
-                                timeout=PATIENCE)
+        # An authority is for TLS.
+        text = text.replace('"redis://', '"rediss://').replace("/etc/redis/ca.pem", f"{self.folder}/cert.pem")
+        config = self.write("all.toml", text.replace("/etc/shoal-tracker", str(self.folder)))
+        result = run([program("shoal-tracker"), "--config", config, "--check-config"])
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
 
@@ -209,9 +193,9 @@ def make_certificate(cert, key, name):
                     "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
 
 
-class Tls(unittest.TestCase):
+class Tls(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.cert = os.path.join(self.folder, "cert.pem")
         self.key = os.path.join(self.folder, "key.pem")
         self.make_certificate("first")
@@ -253,9 +237,8 @@ class Tls(unittest.TestCase):
     def test_a_bad_certificate_is_named(self):
         with open(self.cert, "w") as file:
             file.write("no certificate")
-        result = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert,
-                                 "--tls-key", self.key], capture_output=True, text=True, timeout=PATIENCE)
-        self.assertEqual(result.returncode, 2)
+        result = self.run_program("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert, "--tls-key", self.key,
+                                  code=2)
         self.assertIn(f"shoal-tracker: {self.cert}: ", result.stderr)
         self.assertEqual(result.stderr.count("\n"), 1)
 

@@ -3,32 +3,25 @@ refuse."""
 
 import os
 import subprocess
-import tempfile
 import time
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.certificates import make_certificate
-from shoal_testing.processes import PATIENCE
+from shoal_testing.processes import run
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 from shoal_testing.web import WebClient, unverified_tls
 
 
-class ConfigTest(unittest.TestCase):
+class ConfigTest(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.certificate = os.path.join(self.folder, "cert.pem")
         self.key = os.path.join(self.folder, "key.pem")
 
-    def write(self, name, content):
-        path = os.path.join(self.folder, name)
-        with open(path, "w") as file:
-            file.write(content)
-        return path
-
     def check(self, *options):
-        return subprocess.run([program("shoal-tracker"), "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder,
-                              stdin=subprocess.DEVNULL)
+        return run([program("shoal-tracker"), "--check-config", *options], cwd=self.folder)
 
 
 class Values(ConfigTest):
@@ -82,9 +75,7 @@ class Values(ConfigTest):
                 self.assertEqual(refused.stderr.count("\n"), 1, refused.stderr)
 
     def test_a_tracker_does_not_start_with_them_either(self):
-        started = subprocess.run([program("shoal-tracker"), "--db", ":memory:", "--listen", "127.0.0.1:0", "--admin-token", ""], capture_output=True,
-                                 text=True, timeout=PATIENCE)
-        self.assertEqual(started.returncode, 2)
+        started = self.run_program("shoal-tracker", "--db", ":memory:", "--listen", "127.0.0.1:0", "--admin-token", "", code=2)
         self.assertIn("--admin-token: it is empty", started.stderr)
 
     def test_the_widest_values_are_valid(self):

@@ -2,29 +2,20 @@
 
 import os
 import sqlite3
-import subprocess
-import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.content import read_files
+from shoal_testing.processes import run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import as_nobody, program
 
 HASH = b"a" * 20
 
 
-def contents(folder):
-    """Names and contents of all files."""
-    found = {}
-    for name in os.listdir(folder):
-        with open(os.path.join(folder, name), "rb") as file:
-            found[name] = file.read()
-    return found
-
-
-class DatabaseTest(unittest.TestCase):
+class DatabaseTest(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.db = os.path.join(self.folder, "t.db")
 
     def health(self, tracker):
@@ -36,7 +27,7 @@ class DatabaseTest(unittest.TestCase):
 
     def start(self, code=5):
         """The one line that a tracker which cannot start says."""
-        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE)
+        done = run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.db])
         self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)
         self.assertEqual(done.stderr.count("\n"), 1, done.stderr)
         return done.stderr.rstrip()
@@ -73,7 +64,7 @@ class WhileItRuns(DatabaseTest):
             with sqlite3.connect(other) as database:
                 database.execute("CREATE TABLE bookmarks (id)")
             database.close()
-            before = contents(self.folder)["other"]
+            before = read_files(self.folder)["other"]
             os.rename(other, self.db)
             self.assert_lost(tracker)
             self.assertIn(" error ", tracker.next_line("the file was replaced while the tracker was running"))
@@ -81,7 +72,7 @@ class WhileItRuns(DatabaseTest):
             tracker.announce(2)
             self.assertEqual(tracker.stop(), 5)
             self.assertIn(f"shoal-tracker: {self.db}: the last changes could not be written: the file was replaced", tracker.unread_lines()[-1])
-            self.assertEqual(contents(self.folder)["t.db"], before)
+            self.assertEqual(read_files(self.folder)["t.db"], before)
 
     def test_changes_that_are_lost_at_the_end_are_no_success(self):
         with Tracker(db=self.db) as tracker:
@@ -115,10 +106,10 @@ class AtTheStart(DatabaseTest):
                            ["PRAGMA journal_mode = WAL", "CREATE TABLE bookmarks (id)"]):
             with self.subTest(statements=statements):
                 self.database(*statements)
-                before = contents(self.folder)
+                before = read_files(self.folder)
                 self.assertEqual(self.start(), f"shoal-tracker: {self.db}: the database belongs to another program (it has a table 'bookmarks'): "
                                  "choose another file with --db")
-                self.assertEqual(contents(self.folder), before)
+                self.assertEqual(read_files(self.folder), before)
                 os.unlink(self.db)
 
     def test_damaged_tables_are_named_with_advice(self):
@@ -128,12 +119,12 @@ class AtTheStart(DatabaseTest):
         with open(self.db, "r+b") as file:
             file.seek(4096 * 3)
             file.write(b"\xee" * (4096 * (pages - 3)))
-        before = contents(self.folder)
+        before = read_files(self.folder)
         for _ in range(2):
             said = self.start()
             self.assertTrue(said.startswith(f"shoal-tracker: {self.db}: "), said)
             self.assertIn("the database is damaged: restore a backup, or move it away with its -wal and -shm", said)
-            self.assertEqual(contents(self.folder), before)
+            self.assertEqual(read_files(self.folder), before)
 
     def test_a_lost_row_is_damage_too(self):
         self.tracker_database(1)
@@ -141,18 +132,10 @@ class AtTheStart(DatabaseTest):
         self.assertIn("the database is damaged: restore a backup", self.start())
 
     def test_a_disk_that_is_full_is_named_as_such(self):
-        if os.geteuid() != 0:
-            raise AssertionError("a disk to fill needs root: run this as root")
-        disk = os.path.join(self.folder, "disk")
-        os.mkdir(disk)
         for size in ("16k", "48k"):
             with self.subTest(size=size):
-                subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", disk], check=True)
-                try:
-                    self.db = os.path.join(disk, "t.db")
-                    said = self.start()
-                finally:
-                    subprocess.run(["umount", "--lazy", disk], check=True)
+                self.db = self.small_disk(f"disk-{size}", size) / "t.db"
+                said = self.start()
                 self.assertTrue(said.endswith("free some disk space, or choose a file on another disk with --db"), said)
 
     def test_a_folder_that_is_not_writable_is_named_as_such(self):
@@ -161,9 +144,7 @@ class AtTheStart(DatabaseTest):
         self.tracker_database(1)
         os.chmod(self.folder, 0o755)
         os.chmod(self.db, 0o666)
-        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", self.db], capture_output=True, text=True, timeout=PATIENCE,
-                              cwd="/", **as_nobody(self, "shoal-tracker"))
-        self.assertEqual(done.returncode, 5, done.stderr)
+        done = self.run_program("shoal-tracker", "--listen", "127.0.0.1:0", "--db", self.db, code=5, cwd="/", **as_nobody(self, "shoal-tracker"))
         self.assertIn(f"shoal-tracker: {self.db}: ", done.stderr)
         self.assertIn("give the tracker's user write access to the file and to its directory", done.stderr)
 

@@ -3,21 +3,21 @@ import resource
 import shutil
 import socket
 import sqlite3
-import subprocess
-import tempfile
 import threading
 import unittest
 
 from shoal_testing.bittorrent import bdecode, peers
+from shoal_testing.case import ProgramTest
+from shoal_testing.content import fill_disk
 from shoal_testing.processes import PATIENCE, wait_until
 from shoal_testing.programs import Tracker
 
 HASH = b"a" * 20
 
 
-class Faults(unittest.TestCase):
+class Faults(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.db = os.path.join(self.folder, "t.db")
 
     def leechers(self, tracker):
@@ -54,28 +54,17 @@ class Faults(unittest.TestCase):
                                               lambda: locker.execute("ROLLBACK"))
 
     def test_a_full_disk(self):
-        if os.geteuid() != 0:
-            raise AssertionError("a disk to fill needs root: run this as root")
-        disk = os.path.join(self.folder, "disk")
-        os.mkdir(disk)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
-        self.db = os.path.join(disk, "t.db")
-        filler = os.path.join(disk, "filler")
+        disk = self.small_disk("disk", "1m")
+        self.db = disk / "t.db"
 
         def fill():
-            with open(filler, "wb", buffering=0) as file:
-                try:
-                    while file.write(bytes(4096)):
-                        pass
-                except OSError:
-                    pass
+            fill_disk(disk)
             self.assertLess(shutil.disk_usage(disk).free, 4096)
 
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
             wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") >= 2, "the first peer in the file")
-            self.assert_degrades_and_recovers(tracker, fill, lambda: os.remove(filler))
+            self.assert_degrades_and_recovers(tracker, fill, (disk / "filler").unlink)
 
     def test_kill_9_loses_at_most_the_last_second(self):
         with Tracker(db=self.db) as tracker:

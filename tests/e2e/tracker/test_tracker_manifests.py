@@ -3,9 +3,9 @@
 import json
 import os
 import subprocess
-import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import PATIENCE
 from shoal_testing.programs import Tracker
 from shoal_testing.web import bearer
@@ -66,10 +66,10 @@ BY_HAND = {
 }
 
 
-class OneReader(unittest.TestCase):
+class OneReader(ProgramTest):
     def setUp(self):
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN))
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
 
     def compare(self, name, manifest):
         """Both take it, and alike, or both refuse it. True where they take it."""

@@ -1,15 +1,14 @@
 """Several trackers that share their swarms through Redis, and what befalls that Redis."""
 
 import os
-import subprocess
 import tempfile
 import unittest
 
 from shoal_testing.bittorrent import peers
-from shoal_testing.processes import PATIENCE, free_port, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import free_port, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.redis import Answers, Redis, Sentinel, TlsRedis
-from shoal_testing.tools import program
 
 HASH = b"a" * 20
 
@@ -23,8 +22,9 @@ def health(tracker):
     return tracker.get("/healthz")[2].decode()
 
 
-class SharedTest(unittest.TestCase):
+class SharedTest(ProgramTest):
     def setUp(self):
+        super().setUp()
         self.redis = self.enterContext(Redis())
 
     def tracker(self, *options, **named):
@@ -170,10 +170,7 @@ class Faults(SharedTest):
 
 class BadInput(SharedTest):
     def refused(self, *options, code):
-        done = subprocess.run([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:", *options],
-                              capture_output=True, text=True, timeout=PATIENCE)
-        self.assertEqual(done.returncode, code, done.stderr)
-        return done.stderr
+        return self.run_program("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:", *options, code=code).stderr
 
     def test_another_programs_data(self):
         self.redis.command("SET", "somebody", "else")

@@ -217,8 +217,7 @@ class Clients(ClientTest):
                 wait_until(lambda: b'"seeds":1' in tracker.get("/api/v1/torrents")[2], "the seed")
             self.one.stop(signal.SIGKILL)
             target = self.folder / "target"
-            done = run([program("shoal"), "get", torrent, "-o", target, *options, "--seed-for", "0"])
-            self.assertEqual(done.returncode, 0, done.stderr)
+            self.run_program("shoal", "get", torrent, "-o", target, *options, "--seed-for", "0")
             self.assertEqual((target / "a.bin").read_bytes(), content.read_bytes())
 
 

@@ -6,9 +6,9 @@ import shutil
 import signal
 import socket
 import sqlite3
-import tempfile
 import unittest
 
+from shoal_testing.case import ProgramTest
 from shoal_testing.processes import PATIENCE, wait_until
 from shoal_testing.programs import Tracker
 
@@ -18,8 +18,9 @@ HASH = hashlib.sha1(INFO).digest()
 TOKEN = "a-long-admin-token"
 
 
-class Status(unittest.TestCase):
+class Status(ProgramTest):
     def setUp(self):
+        super().setUp()
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, "--site", "here=127.0.0.0/8"))
 
     def call(self, method, path, body=None, token=TOKEN, tracker=None, scheme="Bearer"):
@@ -47,16 +48,14 @@ class Status(unittest.TestCase):
         self.assertEqual(self.call("POST", "/api/v1/torrents", MANIFEST, tracker=tracker)[0], 403)
 
     def test_registered_torrents_are_allowed_also_after_a_restart(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        allowed = os.path.join(folder, "list")
-        open(allowed, "w").close()
+        allowed = self.write("list", "")
         options = ("--admin-token", TOKEN, "--allow-list", allowed)
-        with Tracker(*options, db=os.path.join(folder, "db")) as tracker:
+        with Tracker(*options, db=self.folder / "db") as tracker:
             self.assertIn("failure reason", tracker.announce(1, info_hash=HASH))
             self.call("POST", "/api/v1/torrents", MANIFEST, tracker=tracker)
             self.assertIn("interval", tracker.announce(1, info_hash=HASH))
             self.assertEqual(tracker.stop(), 0)
-        with Tracker(*options, db=os.path.join(folder, "db")) as tracker:
+        with Tracker(*options, db=self.folder / "db") as tracker:
             self.assertIn("interval", tracker.announce(2, info_hash=HASH))
             self.assertEqual(self.call("GET", "/api/v1/torrents", tracker=tracker)[1]["torrents"][0]["name"], "model.bin")
 
@@ -225,8 +224,7 @@ class Status(unittest.TestCase):
         self.assertEqual((site["site"], site["seeds"], site["downloaders"], site["partial_seeds"]), ("here", 1, 6, 1))
 
     def test_201_means_that_it_is_on_the_disk(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        database = os.path.join(folder, "db")
+        database = self.folder / "db"
         for number in range(5):
             with Tracker("--admin-token", TOKEN, db=database) as tracker:
                 torrents = self.call("GET", "/api/v1/torrents?registered=true", tracker=tracker)[1]["torrents"]
@@ -236,8 +234,7 @@ class Status(unittest.TestCase):
                 tracker.stop(signal.SIGKILL)
 
     def test_no_201_while_the_database_cannot_be_written(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        database = os.path.join(folder, "db")
+        database = self.folder / "db"
         tracker = self.enterContext(Tracker("--admin-token", TOKEN, db=database))
         other = sqlite3.connect(database, isolation_level=None)
         self.addCleanup(other.close)
@@ -251,8 +248,7 @@ class Status(unittest.TestCase):
         self.assertEqual(self.call("POST", "/api/v1/torrents", body, tracker=tracker)[0], 201)
 
     def test_201_where_the_database_was_deleted_or_replaced(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        database = os.path.join(folder, "db")
+        database = self.folder / "db"
         body = json.dumps({"info_hash": "ab" * 20, "name": "m", "size": 7})
 
         def store(tracker):
@@ -265,7 +261,7 @@ class Status(unittest.TestCase):
             tracker.stop(signal.SIGKILL)
         with Tracker("--admin-token", TOKEN, db=database) as tracker:
             self.assertEqual(self.call("GET", "/api/v1/torrents", tracker=tracker)[1]["total"], 1, "it is in the new file")
-            os.replace(shutil.copy(database, os.path.join(folder, "other")), database)
+            os.replace(shutil.copy(database, self.folder / "other"), database)
             self.assertEqual(self.call("POST", "/api/v1/torrents", body, tracker=tracker)[0], 503)
 
     def test_status(self):
@@ -277,8 +273,7 @@ class Status(unittest.TestCase):
         self.assertEqual((status["http"]["announces"], status["http"]["refused"], status["refused"]), (1, 2, 2))
         self.assertEqual(status["refused_by_reason"], [{"reason": "info_hash is missing", "count": 2}])
         self.assertEqual(status["store"]["persistent"], False)
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        tracker = self.enterContext(Tracker(db=os.path.join(folder, "db")))
+        tracker = self.enterContext(Tracker(db=self.folder / "db"))
         tracker.announce(1)
 
         def written():
@@ -348,10 +343,9 @@ class Status(unittest.TestCase):
         self.assertEqual(self.call("GET", "/api/v1/torrents")[0], 200)
 
 
-class Notify(unittest.TestCase):
+class Notify(ProgramTest):
     def test_tells_systemd_when_it_is_ready(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        path = os.path.join(folder, "notify")
+        path = str(self.folder / "notify")
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
             manager.bind(path)
             manager.settimeout(PATIENCE)

@@ -1,5 +1,6 @@
 """Real content for the tests: files of the machine's own, and the names that break careless programs."""
 
+import errno
 import hashlib
 import os
 import pathlib
@@ -100,3 +101,21 @@ def digest(path):
     for file in sorted(p for p in path.rglob("*") if p.is_file()):
         total.update(os.fsencode(file.relative_to(path)) + b"\0" + digest(file).encode() + b"\0")
     return total.hexdigest()
+
+
+def read_files(folder):
+    """Returns the content of every file below `folder`, by its relative path."""
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def fill_disk(folder):
+    """Takes all free space of the file system of `folder`. Returns the file whose removal frees it again."""
+    filler = folder / "filler"
+    with open(filler, "ab", buffering=0) as file:
+        try:
+            while True:
+                file.write(bytes(4096))
+        except OSError as error:
+            if error.errno != errno.ENOSPC:
+                raise
+    return filler
