@@ -3,7 +3,6 @@
 import base64
 import hashlib
 import http.client
-import http.server
 import json
 import os
 import pathlib
@@ -15,6 +14,7 @@ import threading
 from collections.abc import Iterable
 from typing import Any
 
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -112,19 +112,15 @@ def push_shoal(name: str, tag: str = "") -> None:
         command("skopeo", "--insecure-policy", "copy", f"dir:{image}", f"docker://registry.example/infra/{name}:{tag or version}")
 
 
-class WorkloadRegistry(http.server.ThreadingHTTPServer):
+class WorkloadRegistry(MockServer):
     """https://other.example, a proxy of the cluster's registry. The repository `private` needs alice's password."""
 
     def __init__(self) -> None:
-        super().__init__(("10.0.0.3", 443), _Proxy)
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(KUBE / "tls.crt", KUBE / "tls.key")
-        self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.sent: list[tuple[str, bool, int]] = []  # the path, whether a mirror asked, and a number of bytes
         self.flowing = threading.Event()  # while it is clear, a blob pauses after its first MiB
         self.flowing.set()
         self.paused = threading.Event()
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(_Proxy, ("10.0.0.3", 443), tls=(KUBE / "tls.crt", KUBE / "tls.key"))
 
     def blob_bytes(self, image: str, to_mirrors: bool) -> int:
         prefix = f"/v2/{image.partition('/')[2].partition(':')[0]}/blobs/"
@@ -132,18 +128,11 @@ class WorkloadRegistry(http.server.ThreadingHTTPServer):
 
     def close(self) -> None:
         self.flowing.set()
-        self.shutdown()
-        self.server_close()
-
-    def handle_error(self, *_: Any) -> None:
-        """Clients leave in the middle of a blob, or refuse the certificate."""
+        super().close()
 
 
-class _Proxy(http.server.BaseHTTPRequestHandler):
+class _Proxy(MockHandler):
     server: WorkloadRegistry
-
-    def log_message(self, *_: Any) -> None:
-        pass
 
     def do_GET(self) -> None:
         if self.path.startswith("/v2/private/") and self.headers["Authorization"] != "Basic " + base64.b64encode(b"alice:password").decode():

@@ -1,7 +1,6 @@
 """`torrentgen create`, `shoal share` and `shoal push` of objects in SeaweedFS and rclone. run.sh starts this in a network namespace."""
 
 import contextlib
-import http.server
 import json
 import os
 import pathlib
@@ -13,7 +12,8 @@ import threading
 import unittest
 import urllib.parse
 
-from client_support import MIB, _Server, random_file, tree
+from client_support import MIB, random_file, tree
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.tools import program, tool
 from test_origins import CLEAN, OriginTest
@@ -135,18 +135,15 @@ class SeaweedFs(OriginTest):
         self.assertEqual((self.folder / "out/parts").read_bytes(), self.content.read_bytes())
 
     def test_aws_supplies_the_key_of_a_web_identity(self):
-        class TokenService(http.server.BaseHTTPRequestHandler):
-            def log_message(self, *_):
-                pass
-
+        class TokenService(MockHandler):
             def do_POST(self):
-                self.rfile.read(int(self.headers["Content-Length"]))
+                self.read_body()
                 self.send_response(200)
                 self.end_headers()
                 self.wfile.write(b"<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>trial</AccessKeyId>"
                                  b"<SecretAccessKey>trial/secret+</SecretAccessKey><SessionToken/><Expiration>2099-01-01T00:00:00Z</Expiration>"
                                  b"</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>")
-        variables = {"AWS_ENDPOINT_URL": ENDPOINT, "AWS_ENDPOINT_URL_STS": f"http://127.0.0.1:{self.serve(_Server(TokenService)).port}", "AWS_REGION": "us-east-1",
+        variables = {"AWS_ENDPOINT_URL": ENDPOINT, "AWS_ENDPOINT_URL_STS": self.serve(MockServer(TokenService)).url, "AWS_REGION": "us-east-1",
                      "AWS_ROLE_ARN": "arn:aws:iam::123456789012:role/reader", "AWS_WEB_IDENTITY_TOKEN_FILE": str(self.folder / "token")}
         self.assertRegex(self.push(f"s3://private/{NAME}", variables, code=1), "export-credentials' ended with code .*No such file")
         (self.folder / "token").write_text("identity")

@@ -1,16 +1,15 @@
 """What the tests of shoal share: content, a small tracker that tells what it heard, and runs of the programs."""
 
 import hashlib
-import http.server
 import json
 import os
 import random
 import socket
-import threading
 import urllib.parse
 
 from shoal_testing.bittorrent import bencode
 from shoal_testing.case import ProgramTest
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import run
 from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
@@ -37,23 +36,7 @@ def tree(folder):
     return {str(p.relative_to(folder)): digest(p) for p in sorted(folder.rglob("*")) if p.is_file()}
 
 
-class _QuietServer(http.server.ThreadingHTTPServer):
-    def handle_error(self, request, client_address):
-        pass  # a client that was ended in the middle of its request
-
-
-class _Server:
-    def __init__(self, handler):
-        self.httpd = _QuietServer(("127.0.0.1", 0), handler)
-        self.port = self.httpd.server_address[1]
-        threading.Thread(target=self.httpd.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
-
-    def close(self):
-        self.httpd.shutdown()
-        self.httpd.server_close()
-
-
-class Tracker(_Server):
+class Tracker(MockServer):
     """Keeps every announce in `heard`. What it claims to count can be set by the test.
 
     @param peers_for_seeds  without, only leechers can find the others, as where they are behind a NAT
@@ -69,20 +52,14 @@ class Tracker(_Server):
         self.claimed_seeds = self.claimed_leechers = None
         tracker = self
 
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
                 query = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(self.path).query, encoding="latin-1"))
                 body = bencode({"failure reason": failure}) if failure else tracker.answer(query)
-                self.send_response(200)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def log_message(self, *_):
-                pass
+                self.reply(200, body)
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}/announce"
+        self.url = f"{self.url}/announce"
 
     def answer(self, query):
         self.heard.append(query)
@@ -104,48 +81,32 @@ class Tracker(_Server):
         return [query.get("event") for query in self.heard]
 
 
-class FileServer(_Server):
+class FileServer(MockServer):
     """Serves what is in `pages`: path -> body, or path -> ("redirect", location)."""
 
     def __init__(self, pages):
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
                 page = pages.get(self.path)
                 if isinstance(page, tuple):
-                    self.send_response(302)
-                    self.send_header("Location", page[1])
-                    self.send_header("Content-Length", "0")
-                    self.end_headers()
-                    return
-                body = page if page is not None else b"no such page"
-                self.send_response(200 if page is not None else 404)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def log_message(self, *_):
-                pass
+                    self.reply(302, Location=page[1])
+                elif page is None:
+                    self.reply(404, b"no such page")
+                else:
+                    self.reply(200, page)
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
 
 
-class Redirector(_Server):
+class Redirector(MockServer):
     """Sends every request to what `where` makes of its path."""
 
     def __init__(self, where):
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
-                self.send_response(302)
-                self.send_header("Location", where(self.path))
-                self.send_header("Content-Length", "0")
-                self.end_headers()
-
-            def log_message(self, *_):
-                pass
+                self.reply(302, Location=where(self.path))
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
 
 
 class ClientTest(ProgramTest):

@@ -1,7 +1,5 @@
 """Publishers that are disturbed between two of their steps. What a publisher asks its tracker comes by a relay, which knows the step."""
 
-import http.client
-import http.server
 import json
 import os
 import threading
@@ -10,29 +8,27 @@ import unittest.mock
 
 from channel_support import QUICK, REFUSED, ChannelCase, FollowingCase, Machine, enter_own_network, start_local_daemon
 from client_support import random_file
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import PATIENCE, Background
 from shoal_testing.tools import program
+from shoal_testing.web import WebClient
 
 MISMATCH = 6
 
 
-class Relay(http.server.ThreadingHTTPServer):
+class Relay(MockServer):
     """Hands each request on to the tracker, and calls `disturb(number, answered)` before and after those of `methods`."""
 
     def __init__(self, port, *methods):
         self.tracker_port, self.requests, self.disturb = port, 0, lambda number, answered: None
         self.methods = methods
         self.last_put = 0
-        super().__init__(("127.0.0.1", 0), Handler)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def handle_error(self, request, client_address):
-        pass  # who asked was killed
+        super().__init__(Handler)
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
+class Handler(MockHandler):
     def relay(self):
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        body = self.read_body()
         step = self.path.startswith("/api/") and self.command in self.server.methods  # what is served is announced meanwhile
         self.server.requests += step
         number = self.server.requests
@@ -40,22 +36,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.server.last_put = number
         if step:
             self.server.disturb(number, False)
-        tracker = http.client.HTTPConnection("127.0.0.1", self.server.tracker_port, timeout=PATIENCE)
-        tracker.request(self.command, self.path, body, {name: self.headers[name] for name in ("Content-Type", "Authorization") if name in self.headers})
-        answer = tracker.getresponse()
-        content = answer.read()
-        tracker.close()
+        headers = {name: self.headers[name] for name in ("Content-Type", "Authorization") if name in self.headers}
+        with WebClient(self.server.tracker_port).open(self.path, self.command, body, headers) as answer:
+            content = answer.read()
         if step:
             self.server.disturb(number, True)
-        self.send_response(answer.status)
-        self.send_header("Content-Length", str(len(content)))
-        self.end_headers()
-        self.wfile.write(content)
+        self.reply(answer.status, content)
 
     do_GET = do_PUT = do_POST = relay
-
-    def log_message(self, *_):
-        pass
 
 
 def run_and_kill(case, relay, words, step, answered):
@@ -75,11 +63,9 @@ def run_and_kill(case, relay, words, step, answered):
 class DisturbedCase(ChannelCase):
     def setUp(self):
         super().setUp()
-        self.relay = Relay(self.port, "GET", "PUT", "POST")
-        self.addCleanup(self.relay.server_close)
-        self.addCleanup(self.relay.shutdown)
+        self.relay = self.enterContext(Relay(self.port, "GET", "PUT", "POST"))
         tracker = self.url
-        self.url = f"http://127.0.0.1:{self.relay.server_address[1]}"
+        self.url = self.relay.url
         self.channel()
         self.url = tracker
         self.publish()
@@ -186,10 +172,8 @@ class DisturbedRollout(FollowingCase):
         machine.follow("--label", "canary")
         self.release(1)
         machine.wait("healthy", 1)
-        relay = Relay(self.port, "PUT")
-        self.addCleanup(relay.server_close)
-        self.addCleanup(relay.shutdown)
-        self.url = f"http://127.0.0.1:{relay.server_address[1]}"
+        relay = self.enterContext(Relay(self.port, "PUT"))
+        self.url = relay.url
         self.create("--after", "camera-latest.channel")  # the publisher alone knows it
         for number, (wave, answered) in enumerate([(wave, answered) for wave in (1, 2) for answered in (False, True)], 2):
             with self.subTest(wave=wave, answered=answered):

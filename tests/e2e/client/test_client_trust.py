@@ -3,6 +3,7 @@
 import unittest
 
 from client_support import MIB, ClientTest, digest, random_file, tree
+from shoal_testing.certificates import RSA, make_certificate
 from shoal_testing.processes import run
 from shoal_testing.tools import tool
 
@@ -21,8 +22,7 @@ class Certificates(ClientTest):
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def authority(self, name):
-        self.openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}",
-                     "-keyout", self.folder / f"{name}.key", "-out", self.folder / f"{name}.pem")
+        make_certificate(self.folder / f"{name}.pem", self.folder / f"{name}.key", name=name, algorithm=RSA)
 
     def certificate(self, authority, name):
         """A pair of options."""

@@ -16,6 +16,7 @@ import unittest
 from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
 from extra_ports import ExtraPorts, consecutive_ports
 from shoal_testing.bittorrent import bdecode, bencode
+from shoal_testing.certificates import RSA, make_certificate
 from shoal_testing.clients import aria2
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
@@ -338,9 +339,8 @@ class Trust(StripesTest):
 
     def certificate(self, name, authority=None, common_name="*"):
         pem, key = self.folder / f"{name}.pem", self.folder / f"{name}.key"
-        signer = ("-CA", self.folder / f"{authority}.pem", "-CAkey", self.folder / f"{authority}.key") if authority else ()
-        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={common_name if authority else name}",
-             "-keyout", key, "-out", pem, *signer]).check_returncode()
+        signer = authority and (self.folder / f"{authority}.pem", self.folder / f"{authority}.key")
+        make_certificate(pem, key, name=common_name if authority else name, algorithm=RSA, authority=signer)
         return pem, key
 
     def answers_over_tls(self, certificate):

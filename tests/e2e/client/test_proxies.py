@@ -1,26 +1,25 @@
 """Which requests go through a proxy, and what errors say about it."""
 
 import http.client
-import http.server
 import json
 import os
-import threading
 import unittest
 import urllib.parse
 
 from channel_support import TOKEN, FollowingCase, Machine
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import free_port, wait_until
 
 NO_PEER = 4
 CLEAN = dict.fromkeys(("http_proxy", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY", "no_proxy", "NO_PROXY", "SHOAL_PROXY"), "")
 
 
-class ProxyHandler(http.server.BaseHTTPRequestHandler):
+class ProxyHandler(MockHandler):
     """Forwards requests for the server's `allowed` address, and refuses all others."""
 
     def do_GET(self):
         self.server.seen.append((self.path, self.headers.get("Authorization")))
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        body = self.read_body()
         url = urllib.parse.urlsplit(self.path)
         if url.netloc != self.server.allowed:
             return self.send_error(403)
@@ -34,19 +33,13 @@ class ProxyHandler(http.server.BaseHTTPRequestHandler):
 
     do_PUT = do_POST = do_GET
 
-    def log_message(self, *words):
-        pass
-
 
 class Proxies(FollowingCase):
     def setUp(self):
         super().setUp()
-        self.proxy = http.server.ThreadingHTTPServer(("127.0.0.1", 0), ProxyHandler)
+        self.proxy = self.enterContext(MockServer(ProxyHandler))
         self.proxy.seen, self.proxy.allowed = [], None
-        threading.Thread(target=self.proxy.serve_forever, args=(0.05,), daemon=True).start()
-        self.addCleanup(self.proxy.server_close)
-        self.addCleanup(self.proxy.shutdown)
-        self.address = f"http://127.0.0.1:{self.proxy.server_port}"
+        self.address = self.proxy.url
         self.through = f"(through the proxy {self.address})"
 
     def said(self, *words, code=0, tool="shoal", **variables):

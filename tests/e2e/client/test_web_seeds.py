@@ -1,27 +1,25 @@
 """Web seeds (BEP 19) that fail say why, wherever somebody looks; signed links and redirected folders work."""
 
 import concurrent.futures
-import http.server
 import json
 import re
 import unittest
 import urllib.parse
 
-from client_support import IN_VAIN, MIB, ClientTest, _Server, random_file, tree
+from client_support import IN_VAIN, MIB, ClientTest, random_file, tree
+from shoal_testing.mock_http import KeepAliveHandler, MockServer
 from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
 
-class WebServer(_Server):
+class WebServer(MockServer):
     """Serves a folder under /KIND/PATH, each kind with a fault of its own. `asked` keeps the paths."""
 
     def __init__(self, folder):
         self.asked = []
         server = self
 
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
+        class Handler(KeepAliveHandler):
             def do_GET(self):
                 server.asked.append(self.path)
                 parts = urllib.parse.urlsplit(self.path)
@@ -30,48 +28,36 @@ class WebServer(_Server):
                     path = path.replace("~", "/")
                 server.answer(self, kind, path, parts.query, folder)
 
-            def log_message(self, *_):
-                pass
-
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
-
-    @staticmethod
-    def send(handler, status, body=b"", **headers):
-        handler.send_response(status)
-        for name, value in {"Content-Length": len(body), **headers}.items():
-            handler.send_header(name.replace("_", "-"), str(value))
-        handler.end_headers()
-        handler.wfile.write(body)
 
     def part(self, handler, data, cut=None):
         asked = re.fullmatch(r"bytes=(\d+)-(\d+)", handler.headers.get("Range", ""))
         if not asked:
-            return self.send(handler, 200, data)
+            return handler.reply(200, data)
         begin, end = int(asked[1]), min(int(asked[2]), len(data) - 1)
         if begin >= len(data):
-            return self.send(handler, 416, Content_Range=f"bytes */{len(data)}")
+            return handler.reply(416, Content_Range=f"bytes */{len(data)}")
         body = data[begin:end + 1]
-        self.send(handler, 206, body[:cut], Content_Length=len(body), Content_Range=f"bytes {begin}-{end}/{len(data)}")
+        handler.reply(206, body[:cut], Content_Length=len(body), Content_Range=f"bytes {begin}-{end}/{len(data)}")
         if cut is not None:
             handler.close_connection = True
 
     def answer(self, handler, kind, path, query, folder):
         data = (folder / path).read_bytes() if (folder / path).is_file() else None
         if data is None:
-            self.send(handler, 404)
+            handler.reply(404)
         elif kind == "forbidden" or (kind == "signed" and query != "sig=a%20b"):
-            self.send(handler, 403)
+            handler.reply(403)
         elif kind == "busy" and len(self.asked) < 4:
-            self.send(handler, 503)
+            handler.reply(503)
         elif kind == "login":
-            self.send(handler, 200, b"<html>please log in</html>", Content_Type="text/html")
+            handler.reply(200, b"<html>please log in</html>", Content_Type="text/html")
         elif kind == "loop":
-            self.send(handler, 302, Location="/loop/" + path)
+            handler.reply(302, Location="/loop/" + path)
         elif kind == "moved":
-            self.send(handler, 302, Location="/good/" + urllib.parse.quote(path))
+            handler.reply(302, Location="/good/" + urllib.parse.quote(path))
         elif kind == "scattered":
-            self.send(handler, 302, Location="/store/" + urllib.parse.quote(path.replace("/", "~")))
+            handler.reply(302, Location="/store/" + urllib.parse.quote(path.replace("/", "~")))
         elif kind == "short":
             self.part(handler, data[:1000])
         elif kind == "cut":

@@ -6,8 +6,9 @@ import re
 import unittest
 
 from shoal_testing.case import ProgramTest
+from shoal_testing.certificates import make_certificate
 from shoal_testing.processes import run
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program
 
 # A command of each program that ends by itself, and the table in which its options stand.
 COMMANDS = {
@@ -128,14 +129,8 @@ class Daemon(ConfigurationTest):
     def check(self, *options, environment=None):
         return self.run_it("shoal", "daemon", *self.FLEET, *options, "--check-config", environment=environment)
 
-    def certificate(self, days):
-        """cert.pem and key.pem, valid until so many days from now."""
-        made = run([tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout",
-                    "key.pem", "-out", "cert.pem", "-days", str(days), "-subj", "/CN=x"], cwd=self.folder)
-        self.assertEqual(made.returncode, 0, made.stderr)
-
     def test_a_certificate_that_expires_soon_is_a_warning(self):
-        self.certificate(5)
+        make_certificate(self.folder / "cert.pem", self.folder / "key.pem", 5)
         done = self.check("--cert", "cert.pem", "--key", "key.pem")
         self.assertEqual((done.returncode, done.stdout), (0, "the configuration is valid\n"))
         self.assertIn(" warning the certificate expires soon", done.stderr.replace('"', ""))
@@ -151,7 +146,7 @@ class Daemon(ConfigurationTest):
         for path in ("/usr/local/bin/model-arrived", "/usr/local/bin/alert"):
             program_file = self.write(pathlib.Path(path).name, "#!/bin/sh\n", 0o755)
             text = text.replace(path, str(program_file))
-        self.certificate(90)
+        make_certificate(self.folder / "cert.pem", self.folder / "key.pem", 90)
         self.write("rpc-auth", "user:password\n", 0o600)
         self.write("rpc-token", "a-long-token\n", 0o600)
         self.write("a.toml", text.replace("/etc/shoal", str(self.folder)))

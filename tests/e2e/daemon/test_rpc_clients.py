@@ -1,12 +1,11 @@
 """What clients of Transmission expect of the control port, and `shoal add` of a daemon that has only Transmission's methods."""
 
-import http.server
 import json
 import pathlib
 import unittest
 
-from client_support import _Server
 from daemon_support import wait_until
+from shoal_testing.mock_http import MockHandler, MockServer
 from test_daemon_rpc import RpcTest
 
 
@@ -59,23 +58,16 @@ class Clients(RpcTest):
     def test_add_of_several_at_a_daemon_without_torrents_add(self):
         daemon = self.daemon()
 
-        class Older(http.server.BaseHTTPRequestHandler):
+        class Older(MockHandler):
             """Passes requests on to the daemon, which then does not know that method."""
 
             def do_POST(self):
-                request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                request = json.loads(self.read_body())
                 method = request["method"].replace("torrents-add", "unknown")
                 body = json.dumps(daemon.rpc_answer(method, request["arguments"])).encode()
-                self.send_response(200)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
+                self.reply(200, body)
 
-            def log_message(self, *_):
-                pass
-
-        older = _Server(Older)
-        self.addCleanup(older.close)
+        older = self.enterContext(MockServer(Older))
         torrents = [self.torrent(1 << 20, name)[1] for name in ("a", "b")]
         self.shoal(older, "add", *torrents, "--paused")
         self.assertEqual(sorted(row["name"] for row in self.rows(daemon)), ["a", "b"])

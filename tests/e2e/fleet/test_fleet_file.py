@@ -1,16 +1,15 @@
 """The fleet file itself: `shoal init`, invalid files, and where its secrets may and may not go."""
 
-import http.server
 import json
 import os
 import shutil
 import stat
-import threading
 import unittest
 
 from fleet_support import derived
 from shoal_testing.case import ProgramTest
 from shoal_testing.content import read_files
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import run
 from shoal_testing.tools import program
 
@@ -37,20 +36,12 @@ class FleetFile(ProgramTest):
         """(origin of its URL, the Authorization headers of the requests that it got)"""
         seen = []
 
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
                 seen.append(self.headers["Authorization"])
-                self.send_response(302 if location and self.path.startswith("/api/") else 404)
-                self.send_header("Location", location or "")
-                self.end_headers()
+                self.reply(302 if location and self.path.startswith("/api/") else 404, Location=location or "")
 
-            def log_message(self, *_):
-                pass
-
-        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Handler))
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        self.addCleanup(server.shutdown)
-        return f"http://127.0.0.1:{server.server_port}", seen
+        return self.enterContext(MockServer(Handler)).url, seen
 
     def test_init_writes_private_files_and_overwrites_nothing(self):
         self.assertIn("shoal follow CHANNEL", self.init("--tracker", "http://127.0.0.1:1", umask=0o077))

@@ -15,6 +15,7 @@ from client_support import MIB, random_file
 from fleet_support import FleetCase
 from shoal_testing import namespaces
 from shoal_testing.capture import Capture
+from shoal_testing.certificates import ED25519, make_certificate
 from shoal_testing.processes import PATIENCE, Background, run, wait_until
 from shoal_testing.tools import program, tool
 
@@ -57,9 +58,6 @@ class FleetTls(FleetCase):
         self.assertGreater(len(capture.data), MIB)
         self.assertFalse(capture.shows(self.content.read_bytes()))
 
-    def openssl(self, *words: str) -> None:
-        run([tool("openssl"), *words], cwd=self.folder).check_returncode()
-
     def test_running_services_follow_the_file(self) -> None:
         self.init("--no-tls")
         self.start_tracker(self.fleet)
@@ -87,8 +85,7 @@ class FleetTls(FleetCase):
         self.start(self.outsider, "get", "weights.torrent", "--peer", self.peer, "-o", "late", fleet=old).wait_for("TLS handshake failed")
 
     def test_a_magnet_link_with_an_https_tracker(self) -> None:
-        self.openssl("req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "key", "-out", "pem", "-subj", "/CN=tracker",
-                     "-addext", f"subjectAltName=IP:{self.origin.address}")
+        make_certificate(self.folder / "pem", self.folder / "key", name="tracker", alt_name=f"IP:{self.origin.address}", algorithm=ED25519)
         self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=str(self.folder / "pem")))
         self.tracker_url = f"https://{self.origin.address}:6969/announce"
         self.fleet = self.folder / "https" / "fleet.toml"
@@ -124,8 +121,7 @@ class FleetTls(FleetCase):
         def derive(key: bytes, label: bytes) -> bytes:
             return hmac.digest(key, label, hashlib.sha256)
         peer_key = derive(tomllib.loads(self.fleet.read_text())["secrets"][0].encode(), b"shoal fleet 1 peer")
-        self.openssl("req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "key", "-out", "pem",
-                     "-subj", "/CN=" + derive(peer_key, b"shoal tls 1 name").hex())
+        make_certificate(self.folder / "pem", self.folder / "key", name=derive(peer_key, b"shoal tls 1 name").hex(), algorithm=ED25519)
         self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=str(self.folder / "pem")))
         self.seed()
 

@@ -1,17 +1,14 @@
 """`shoal node` and what else the daemon does for Kubernetes, without a cluster. tests/kubernetes has the tests that need one."""
 
-import http.server
 import json
 import os
 import pathlib
 import signal
-import ssl
-import subprocess
-import threading
 from typing import Any
 
 from mirror_fleet import MirrorFleet
-from shoal_testing import namespaces
+from shoal_testing.certificates import ED25519, make_certificate
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.registry import Image
@@ -127,30 +124,21 @@ class NewNode(AgentCase):
         conflicts = [409]
         node = {"metadata": {"resourceVersion": "7"}, "spec": {"taints": [{"key": "wait"}]}}
 
-        class Api(http.server.BaseHTTPRequestHandler):
+        class Api(MockHandler):
             def do_GET(self, status: int = 200) -> None:
-                self.send_response_only(status if (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc") else 403)
-                body = json.dumps(node).encode()
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
+                allowed = (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc")
+                self.reply(status if allowed else 403, json.dumps(node).encode())
 
             def do_PATCH(self) -> None:
-                patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                patch = json.loads(self.read_body())
                 if not conflicts:
                     patches.append(patch)
                 self.do_GET(conflicts.pop() if conflicts else 200)
 
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "api.key", "-out", "ca.crt", "-subj", "/CN=api",
-                        "-addext", "subjectAltName=IP:127.0.0.1"], cwd=self.folder, check=True, capture_output=True)
+        tls = self.folder / "ca.crt", self.folder / "api.key"
+        make_certificate(*tls, name="api", alt_name="IP:127.0.0.1", algorithm=ED25519)
         (self.folder / "token").write_text("abc\n")
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(self.folder / "ca.crt", self.folder / "api.key")
-        with namespaces.inside(self.member.namespace):
-            server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 6443), Api))
-        server.socket = context.wrap_socket(server.socket, server_side=True)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.shutdown)
+        self.enterContext(MockServer(Api, ("127.0.0.1", 6443), self.member, tls))
         self.environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "6443"}
         return patches
 

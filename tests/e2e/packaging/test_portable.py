@@ -10,6 +10,7 @@ import tempfile
 import unittest
 
 from shoal_testing import content
+from shoal_testing.certificates import make_certificate
 from shoal_testing.processes import Background, free_port, run
 from shoal_testing.tools import program, tool
 
@@ -73,8 +74,7 @@ class Portable(unittest.TestCase):
                            "/usr/lib/ssl/openssl.cnf": "openssl_conf=a\n[a]\nproviders=b\n[b]\nfips=c\n[c]\nactivate=1\n"}.items():
             (root / name[1:]).parent.mkdir(parents=True, exist_ok=True)
             (root / name[1:]).write_text(text)
-        self.succeed([tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj",
-                      "/CN=tracker.test", "-addext", "subjectAltName=DNS:tracker.test", "-keyout", root / "key", "-out", root / authorities[1:]])
+        make_certificate(root / authorities[1:], root / "key", name="tracker.test", alt_name="DNS:tracker.test")
         transfer(f"https://tracker.test:{port}", "secure", "--tls-cert", authorities, "--tls-key", "/key")
 
     def test_behaves_like_the_installed_programs_and_reproduces_itself(self):

@@ -1,13 +1,13 @@
 """`torrentgen create` and `shoal share` of what a web server or an object store has: hashed while it is downloaded once."""
 
 import hashlib
-import http.server
 import json
 import os
 import unittest
 
-from client_support import ClientTest, _Server
+from client_support import ClientTest
 from shoal_testing.content import large_file
+from shoal_testing.mock_http import KeepAliveHandler, MockServer
 from shoal_testing.nginx import Nginx
 from shoal_testing.processes import Background, run
 from shoal_testing.s3 import ObjectStore, signature
@@ -16,56 +16,35 @@ from shoal_testing.tools import program
 MIB = 1 << 20
 
 
-class OddServer(_Server):
+class OddServer(MockServer):
     """A file under names that say what is odd about how it is served."""
 
     def __init__(self, data):
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def head(self, status, length, **headers):
-                self.send_response(status)
-                if length is not None:
-                    self.send_header("Content-Length", str(length))
-                for name, value in headers.items():
-                    self.send_header(name.replace("_", "-"), value)
-                self.end_headers()
-
+        class Handler(KeepAliveHandler):
             def do_GET(self):
                 kind = self.path.strip("/")
                 first = self.headers.get("Range") == "bytes=0-0"
                 if kind == "missing":
-                    self.head(404, 0)
+                    self.reply(404)
                 elif kind == "no-ranges":
-                    self.head(200, len(data))
-                    self.wfile.write(data)
+                    self.reply(200, data)
                 elif kind == "no-length" and first:
-                    self.head(206, 1, Content_Range="bytes 0-0/*")
-                    self.wfile.write(data[:1])
+                    self.reply(206, data[:1], Content_Range="bytes 0-0/*")
                 elif kind == "empty":
-                    self.head(416, 0, Content_Range="bytes */0")
+                    self.reply(416, Content_Range="bytes */0")
                 elif kind == "packed" and first:
-                    self.head(206, 1, Content_Range=f"bytes 0-0/{len(data)}", Content_Encoding="gzip")
-                    self.wfile.write(data[:1])
+                    self.reply(206, data[:1], Content_Range=f"bytes 0-0/{len(data)}", Content_Encoding="gzip")
                 elif first:
-                    self.head(206, 1, Content_Range=f"bytes 0-0/{len(data)}")
-                    self.wfile.write(data[:1])
+                    self.reply(206, data[:1], Content_Range=f"bytes 0-0/{len(data)}")
                 elif kind == "packed-whole":
-                    self.head(200, len(data), Content_Encoding="gzip")
-                    self.wfile.write(data)
+                    self.reply(200, data, Content_Encoding="gzip")
                 elif kind == "breaks-off":
-                    self.head(200, len(data))
-                    self.wfile.write(data[:len(data) // 2])
+                    self.reply(200, data[:len(data) // 2], Content_Length=len(data))
                     self.close_connection = True
                 else:
-                    self.head(200, len(data))
-                    self.wfile.write(data)
-
-            def log_message(self, *_):
-                pass
+                    self.reply(200, data)
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
 
 
 class OriginTest(ClientTest):

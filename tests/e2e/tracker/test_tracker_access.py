@@ -2,11 +2,11 @@ import http.client
 import os
 import re
 import ssl
-import subprocess
 import unittest
 
 from shoal_testing.bittorrent import bdecode, peers
 from shoal_testing.case import ProgramTest
+from shoal_testing.certificates import make_certificate
 from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
@@ -187,12 +187,6 @@ class Example(ProgramTest):
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
 
-def make_certificate(cert, key, name):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                    "-keyout", key, "-out", cert, "-days", "90", "-subj", f"/CN={name}", "-addext",
-                    "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
-
-
 class Tls(ProgramTest):
     def setUp(self):
         super().setUp()
@@ -201,7 +195,7 @@ class Tls(ProgramTest):
         self.make_certificate("first")
 
     def make_certificate(self, name):
-        make_certificate(self.cert, self.key, name)
+        make_certificate(self.cert, self.key, name=name, alt_name="IP:127.0.0.1")
 
     def client(self, tracker):
         context = ssl.create_default_context(cafile=self.cert)

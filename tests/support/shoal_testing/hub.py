@@ -11,7 +11,6 @@ The address at the CDN is valid only for the Range header of the request that ob
 
 import dataclasses
 import hashlib
-import http.server
 import io
 import json
 import pathlib
@@ -20,6 +19,8 @@ import threading
 import urllib.parse
 from collections.abc import Mapping
 from typing import Any, BinaryIO
+
+from .mock_http import KeepAliveHandler, MockServer
 
 _CHUNK = 1 << 18
 
@@ -116,15 +117,14 @@ class Hub:
         self.body_bytes = 0
         self.lock = threading.Lock()
         self._servers = [_Server(self, "hub", at), _Server(self, "cdn", (cdn_host, 0))]
-        self.endpoint, self.cdn = ("http://{}:{}".format(*server.socket.getsockname()) for server in self._servers)
+        self.endpoint, self.cdn = (server.url for server in self._servers)
         self.link_endpoint = self.endpoint  # the server that Link headers name
 
     def close(self) -> None:
         for fault in self.faults:
             fault.released.set()
         for server in self._servers:
-            server.shutdown()
-            server.server_close()
+            server.close()
 
     def environment(self, token: bool = False) -> dict[str, str]:
         return {"HF_ENDPOINT": self.endpoint, **({"HF_TOKEN": self.token} if token else {})}
@@ -155,16 +155,10 @@ class Hub:
         return None
 
 
-class _Server(http.server.ThreadingHTTPServer):
-    request_queue_size = 256
-
+class _Server(MockServer):
     def __init__(self, hub: Hub, role: str, at: tuple[str, int]) -> None:
-        super().__init__(at, _Handler)
         self.hub, self.role = hub, role
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def server_bind(self) -> None:
-        super(http.server.HTTPServer, self).server_bind()  # without HTTPServer's reverse DNS lookup
+        super().__init__(_Handler, at)
 
 
 class _Refusal(Exception):
@@ -174,25 +168,14 @@ class _Refusal(Exception):
         self.headers = {**({"X-Error-Code": code, "X-Error-Message": code} if code else {}), **(headers or {})}
 
 
-class _Handler(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
+class _Handler(KeepAliveHandler):
     server: _Server
-
-    def log_message(self, *_: Any) -> None:
-        pass
-
-    def handle(self) -> None:
-        try:
-            super().handle()
-        except ConnectionError:
-            pass  # the client has left
 
     def do_GET(self) -> None:
         self.hub = self.server.hub
         self.logged = Request(self.server.role, self.command, self.path, {name.lower(): value for name, value in self.headers.items()})
         self.hub.requests.append(self.logged)
-        self.body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
+        self.body = self.read_body().decode()
         self.route, _, query = self.path.partition("?")
         self.query = dict(urllib.parse.parse_qsl(query))
         try:

@@ -3,6 +3,7 @@
 import pathlib
 from typing import Any
 
+from .certificates import make_certificate
 from .processes import Background, free_port, run, wait_until
 from .tools import tool
 
@@ -11,8 +12,7 @@ def private_certificate(folder: pathlib.Path) -> tuple[pathlib.Path, pathlib.Pat
     """Returns a certificate for 127.0.0.1 that is its own authority, and its key. The certificate is alone in an indexed directory."""
     certificate, key = folder / "authorities/private.pem", folder / "private.key"
     certificate.parent.mkdir()
-    run([tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=private",
-         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate]).check_returncode()
+    make_certificate(certificate, key, name="private", alt_name="IP:127.0.0.1")
     run([tool("openssl"), "rehash", certificate.parent]).check_returncode()
     return certificate, key
 

@@ -7,22 +7,19 @@ a repository unless it is in `private`.
 import base64
 import dataclasses
 import http.client
-import http.server
 import json
 import pathlib
 import re
 import secrets
-import socketserver
-import ssl
 import threading
 import urllib.parse
-from typing import Any
 
 from . import namespaces
+from .certificates import make_certificate
+from .mock_http import KeepAliveHandler, MockServer
 from .network import Host
-from .processes import PATIENCE, run
+from .processes import PATIENCE
 from .registry import LOGIN, Image, Registry
-from .tools import tool
 
 IDENTITY_TOKEN = "refresh+token/of=alice"
 
@@ -70,16 +67,10 @@ class PublicRegistry(Registry):
 
     def __enter__(self) -> "PublicRegistry":
         self.enter_context(self.storage)
-        with namespaces.inside(self.host.namespace):
-            front = self.enter_context(_Front(self))
-        if self.certificate:
-            run([tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=registry", "-addext",
-                 f"subjectAltName=IP:{self.host.address}", "-keyout", self.folder / "front.key", "-out", self.certificate], check=True)
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(self.certificate, self.folder / "front.key")
-            front.socket = context.wrap_socket(front.socket, server_side=True, do_handshake_on_connect=False)
-        threading.Thread(target=front.serve_forever, args=(0.05,), daemon=True).start()
-        self.callback(front.shutdown)
+        tls = (self.certificate, self.folder / "front.key") if self.certificate else None
+        if tls:
+            make_certificate(*tls, name="registry", alt_name=f"IP:{self.host.address}")
+        self.enter_context(_Front(self, tls))
         self.callback(self.closing.set)
         return self
 
@@ -99,33 +90,19 @@ class PublicRegistry(Registry):
         return sum((request.method, request.kind, request.status) == ("GET", "manifests", 200) for request in self.requests)
 
 
-class _Front(socketserver.ThreadingTCPServer):
-    daemon_threads = True
-    request_queue_size = 256
-
-    def __init__(self, registry: PublicRegistry) -> None:
-        super().__init__((registry.host.address, int(registry.address.split(":")[1])), _Handler)
+class _Front(MockServer):
+    def __init__(self, registry: PublicRegistry, tls: tuple[pathlib.Path, pathlib.Path] | None) -> None:
         self.registry = registry
+        super().__init__(_Handler, (registry.host.address, int(registry.address.split(":")[1])), registry.host, tls)
 
 
-class _Handler(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
+class _Handler(KeepAliveHandler):
     server: _Front
-
-    def log_message(self, *_: Any) -> None:
-        pass
-
-    def handle(self) -> None:
-        try:
-            super().handle()
-        except (ConnectionError, ssl.SSLError):
-            pass  # the client has left
 
     def do_GET(self) -> None:
         registry = self.server.registry
         path, _, query = self.path.partition("?")
-        fields = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers.get("Content-Length", 0))).decode() or query))
+        fields = dict(urllib.parse.parse_qsl(self.read_body().decode() or query))
         found = re.fullmatch(r"/v2/(.+)/(blobs|manifests)/[^/]+", path)
         repository, kind = found.groups() if found else ("", "token" if path == "/token" else "")
         self.logged = Request(self.headers.get("User-Agent", "").startswith("shoal/"), self.command, kind)

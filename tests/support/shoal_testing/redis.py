@@ -9,6 +9,7 @@ import tempfile
 import threading
 import time
 
+from .certificates import RSA, make_certificate
 from .processes import PATIENCE, free_port
 from .tools import tool
 
@@ -106,8 +107,7 @@ class TlsRedis(Redis):
         folder = pathlib.Path(self.folder.name)
         key, self.certificate = folder / "redis.key", folder / "redis.pem"
         if not key.exists():
-            subprocess.run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=redis", "-addext",
-                            f"subjectAltName=IP:{self.address}", "-keyout", key, "-out", self.certificate], check=True, capture_output=True)
+            make_certificate(self.certificate, key, name="redis", alt_name=f"IP:{self.address}", algorithm=RSA)
         return [*super()._words(), "--port", "0", "--tls-port", str(self.port), "--tls-auth-clients", "no", "--tls-replication", "yes",
                 "--tls-cert-file", str(self.certificate), "--tls-key-file", str(key), "--tls-ca-cert-file", str(self.certificate)]
 

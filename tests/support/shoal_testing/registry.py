@@ -6,7 +6,6 @@ import dataclasses
 import gzip
 import hashlib
 import http.client
-import http.server
 import io
 import json
 import os
@@ -14,16 +13,16 @@ import pathlib
 import platform
 import random
 import re
-import socketserver
 import subprocess
 import tarfile
 import tempfile
-import threading
 import time
 import urllib.parse
 from typing import Any
 
 from . import namespaces
+from .certificates import RSA, make_certificate
+from .mock_http import MockHandler, MockServer
 from .network import Host
 from .processes import PATIENCE, Background, run
 from .tools import tool
@@ -68,21 +67,15 @@ class Image:
         return out.getvalue()
 
 
-class _TokenService(socketserver.ThreadingTCPServer):
+class _TokenService(MockServer):
     """Signs the tokens that the registry verifies. Anybody may pull repositories below public/, and only LOGIN the others."""
-
-    daemon_threads = True
-    request_queue_size = 64
 
     def __init__(self, host: Host, folder: pathlib.Path) -> None:
         self.key, self.certificate = folder / "token.key", folder / "token.pem"
-        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=tokens", "-keyout", self.key,
-             "-out", self.certificate], check=True)
-        with namespaces.inside(host.namespace):
-            super().__init__((host.address, 0), _TokenHandler)
-        self.settings = {"realm": f"http://{host.address}:{self.server_address[1]}/token", "service": "test registry", "issuer": "tokens",
+        make_certificate(self.certificate, self.key, name="tokens", algorithm=RSA)
+        super().__init__(_TokenHandler, (host.address, 0), host)
+        self.settings = {"realm": f"{self.url}/token", "service": "test registry", "issuer": "tokens",
                          "rootcertbundle": str(self.certificate)}
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def token(self, repositories: list[str], actions: list[str], service: str = "test registry") -> str:
         def encoded(data: bytes) -> bytes:
@@ -96,29 +89,22 @@ class _TokenService(socketserver.ThreadingTCPServer):
         return (signed + b"." + encoded(signature)).decode()
 
 
-class _TokenHandler(http.server.BaseHTTPRequestHandler):
+class _TokenHandler(MockHandler):
     server: _TokenService
 
-    def log_message(self, *_: Any) -> None:
-        pass
-
     def do_POST(self) -> None:
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.read_body()
         self.send_error(404)  # containerd tries OAuth first
 
     def do_GET(self) -> None:
         login = self.headers.get("Authorization")
         if login not in (None, _BASIC):
-            self.send_response(401)
-            self.end_headers()
+            self.reply(401)
             return
         query = urllib.parse.parse_qs(self.path.partition("?")[2])
         names = [scope.split(":")[1] for scope in query.get("scope", [])]
         token = self.server.token([name for name in names if login or name.startswith("public/")], ["pull"], query.get("service", [""])[0])
-        self.send_response(200)
-        self.send_header("Content-Type", "application/json")
-        self.end_headers()
-        self.wfile.write(json.dumps({"token": token, "expires_in": 3600}).encode())
+        self.reply(200, json.dumps({"token": token, "expires_in": 3600}).encode(), Content_Type="application/json")
 
 
 class Registry(contextlib.ExitStack):
@@ -138,7 +124,6 @@ class Registry(contextlib.ExitStack):
             settings["auth"] = {"htpasswd": {"realm": "test", "path": str(self.folder / "htpasswd")}}
         elif self.auth == "token":
             self._tokens = self.enter_context(_TokenService(self.host, self.folder))
-            self.callback(self._tokens.shutdown)
             settings["auth"] = {"token": self._tokens.settings}
         (self.folder / "config.yml").write_text(json.dumps(settings))
         self.server = self.enter_context(Background([tool("docker-registry"), "serve", self.folder / "config.yml"], self.folder / "log",

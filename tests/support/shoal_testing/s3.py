@@ -4,11 +4,12 @@ import datetime
 import gzip
 import hashlib
 import hmac
-import http.server
 import re
 import threading
 import urllib.parse
 from xml.sax.saxutils import escape
+
+from .mock_http import KeepAliveHandler, MockServer
 
 _ALGORITHM = "AWS4-HMAC-SHA256"
 _FORM = "%Y%m%dT%H%M%SZ"
@@ -62,30 +63,18 @@ class ObjectStore:
         self._lock = threading.Lock()
         store = self
 
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-            disable_nagle_algorithm = True
-
+        class Handler(KeepAliveHandler):
             def do_GET(self):
                 store._get(self)
 
             do_HEAD = do_GET
 
-            def log_message(self, *_):
-                pass
-
-        self._server = http.server.ThreadingHTTPServer(at, Handler)
-        self._server.daemon_threads = True
-        self._server.socket.listen(64)
-        self._thread = threading.Thread(target=self._server.serve_forever, daemon=True)
-        self._thread.start()
+        self._server = MockServer(Handler, at)
         host, port = self._server.server_address
         self.endpoint = f"http://{host}" if port == 80 else f"http://{host}:{port}"
 
     def close(self):
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
+        self._server.close()
 
     def environment(self):
         """As the tools of AWS take it."""
@@ -112,11 +101,7 @@ class ObjectStore:
             if self.names_region and refusal.code == "AuthorizationHeaderMalformed":
                 details += f"<Region>{self.region}</Region>"
             body = f"<?xml version='1.0'?><Error><Code>{refusal.code}</Code>{details}</Error>".encode()
-            handler.send_response(refusal.status)
-            handler.send_header("Content-Length", str(len(body)))
-            handler.end_headers()
-            if handler.command == "GET":
-                handler.wfile.write(body)
+            handler.reply(refusal.status, body)
 
     def _verify(self, method, path, query, headers):
         """How the request is signed: "header", "query" or "not at all"."""
@@ -164,10 +149,7 @@ class ObjectStore:
         if more:
             parts.append(f"<NextContinuationToken>+/={escape(page[-1])}</NextContinuationToken>")
         body = self.edit_page(f"<?xml version='1.0'?><ListBucketResult>{''.join(parts)}</ListBucketResult>").encode()
-        handler.send_response(200)
-        handler.send_header("Content-Length", str(len(body)))
-        handler.end_headers()
-        handler.wfile.write(body)
+        handler.reply(200, body)
 
     def _send_head(self, handler, key):
         handler.send_response(200)

@@ -4,7 +4,8 @@ import os
 import pathlib
 
 from . import clients, content
-from .processes import Background, run
+from .certificates import RSA, make_certificate
+from .processes import Background
 from .programs import Tracker
 from .tools import program, tool
 
@@ -88,8 +89,7 @@ class SwarmHosts:
         """shoal-tracker behind a certificate of its own on the hub: the certificate's file."""
         name = self.hub.address
         key, certificate = self.folder / "tracker.key", self.folder / "tracker.pem"
-        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}", "-addext",
-             f"subjectAltName=IP:{name}", "-keyout", key, "-out", certificate]).check_returncode()
+        make_certificate(certificate, key, name=name, alt_name=f"IP:{name}", algorithm=RSA)
         self.keep(Tracker("--interval", "5s", "--tls-cert", certificate, "--tls-key", key, listen=[f"{name}:{port}"],
                           log=self.folder / "tracker.log", host=self.hub))
         return certificate
