@@ -12,37 +12,13 @@ import subprocess
 import termios
 import unittest
 
+from blobs_support import COUNT, BlobsTest
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
-COUNT = 40
 
-
-class ManyTorrents(DaemonTest):
-    def setUp(self):
-        super().setUp()
-        self.blobs = self.folder / "blobs"
-        self.blobs.mkdir()
-        for number in range(COUNT):
-            (self.blobs / f"blob-{number:02}").write_bytes(os.urandom(20_000))
-        self.manifests = self.folder / "manifests"
-        self.run_program("torrentgen", "create", "--each", self.blobs, "-o", self.manifests, "-a", self.tracker.announce_url)
-
-    def origin(self, **more):
-        """A daemon that has them all."""
-        self.downloads = self.blobs
-        daemon = self.daemon(**more)
-        self.shoal(daemon, "add", self.manifests)
-        wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them seeding")
-        return daemon
-
-    def assert_copied(self, folder, count=COUNT):
-        copies = {path.name: path.read_bytes() for path in folder.iterdir()}
-        self.assertEqual(len(copies), count)
-        for name, content in copies.items():
-            self.assertEqual(content, (self.blobs / name).read_bytes(), name)
-
+class ManyTorrents(BlobsTest):
     def test_added_to_a_daemon_with_bad_ones_among_them(self):
         origin = self.origin()
         (self.manifests / "broken.torrent").write_text("no manifest")
@@ -126,17 +102,6 @@ class ManyTorrents(DaemonTest):
         wait_until((self.downloads / "blob-01").exists, "the second blob")
         self.assertEqual((self.downloads / "blob-01").read_bytes(), (self.blobs / "blob-01").read_bytes())
 
-    def get(self, *args, target, **options):
-        """The ended command, on whatever finds the tracker alone."""
-        return run([program("shoal"), "get", *args, "-o", target, "--seed-for", "0", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"],
-                   **options)
-
-    def twin(self, name):
-        """The manifest of another blob that has this one's name."""
-        (self.folder / "twins").mkdir()
-        (self.folder / "twins" / name).write_bytes(b"another")
-        self.run_program("torrentgen", "create", self.folder / "twins" / name, "-o", self.manifests / "twin.torrent")
-
     def test_get_names_what_is_wrong_and_fetches_the_rest(self):
         self.origin()
         self.twin("blob-07")
@@ -178,15 +143,6 @@ class ManyTorrents(DaemonTest):
                 self.assertEqual(set(entry), {"source", "error"})
                 self.assertIn(reasons[entry["source"]], entry["error"])
                 self.assertEqual(done.stderr.count(entry["error"]), 1, done.stderr)
-
-    def other_daemon(self, downloads, *options, **more):
-        """One beside the origin."""
-        self.state, self.downloads = self.folder / "other-state", downloads
-        return self.daemon(*options, **more)
-
-    def wait_for_all_blobs(self, daemon):
-        wait_until(lambda: [row["state"] for row in self.rows(daemon) if row["name"].startswith("blob-")] == ["seeding"] * COUNT,
-                   "all blobs here too")
 
     def test_a_list_comes_from_standard_input(self):
         origin = self.origin()
