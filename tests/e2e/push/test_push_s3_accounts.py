@@ -76,7 +76,7 @@ class Accounts(RemoteCase):
         self.assertEqual(self.store.asked, [])
 
     def test_the_key_of_a_process_is_renewed_when_it_expires(self) -> None:
-        self.script("get-key", f"if [ $(wc -l <{self.folder}/calls) = 1 ]; then {self.print_key('old', 0)}; else {self.print_key('new')}; fi")
+        self.program("get-key", f"if [ $(wc -l <{self.folder}/calls) = 1 ]; then {self.print_key('old', 0)}; else {self.print_key('new')}; fi")
         self.configure('credential_process = get-key "a #b"')
 
         def expire(page: str) -> str:
@@ -89,7 +89,7 @@ class Accounts(RemoteCase):
     def test_a_process_that_fails_is_quoted_without_its_output(self) -> None:
         self.configure("credential_process = get-key")
         for code, expected in (("echo s3cret; echo log in first >&2; exit 3", "ended with code 3: log in first"), ("echo s3cret", "printed no valid key")):
-            self.script("get-key", code)
+            self.program("get-key", code)
             errors = self.push("a", code=1).stderr
             self.assertIn(expected, errors)
             self.assertNotIn("s3cret", errors)
@@ -97,7 +97,7 @@ class Accounts(RemoteCase):
         self.assert_delivers("a")
 
     def test_the_aws_cli_is_asked_for_other_kinds_of_key(self) -> None:
-        self.script("aws", self.print_key())
+        self.program("aws", self.print_key())
         self.assert_refused("set AWS_ACCESS_KEY_ID")
         for host, settings, variables in (("a", "sso_session = work", {}), ("b", "role_arn = r\naws_access_key_id = a\naws_secret_access_key = b", {}),
                                           ("c", "", {"AWS_WEB_IDENTITY_TOKEN_FILE": "/token"}),
@@ -107,7 +107,7 @@ class Accounts(RemoteCase):
             self.assert_delivers(host)
         self.assertEqual(self.calls(), ["configure export-credentials --format process"] * 4)
         self.configure("sso_session = work")
-        self.script("aws", "echo 'usage: aws [options] <command>' >&2; exit 2")
+        self.program("aws", "echo 'usage: aws [options] <command>' >&2; exit 2")
         self.assert_refused("install a current version 2 of the AWS CLI")
 
 

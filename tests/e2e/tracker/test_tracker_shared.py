@@ -81,8 +81,8 @@ class TwoTrackers(SharedTest):
             options = ("--allow-list", empty.name, "--admin-token", "secret")
             one, two = self.tracker(*options), self.tracker(*options)
             body = '{"info_hash": "%s", "name": "a.bin", "size": 5}' % HASH.hex()
-            answer = one.request("POST /api/v1/torrents HTTP/1.0\r\nAuthorization: Bearer secret\r\n"
-                                 f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}")
+            answer = one.exchange("POST /api/v1/torrents HTTP/1.0\r\nAuthorization: Bearer secret\r\n"
+                                  f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}")
             self.assertIn(b" 201 ", answer.split(b"\r\n")[0], answer)
             wait_until(lambda: b"a.bin" in two.get("/api/v1/torrents")[2], "the name at the other tracker")
             self.assertIn("interval", two.announce(1))
