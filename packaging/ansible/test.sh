@@ -6,6 +6,8 @@
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=tests/support/lan.sh
+. "$repo/tests/support/lan.sh"
 out=$repo/build/debs
 die() { echo "test: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
@@ -31,7 +33,7 @@ nspawns=()
 clean_up() {
     local each
     for each in "${nspawns[@]}"; do kill "$each" 2>/dev/null || true; wait "$each" 2>/dev/null || true; done
-    for each in hub head node; do ip netns delete "$hub-$each" 2>/dev/null || true; done
+    remove_private_lan
     rm -rf --one-file-system "$work/head" "$work/node"
 }
 trap clean_up EXIT
@@ -48,9 +50,7 @@ if [ ! -e "$work/managed.tar" ]; then
 fi
 
 step "Two systems"
-ip netns add "$hub-hub"
-ip -n "$hub-hub" link add hub type bridge
-ip -n "$hub-hub" link set hub up
+create_private_lan "$hub"
 boot() { # NAME ADDRESS
     local root=$work/$1 leader=
     rm -rf --one-file-system "$root"
@@ -62,12 +62,7 @@ boot() { # NAME ADDRESS
     chroot "$root" apt-get -qq update
     cp "$out"/shoal_*.deb "$out"/shoal-tracker_*.deb "$out"/torrentgen_*.deb "$root/root/"
     chroot "$root" sh -c 'cd /root && DEBIAN_FRONTEND=noninteractive apt-get -qq install --download-only --yes ./*.deb && rm ./*.deb' >/dev/null
-    ip netns add "$hub-$1"
-    ip -n "$hub-$1" link set lo up
-    ip -n "$hub-hub" link add "$1" type veth peer name host0 netns "$hub-$1"
-    ip -n "$hub-hub" link set "$1" master hub up
-    ip -n "$hub-$1" address add "$2/24" dev host0
-    ip -n "$hub-$1" link set host0 up
+    add_lan_host "$1" "$2" host0
     systemd-nspawn --quiet --directory="$root" --machine="$hub-$1" --network-namespace-path="/run/netns/$hub-$1" --register=no --keep-unit \
         --link-journal=no --boot </dev/null >"$work/$1.log" 2>&1 &
     nspawns+=($!)

@@ -6,6 +6,8 @@
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=tests/support/lan.sh
+. "$repo/tests/support/lan.sh"
 out=$repo/build/debs
 die() { echo "test-images: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
@@ -30,7 +32,7 @@ runtime() { runc --root "$work/state" "$@"; }
 clean_up() {
     local name
     for name in "${running[@]}"; do runtime delete --force "$name" 2>/dev/null || true; done
-    for name in hub tracker origin follower; do ip netns delete "$network-$name" 2>/dev/null || true; done
+    remove_private_lan
     rm -rf "$work"
 }
 trap clean_up EXIT
@@ -57,12 +59,7 @@ wait_for() { # TEXT COMMAND...: for a minute
 # One container NAME of an image: what the image says, with a network address and a state folder of its own.
 start() { # NAME IMAGE STATE-DIR ADDRESS
     local name=$1 image=$2 state=$3 address=$4
-    ip netns add "$network-$name"
-    ip -n "$network-$name" link set lo up
-    ip -n "$network-hub" link add "$name" type veth peer name eth0 netns "$network-$name"
-    ip -n "$network-hub" link set "$name" master hub up
-    ip -n "$network-$name" address add "$address/24" dev eth0
-    ip -n "$network-$name" link set eth0 up
+    add_lan_host "$name" "$address"
     umoci unpack --image "$images/$image:$version" "$work/$name" >/dev/null 2>&1
     mkdir -p "$work/$name.state"
     chown 65532:65532 "$work/$name.state"
@@ -90,9 +87,7 @@ END
 }
 in_container() { runtime exec "$@"; }
 
-ip netns add "$network-hub"
-ip -n "$network-hub" link add hub type bridge
-ip -n "$network-hub" link set hub up
+create_private_lan "$network"
 # Of the archives, whose format can hold it: the command that tells whether a container is well.
 health() { # IMAGE
     tar -xOf "$images/$1.tar" manifest.json | python3 -c '

@@ -46,16 +46,15 @@ done
 SCRIPT
 chmod +x "$HOSTS_DIR"/bin/*
 
-ip link add lan type bridge && ip link set lan addrgenmode none && ip link set lan up
-ip address del 10.0.0.1/24 dev lo && ip address add 10.0.0.1/24 dev lan
+# shellcheck source=tests/support/lan.sh
+. "$SHOAL_ROOT/tests/support/lan.sh"
+ip address del 10.0.0.1/24 dev lo && create_lan 10.0.0.1
 for i in 1 2 3 4 5; do
     # The first unshare stays in the transcript's network. It is killed with it, and takes the host's processes along.
     unshare --pid --kill-child unshare --net --mount --uts bash -c "hostname gpu$i && private_directories &&
         read -r pid _ </proc/self/stat && mount -t proc none /proc && echo \$pid >'$HOSTS_DIR/gpu$i.pid' && sleep infinity" &
     timeout 60 sh -c "until [ -s '$HOSTS_DIR/gpu$i.pid' ]; do sleep 0.02; done"
-    ip link add "gpu$i" master lan type veth peer name eth0 netns "$(cat "$HOSTS_DIR/gpu$i.pid")"
-    ip link set "gpu$i" addrgenmode none && ip link set "gpu$i" up
-    ssh "gpu$i" "ip link set lo up && ip address add 10.0.0.1$i/24 dev eth0 && ip link set eth0 up"
+    connect_to_lan "gpu$i" "/proc/$(cat "$HOSTS_DIR/gpu$i.pid")/ns/net" "10.0.0.1$i"
 done </dev/null >"$HOSTS_DIR/setup.log" 2>&1
 private_directories || exit # the commands that follow must not change the machine's own /etc
 

@@ -24,6 +24,8 @@ needs=(etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-p
     busybox iptables ip openssl curl unshare nsenter setpriv findmnt)
 namespaces=(--net --mount --pid --uts --ipc --cgroup --mount-proc --kill-child)
 self=$(realpath "$0")
+# shellcheck source=tests/support/lan.sh
+. "${self%/*}/../support/lan.sh"
 die() { echo "kubernetes: $*" >&2; exit 2; }
 await() { # COMMAND...: for two minutes
     local end=$((SECONDS + 120))
@@ -94,8 +96,7 @@ control() {
     protect_kernel
     hostname control
     ip link set lo up
-    ip link add lan address 02:00:00:00:00:01 up type bridge
-    for n in 1 2 3; do ip address add "10.0.0.$n/24" dev lan; done
+    create_lan 10.0.0.{1,2,3}
     for name in on add_node push_image; do printf '#!/bin/sh\nexec bash "%s" --%s "$@"\n' "$self" $name >bin/$name; done
     chmod +x bin/*
 
@@ -195,7 +196,7 @@ END
     while read -r n; do # Finds the node's init.
         if grep -qs '^NSpid:.*[[:space:]]1$' "/proc/$n/status"; then echo "$n" >"$name/pid"; fi
     done <"/sys/fs/cgroup/$name/cgroup.procs"
-    ip link add "$name" master lan up type veth peer name eth0 netns "$(cat "$name/pid")"
+    connect_to_lan "$name" "/proc/$(cat "$name/pid")/ns/net" "10.0.0.$((10 + $1))"
     ip route add "10.244.$1.0/24" via "10.0.0.$((10 + $1))"
 }
 
@@ -218,12 +219,8 @@ node() {
     mount --make-rshared /
     export TMPDIR=/var/tmp
     touch "$name/mounted"
-    await ip link show eth0
-    ip link set lo up
-    ip address add "$address/24" dev eth0
-    ip link set eth0 up
+    await ip route add 10.96.0.0/16 dev eth0 # This succeeds once add_node has connected the node.
     echo 1 >/proc/sys/net/ipv4/ip_forward
-    ip route add 10.96.0.0/16 dev eth0
     for n in $(seq 9); do [ "$n" = "$1" ] || ip route add "10.244.$n.0/24" via "10.0.0.$((10 + n))"; done
     start "$name-containerd" containerd
     await test -S /run/containerd/containerd.sock
