@@ -6,7 +6,7 @@ Rates are those of the links. Times are as the programs see them, whose seconds 
 import dataclasses
 import random
 
-_HOST_QUEUE = 1000 * 1514  # bytes
+from shoal_testing.network import host_qdisc, switch_qdisc
 
 
 @dataclasses.dataclass(frozen=True)
@@ -146,20 +146,10 @@ class Conditions:
         return max(self._sending_time(self.hosts * self.size, servers * self.server_rate), self.bound())
 
     def host_port(self, rate):
-        """tc's words for what a host sends at `rate`. An ordinary machine's own queue (Linux's txqueuelen, 1,000 packets) never
-        overflows: TCP keeps a few packets of each connection there and the rest in the socket. A smaller one refuses packets
-        locally, which the kernel counts as probes without an answer: it ends such a connection after 8 s."""
-        return self._tbf(rate, _HOST_QUEUE)
+        return host_qdisc(rate, self.mtu, self.burst)
 
     def switch_port(self, rate):
-        """tc's words for what a switch sends at `rate`, to a host or to another switch. This queue does overflow."""
-        return self._tbf(rate, self.queue or max(rate // 8 // 10, 48 << 10))
-
-    def _tbf(self, rate, queue):
-        # The bucket lets `burst` bytes pass at once: too small and the kernel cuts every segment up, too large and it is a
-        # gift; 50 ms is the compromise.
-        burst = self.burst or min(max(rate // 8 // 20, 4 << 10, 2 * self.mtu), 128 << 10)
-        return f"tbf rate {rate}bit burst {burst}b limit {queue}b"
+        return switch_qdisc(rate, self.mtu, self.burst, self.queue)
 
     def as_json(self):
         values = dataclasses.asdict(self)
