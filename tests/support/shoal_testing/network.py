@@ -74,7 +74,7 @@ class Host:
         self.namespace = namespace
         self.number = number
         self.rack = rack
-        self.address = self.address6 = self.port = None
+        self.address = self.address6 = self.port = ""
         self.cards = []
         self.setup = []
         self.settings = {}
