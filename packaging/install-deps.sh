@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # Installs what shoal needs on Debian 12 or later, and only what is missing.
 #   packaging/install-deps.sh           what the build needs
+#   packaging/install-deps.sh --quickstart also aria2, which examples/quickstart.sh runs
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
 #   packaging/install-deps.sh --browser also what tests/browser/run.sh needs
+#   packaging/install-deps.sh --interop also Node.js and npm, for webtorrent in tests/interop/matrix.py
+#   packaging/install-deps.sh --kubernetes also what tests/kubernetes/run.sh needs from Debian
 #   packaging/install-deps.sh --packages also what packaging/build-debs.sh needs, and test-debs.sh
 #   packaging/install-deps.sh --images  also what packaging/image/ needs
 #   packaging/install-deps.sh --roles   also what packaging/ansible/test.sh needs
@@ -25,6 +28,9 @@ command -v dockerd >/dev/null || tests+=(docker.io)
 # From Debian 13 on, the client is a package of its own.
 command -v docker >/dev/null || grep -qx VERSION_CODENAME=bookworm /etc/os-release || tests+=(docker-cli)
 browser=(chromium)
+interop=()
+command -v npm >/dev/null || interop+=(nodejs npm)
+kubernetes=(etcd-server containernetworking-plugins busybox-static iptables)
 bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(ca-certificates tzdata umoci runc)
@@ -35,15 +41,18 @@ ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt
 wanted=("${build[@]}")
 case "${1:-}" in
     "") ;;
+    --quickstart) wanted+=(aria2) ;;
     --tests) wanted+=("${tests[@]}") ;;
     --browser) wanted+=("${tests[@]}" "${browser[@]}") ;;
+    --interop) wanted+=("${tests[@]}" "${interop[@]}") ;;
+    --kubernetes) wanted+=("${tests[@]}" "${images[@]}" "${kubernetes[@]}") ;;
     --bench) wanted+=("${tests[@]}" "${bench[@]}") ;;
     --packages) wanted+=("${packages[@]}") ;;
     --images) wanted+=("${packages[@]}" "${images[@]}") ;;
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
     --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--tests|--bench|--browser|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--quickstart|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac
 
 give_up() {

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Installs what is missing, builds with warnings as errors, and runs every test.
 #   tests/run.sh [ctest options]      for example: tests/run.sh -L unit, tests/run.sh -R interop
+#   tests/run.sh --slow NAME|all      the slow checks that a release also needs; without NAME, lists them
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+[ "${1:-}" != --slow ] || exec .ci/slow "${@:2}"
 
 packaging/install-deps.sh --tests
 cmake --preset release
