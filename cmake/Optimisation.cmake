@@ -23,3 +23,10 @@ foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
 endforeach()
+
+# The clang preset does not optimise, to compile quickly. The sanitized tests of these small libraries would then run for minutes.
+if(CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0" AND SHOAL_SANITIZE)
+  foreach(target IN ITEMS shoal_chunks shoal_hashing shoal_policy)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Debug>:-O1>)
+  endforeach()
+endif()

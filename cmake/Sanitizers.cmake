@@ -1,6 +1,12 @@
 if(SHOAL_SANITIZE)
   add_compile_options(-fsanitize=${SHOAL_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${SHOAL_SANITIZE})
+  if(SHOAL_SANITIZE MATCHES "fuzzer")
+    # The test programs are never fuzzed, and the fuzzer's counters would add about a third to their compile time.
+    set(coverage inline-8bit-counters,pc-table,indirect-calls,trace-cmp,stack-depth)
+    set(is_test "$<BOOL:$<FILTER:$<TARGET_PROPERTY:NAME>,INCLUDE,_tests$>>")
+    add_compile_options("$<${is_test}:-fno-sanitize-coverage=${coverage}>")
+  endif()
   if(SHOAL_SANITIZE MATCHES "thread")
     # The thread sanitizer knows no fences. Those of Asio stand beside locks that it does see.
     add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)
