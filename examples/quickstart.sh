@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds shoal, sends a real file to three clients through the tracker, and pushes it to three hosts, all on this machine.
+# Builds shoal, sends a real file to three clients through the tracker, serves aria2, and pushes to three hosts, all on this machine.
 #   examples/quickstart.sh [PATH]      PATH: a file or folder; without it, about 1 GiB of this machine's /usr
 set -euo pipefail
 
@@ -33,7 +33,7 @@ trap 'exit 130' INT
 trap 'exit 143' TERM
 
 step "Installing missing dependencies"
-"$repo/packaging/install-deps.sh"
+"$repo/packaging/install-deps.sh" --quickstart
 
 step "Building"
 # tests/run.sh continues this build. A warning is an error only on the systems that the tests support.
@@ -165,6 +165,21 @@ for n in $(seq "$clients"); do
 done
 echo "All $clients copies are identical to the original."
 
+step "Serving another BitTorrent client: torrentgen create, shoal seed, shoal get and aria2c"
+# The content is a single file, because other clients do not restore the links that a directory may have.
+program=$build/bin/shoal
+manifest=$work/program-manifest.torrent
+torrentgen create "$program" -a "http://$address/announce" -o "$manifest"
+start_logged "$work/seed.log" shoal seed "$manifest" "$program" --listen 127.0.0.1:0
+wait_for_line "$work/seed.log" "$started" '/^listening on/p' || { cat "$work/seed.log" >&2; die "the seed did not start"; }
+shoal get "$manifest" -o "$work/client-shoal" --listen 127.0.0.1:0 --seed-for 0 --timeout "${give_up_after}s"
+aria2c "$manifest" --dir="$work/client-aria2" --seed-time=0 --bt-stop-timeout="$give_up_after" --console-log-level=warn \
+    --no-conf --interface=127.0.0.1 --disable-ipv6 --no-proxy=127.0.0.1 --enable-dht=false
+for client in shoal aria2; do
+    cmp "$program" "$work/client-$client/shoal" || die "$client: the content differs"
+done
+echo "The copies of shoal and aria2 are identical to the original."
+
 kill "${pids[@]}"
 wait
 pids=()
@@ -197,6 +212,7 @@ What to try next, with $build/bin in your PATH:
   shoal push BIGFILE --to DIRECTORY --hosts HOST1,HOST2 --install  # to hosts that you reach with ssh
 Or let the hosts fetch the file:
   shoal-tracker                                                    # on one machine, port 6969
-  shoal share BIGFILE --tracker http://THAT-MACHINE:6969/announce  # on the machine that has the file
-  shoal get BIGFILE.torrent -o FOLDER                              # on every machine that needs it
+  torrentgen create BIGFILE -a http://THAT-MACHINE:6969/announce   # on the machine that has the file
+  shoal seed BIGFILE.torrent BIGFILE                               # on the same machine
+  shoal get BIGFILE.torrent -o FOLDER                              # on every machine that needs it; or use aria2c
 END
