@@ -17,7 +17,8 @@ class OwnDeclarations final : public clang::ASTConsumer {
   public:
     void HandleTranslationUnit(clang::ASTContext& context) override {
         std::vector<clang::Decl*> own;
-        for (clang::Decl* const declaration : context.getTranslationUnitDecl()->decls())
+        // Precompiled headers hold only system headers, so their declarations need not be loaded.
+        for (clang::Decl* const declaration : context.getTranslationUnitDecl()->noload_decls())
             if (!context.getSourceManager().isInSystemHeader(declaration->getLocation()))
                 own.push_back(declaration);
         context.setTraversalScope(own);

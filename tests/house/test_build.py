@@ -61,6 +61,8 @@ class Build(unittest.TestCase):
         self.assertIn(new_test, tidy.includes(unit))
         self.assertEqual(tidy.inputs(build, {new_test, old_header}), [unit], "a header is checked where it is included")
         self.assertEqual(tidy.inputs(build, {old_header}), [old_header], "or else on its own")
+        self.assertTrue(tidy.is_affected(unit, {old_header}))
+        self.assertFalse(tidy.is_affected(unit, {house.ROOT / "torrentgen/main.cpp"}))
 
     def test_an_unsuitable_libtorrent_is_named_with_the_needed_versions(self):
         for version in ("2.0.5", "2.1.0"):

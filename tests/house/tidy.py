@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Runs clang-tidy, with the checks of .clang-tidy, on every C++ file that unchecked.txt does not list.
 
-    tests/house/tidy.py [BUILD]      BUILD is a directory that was configured for clang (build/clang)
+With --changed, it checks only the units that include one of the files on standard input, which are relative to the repository.
 """
 
+import argparse
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
@@ -18,9 +20,19 @@ INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 DIAGNOSTIC = re.compile(r"^(.+?):\d+:\d+: (?:warning|error): .*$", re.MULTILINE)
 
 
+@functools.cache
 def includes(path):
     """The files that `path` includes directly, by a path from the root, from lib/, from its own directory, or absolute."""
     return {(base / name).resolve() for name in INCLUDE.findall(path.read_text()) for base in (house.ROOT, house.ROOT / "lib", path.parent)}
+
+
+def is_affected(unit, changed):
+    """Whether `unit` is one of the files `changed`, or includes one, also through other files."""
+    seen, pending = set(), {unit}
+    while pending:
+        seen |= pending
+        pending = set().union(*(includes(path) for path in pending if path.is_file())) - seen
+    return not seen.isdisjoint(changed)
 
 
 def inputs(build, checked):
@@ -56,27 +68,37 @@ def findings(build, unit, checked, options):
             if pathlib.Path(found[1]).resolve() in checked or found[0].endswith("[clang-diagnostic-error]")}
 
 
-def check(build, checked):
-    """All findings in the files `checked`, sorted."""
+def check(build, units, checked):
+    """All findings of `units` in the files `checked`, sorted."""
+    precompiled = re.findall(r"^build (\S+\.pch):", (build / "build.ninja").read_text(), re.MULTILINE)
+    if precompiled:
+        subprocess.run(["ninja", "-C", build, "--quiet", *precompiled], check=True)
     options = plugin_options(build)
     control = build / "tidy_control.cpp"
     control.write_text("#include <string>\nbool is_empty(const std::string& text) { return text.size() == 0; }\n")
     if "readability-container-size-empty" not in "".join(findings(build, control, {control}, options)):
         return [f"{control}: clang-tidy with the plugin misses a known finding"]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        return sorted(set().union(*pool.map(lambda unit: findings(build, unit, checked, options), inputs(build, checked))))
+        return sorted(set().union(*pool.map(lambda unit: findings(build, unit, checked, options), units)))
 
 
-def main(arguments):
-    build = pathlib.Path(arguments[0] if arguments else house.ROOT / "build" / "clang").resolve()
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", nargs="?", default=house.ROOT / "build" / "clang", help="a directory that was configured for clang")
+    parser.add_argument("--changed", action="store_true")
+    options = parser.parse_args()
+    build = pathlib.Path(options.build).resolve()
     if not (build / "compile_commands.json").exists():
-        print(f"{build} is not configured: run cmake --preset clang\n{__doc__}", file=sys.stderr)
-        return 2
+        parser.error(f"{build} is not configured: run cmake --preset clang")
     checked = {house.ROOT / path for path in set(house.sources()) - house.unchecked()}
-    found = check(build, checked)
-    print(*found, f"clang-tidy: {len(found)} findings in {len(checked)} files", sep="\n")
+    units = all_units = inputs(build, checked)
+    if options.changed:
+        changed = {house.ROOT / name for name in sys.stdin.read().splitlines()}
+        units = [unit for unit in all_units if is_affected(unit, changed)]
+    found = check(build, units, checked)
+    print(*found, f"clang-tidy: {len(found)} findings in {len(units)} of {len(all_units)} units", sep="\n")
     return 1 if found else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main())
