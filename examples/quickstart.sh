@@ -167,16 +167,18 @@ echo "All $clients copies are identical to the original."
 
 step "Serving another BitTorrent client: torrentgen create, shoal seed, shoal get and aria2c"
 # The content is a single file, because other clients do not restore the links that a directory may have.
-program=$build/bin/shoal
-manifest=$work/program-manifest.torrent
-torrentgen create "$program" -a "http://$address/announce" -o "$manifest"
-start_logged "$work/seed.log" shoal seed "$manifest" "$program" --listen 127.0.0.1:0
+sample=$work/numbers.txt
+manifest=$work/numbers.torrent
+seq 2000000 >"$sample"
+torrentgen create "$sample" -a "http://$address/announce" -o "$manifest"
+start_logged "$work/seed.log" shoal seed "$manifest" "$sample" --listen 127.0.0.1:0
 wait_for_line "$work/seed.log" "$started" '/^listening on/p' || { cat "$work/seed.log" >&2; die "the seed did not start"; }
 shoal get "$manifest" -o "$work/client-shoal" --listen 127.0.0.1:0 --seed-for 0 --timeout "${give_up_after}s"
-aria2c "$manifest" --dir="$work/client-aria2" --seed-time=0 --bt-stop-timeout="$give_up_after" --console-log-level=warn \
+aria2c "$manifest" --dir="$work/client-aria2" --seed-time=0 --bt-stop-timeout="$give_up_after" \
+    --console-log-level=warn --show-console-readout=false \
     --no-conf --interface=127.0.0.1 --disable-ipv6 --no-proxy=127.0.0.1 --enable-dht=false
 for client in shoal aria2; do
-    cmp "$program" "$work/client-$client/shoal" || die "$client: the content differs"
+    cmp "$sample" "$work/client-$client/numbers.txt" || die "$client: the content differs"
 done
 echo "The copies of shoal and aria2 are identical to the original."
 
