@@ -1,6 +1,7 @@
 # shoal_share_headers(NAME [HEADERS header...] [LIBRARIES library...]): in a unity build, a small library spends most of its compile
 # time on the headers of the standard library and fmt. This function precompiles those and HEADERS. Every target that is already
 # defined in or below the current directory then uses them instead of its own precompiled headers.
+# clang's precompiled headers record paths and file times, so ccache cannot share its objects between checkouts.
 function(shoal_share_headers name)
   if(NOT CMAKE_UNITY_BUILD)
     return()
