@@ -24,12 +24,13 @@ namespace {
 using Outcome = Published::Outcome;
 
 channel::Release next_release(const PublishOptions& options, const Publisher& publisher,
-                              const ChannelState& state, const std::string& manifest) {
+                              const ChannelState& state, const std::optional<channel::ReleaseName>& in_use,
+                              const std::string& manifest) {
     channel::Release release;
     release.channel = publisher.root().name;
     release.number = state.next_release();
     release.note = options.note;
-    if (const auto previous = state.release_in_use()) release.previous = previous->digest;
+    if (in_use) release.previous = in_use->digest;
     channel::describe(manifest, release);
     return release;
 }
@@ -98,20 +99,17 @@ std::optional<Published::Removed> check_removals(const PublishOptions& options,
 
 /// Signs the head again if it is old, ends its staging, or did not reach the trackers. They may find a head
 /// too old that they never had.
-void refresh_head(const Publisher& publisher, CurrentHead& current, bool switches,
-                  const std::string& manifest, bool others) {
+/// @param last_wave  ends the staging; none: the head keeps its wave
+void refresh_head(const Publisher& publisher, CurrentHead& current,
+                  const std::optional<channel::Wave>& last_wave, const std::string& manifest, bool others) {
     SaidHead& said = current.said;
     const channel::Head& head = said.head.head;
     const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
-    if (!old && !switches && current.at_trackers) return;
-    std::optional<channel::Wave> wave = head.wave;
-    std::optional<channel::InfoHash> torrent = head.info_hash;
-    if (switches) {
-        wave = channel::Wave{channel::kBuckets, {}, wave->others};
-        torrent = said.release->release.info_hash_v1;
-    }
+    if (!old && !last_wave && current.at_trackers) return;
+    const std::optional<channel::InfoHash> torrent =
+        last_wave ? said.release->release.info_hash_v1 : head.info_hash;
     const channel::SignedHead again =
-        publisher.sign(head.sequence + 1, head.newest(), std::move(wave), torrent);
+        publisher.sign(head.sequence + 1, head.newest(), last_wave ? last_wave : head.wave, torrent);
     if (current.at_trackers)
         publisher.point(again);
     else
@@ -126,20 +124,28 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
     const bool others = options.seeding.profile.dht;
     auto& current = state.current;
+    const auto in_use = state.release_in_use();
     // Where an earlier run was killed after it had published: the same command only seeds.
     if (is_current(current, manifest) && !state.is_superseded()) {
         const channel::Head& head = current->said.head.head;
-        const bool switches = head.staged() && !options.staged;
-        if (switches) announced.previous = head.wave->others;
-        refresh_head(publisher, *current, switches, manifest, others);
+        std::optional<channel::Wave> last_wave;
+        if (head.staged() && !options.staged) {
+            // Staging leaves hosts assigned to a release that they may have rejected. A rollout that has
+            // begun has chosen the release to return to.
+            const bool has_begun = !channel::is_for_nobody(*head.wave);
+            announced.previous = has_begun || in_use == head.newest() ? head.wave->others : in_use;
+            last_wave = channel::Wave{channel::kBuckets, {}, announced.previous};
+        }
+        refresh_head(publisher, *current, last_wave, manifest, others);
         const SaidHead& said = announced.said.emplace(std::move(current->said));
-        return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
+        return result_of(last_wave ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
     }
     const auto removed = check_removals(options, current, manifest, last_manifest);
     const auto to_fetch = to_fetch_after(current, manifest);
-    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
-    announced.previous = state.release_in_use();
+    const channel::SignedRelease made =
+        publisher.sign(next_release(options, publisher, state, in_use, manifest));
+    announced.previous = in_use;
     std::optional<channel::Wave> wave;
     std::optional<channel::InfoHash> torrent = made.release.info_hash_v1;
     if (options.staged && current && !state.is_superseded()) {
@@ -172,7 +178,8 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
             return result_of(Outcome::kThere, newest.release.release, std::nullopt);
     }
     const auto removed = check_removals(options, current, manifest, {});
-    const channel::SignedRelease made = publisher.sign(next_release(options, publisher, state, manifest));
+    const channel::SignedRelease made =
+        publisher.sign(next_release(options, publisher, state, state.release_in_use(), manifest));
     content.require_unchanged();
     publisher.trackers().offer(made, manifest);
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
@@ -268,7 +275,7 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishO
                                       const std::string& manifest) {
     auto current = publisher.current();
     if (current && (current->at_trackers || is_current(current, manifest)))
-        refresh_head(publisher, *current, false, manifest, options.seeding.profile.dht);
+        refresh_head(publisher, *current, std::nullopt, manifest, options.seeding.profile.dht);
     return current;
 }
 
@@ -281,20 +288,18 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
     const channel::Root& root = publisher.root();
     const manifest::CreateOptions create = release_options(publisher, options);
-    sources::LocalSource source(create.content);
-    job.facts.name = source.name();
+    job.facts.name = sources::LocalSource(create.content).name();
     SourceRecord record(publisher.beside(".hashes"));
-    PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets, &record};
+    const PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
         const auto current = publisher.current();
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
     };
     SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
-    prepare.on_listed = [&](const manifest::Walk& walk) {
-        if (!copy && !walk.single_file) mounts.require_present();
-    };
-    prepare.snapshot = [&](const manifest::Walk& walk) {
+    manifest::Walk listed = list_checked(prepare);
+    if (!copy && !listed.single_file) mounts.require_present();
+    const auto take_snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
         if (copy)
             return ContentSnapshot::take_selected(create.content, walk, [&](const auto& file) {
@@ -304,7 +309,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                                      clone_file,
                                      [&](const auto& file) { return record.unchanged_copy(file); });
     };
-    Prepared prepared = prepare_content(source, prepare);
+    Prepared prepared = prepare_release(std::move(listed), prepare, record, take_snapshot);
     try {
         record.save(options.create.content);
     } catch (const Error& failure) {
