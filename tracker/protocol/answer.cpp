@@ -1,46 +1,22 @@
 #include "tracker/protocol/answer.hpp"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
-#include <cstring>
+
+#include "tracker/protocol/compact_peers.hpp"
 
 namespace shoal::tracker {
 namespace {
 
-void add_number(std::string& out, std::uint64_t number) {
-    std::array<char, 20> digits{};
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-    out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
-}
-
 void add_integer(std::string& out, std::uint64_t number) {
     out += 'i';
-    add_number(out, number);
+    out += std::to_string(number);
     out += 'e';
 }
 
 void add_string(std::string& out, std::string_view text) {
-    add_number(out, text.size());
+    out += std::to_string(text.size());
     out += ':';
     out += text;
-}
-
-/// The peers of one family, as addresses and ports in a row.
-template <auto Address, auto Port>
-void add_endpoints(std::string& out, const std::vector<PeerContact>& peers, std::size_t count) {
-    constexpr std::size_t kAddress = sizeof(PeerContact{}.*Address);
-    const std::size_t begin = out.size();
-    out.resize(begin + count * (kAddress + sizeof(std::uint16_t)));
-    char* at = out.data() + begin;
-    for (const PeerContact& peer : peers) {
-        const std::uint16_t port = peer.*Port;
-        if (port == 0) continue;
-        std::memcpy(at, (peer.*Address).data(), kAddress);
-        at += kAddress;
-        *at++ = static_cast<char>(port >> 8);
-        *at++ = static_cast<char>(port & 0xff);
-    }
 }
 
 void add_compact(std::string& out, const std::vector<PeerContact>& peers) {
@@ -51,14 +27,14 @@ void add_compact(std::string& out, const std::vector<PeerContact>& peers) {
         with6 += peer.port6 != 0 ? 1 : 0;
     }
     out += "5:peers";
-    add_number(out, 6 * with4);
+    out += std::to_string(6 * with4);
     out += ':';
-    add_endpoints<&PeerContact::ipv4, &PeerContact::port4>(out, peers, with4);
+    append_compact_peers<&PeerContact::ipv4, &PeerContact::port4>(out, peers, 6 * with4);
     if (with6 == 0) return;
     out += "6:peers6";
-    add_number(out, 18 * with6);
+    out += std::to_string(18 * with6);
     out += ':';
-    add_endpoints<&PeerContact::ipv6, &PeerContact::port6>(out, peers, with6);
+    append_compact_peers<&PeerContact::ipv6, &PeerContact::port6>(out, peers, 18 * with6);
 }
 
 void add_dictionary(std::string& out, const PeerContact& peer, const IpAddress& address, std::uint16_t port,

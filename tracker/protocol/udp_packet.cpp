@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <limits>
 
 #include "common/net/big_endian.hpp"
+#include "tracker/protocol/compact_peers.hpp"
 
 namespace shoal::tracker::udp {
 namespace {
@@ -91,27 +91,6 @@ void parse_scrape(std::string_view bytes, Body& body) {
     }
 }
 
-/// The peers of one family, as addresses and ports in a row, as far as they fit.
-template <auto Address, auto Port>
-void write_peers(const std::vector<PeerContact>& peers, std::string& out) {
-    constexpr std::size_t kAddress = sizeof(PeerContact{}.*Address);
-    constexpr std::size_t kPeer = kAddress + sizeof(std::uint16_t);
-    const std::size_t begin = out.size();
-    std::size_t room = std::min(peers.size(), (kMaxAnswer - begin) / kPeer);
-    out.resize(begin + room * kPeer);
-    char* at = out.data() + begin;
-    for (const PeerContact& peer : peers) {
-        const std::uint16_t port = peer.*Port;
-        if (port == 0) continue;
-        if (room-- == 0) break;
-        std::memcpy(at, (peer.*Address).data(), kAddress);
-        at += kAddress;
-        *at++ = static_cast<char>(port >> 8);
-        *at++ = static_cast<char>(port & 0xff);
-    }
-    out.resize(static_cast<std::size_t>(at - out.data()));
-}
-
 }  // namespace
 
 std::optional<Packet> parse(std::string_view bytes) {
@@ -155,8 +134,10 @@ void write_announce(std::uint32_t transaction, const AnnounceAnswer& answer, boo
     append_big_endian(out, answer.interval);
     append_big_endian(out, answer.counts.incomplete);
     append_big_endian(out, answer.counts.complete);
-    ipv6 ? write_peers<&PeerContact::ipv6, &PeerContact::port6>(answer.peers, out)
-         : write_peers<&PeerContact::ipv4, &PeerContact::port4>(answer.peers, out);
+    ipv6 ? append_compact_peers<&PeerContact::ipv6, &PeerContact::port6>(out, answer.peers,
+                                                                         kMaxAnswer - out.size())
+         : append_compact_peers<&PeerContact::ipv4, &PeerContact::port4>(out, answer.peers,
+                                                                         kMaxAnswer - out.size());
 }
 
 void write_scrape(std::uint32_t transaction, const std::vector<SwarmCounts>& entries, std::string& out) {

@@ -3,22 +3,12 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include <array>
 #include <boost/beast/http/status.hpp>
-#include <charconv>
 #include <cstdint>
 #include <string_view>
 
 namespace shoal::http {
-namespace {
-
-void add_number(std::string& out, std::uint64_t number) {
-    std::array<char, 20> digits;
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-    out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
-}
-
-}  // namespace
+namespace {}  // namespace
 
 void write_response_head(const Response& response, std::optional<std::uint64_t> length, int version,
                          bool keep_alive, std::string_view date, std::string& out) {
@@ -27,7 +17,7 @@ void write_response_head(const Response& response, std::optional<std::uint64_t> 
         boost::beast::http::int_to_status(static_cast<unsigned>(response.status)));
     // Piece by piece: a format string would be read again for each answer.
     out += "HTTP/1.1 ";
-    add_number(out, static_cast<unsigned>(response.status));
+    out += std::to_string(static_cast<unsigned>(response.status));
     out += ' ';
     out.append(reason.data(), reason.size());
     out += "\r\nDate: ";
@@ -35,7 +25,7 @@ void write_response_head(const Response& response, std::optional<std::uint64_t> 
     out += "\r\n";
     if (length) {
         out += "Content-Length: ";
-        add_number(out, *length);
+        out += std::to_string(*length);
         out += "\r\n";
     }
     if (!response.content_type.empty()) {
