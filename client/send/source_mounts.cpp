@@ -24,12 +24,6 @@ namespace {
 constexpr std::string_view kPushMountsTitle = "shoal push mounts 1";
 constexpr std::string_view kChannelMountsTitle = "shoal mounts 1";
 
-bool is_selected(const manifest::PathFilter& filter, std::string_view file) {
-    for (auto end = file.find('/'); end != std::string_view::npos; end = file.find('/', end + 1))
-        if (!filter.enters_folder(file.substr(0, end))) return false;
-    return filter.takes_file(file);
-}
-
 }  // namespace
 
 SourceMounts::SourceMounts(const manifest::CreateOptions& source)
@@ -72,7 +66,7 @@ bool SourceMounts::has_most_files(const std::string& directory, const FileSystem
     std::size_t missing = 0;
     const auto count = [&](const std::string& file, std::optional<std::uint64_t> size) {
         const std::string path = root + file;
-        if (!path.starts_with(directory) || !is_selected(filter, file)) return;
+        if (!path.starts_with(directory) || !filter.reaches_file(file)) return;
         std::error_code error;
         ++((size ? std::filesystem::file_size(path, error) == *size : is_there(path)) ? present : missing);
     };
@@ -127,7 +121,8 @@ void SourceMounts::save(const manifest::Walk& walk) {
         }
         std::erase_if(next, [](const auto& entry) { return entry.second.samples.empty(); });
         // The hosts keep excluded files, which a later push may select again.
-        const auto selected = std::bind_front(is_selected, manifest::walk_options(source_).filter);
+        const auto selected =
+            std::bind_front(&manifest::PathFilter::reaches_file, manifest::walk_options(source_).filter);
         for (const auto& entry : known_)
             if (std::ranges::none_of(entry.second.samples, selected)) next.insert(entry);
     }

@@ -71,6 +71,12 @@ bool PathFilter::takes_file(std::string_view path) const {
     return include.empty() || any_matches(include, path, false);
 }
 
+bool PathFilter::reaches_file(std::string_view path) const {
+    for (auto end = path.find('/'); end != std::string_view::npos; end = path.find('/', end + 1))
+        if (!enters_folder(path.substr(0, end))) return false;
+    return takes_file(path);
+}
+
 bool PathFilter::takes_directory(std::string_view path) const {
     return enters_folder(path) && (include.empty() || any_matches(include, path, true));
 }

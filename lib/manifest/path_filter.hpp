@@ -17,6 +17,8 @@ struct PathFilter {
     /// A glob that starts with '/' has rsync's meaning, and one that starts with "**/" also matches at the
     /// top.
     [[nodiscard]] bool takes_file(std::string_view path) const;
+    /// Whether a walk would enter every directory above the file, and take it.
+    [[nodiscard]] bool reaches_file(std::string_view path) const;
     /// Checks whether the directory itself is selected, so that it is taken even if it is empty.
     [[nodiscard]] bool takes_directory(std::string_view path) const;
     /// False where nothing below `path` can be taken, so that it need not be walked.

@@ -11,12 +11,6 @@
 namespace shoal::sources {
 namespace {
 
-bool is_selected(const manifest::PathFilter& filter, std::string_view path) {
-    for (auto end = path.find('/'); end != std::string_view::npos; end = path.find('/', end + 1))
-        if (!filter.enters_folder(path.substr(0, end))) return false;
-    return filter.takes_file(path);
-}
-
 /// @param files  sorted, so that a directory's first file directly follows a file with its name
 void require_storable(const std::string& label, const std::vector<manifest::WalkedFile>& files) {
     std::string previous;
@@ -66,7 +60,7 @@ manifest::Walk select_files(const std::string& label, std::vector<manifest::Walk
                     fmt::format("the pattern '{}' matches nothing in the source", printable(pattern)));
         }
     }
-    std::erase_if(files, [&](const auto& file) { return !is_selected(options.filter, file.path); });
+    std::erase_if(files, [&](const auto& file) { return !options.filter.reaches_file(file.path); });
     if (files.empty())
         throw Error(ExitCode::kUsage, label, "none of its files is selected",
                     "check --include and --exclude");
