@@ -5,12 +5,13 @@
 #include <set>
 #include <string_view>
 
-namespace shoal::remote {
-
+namespace shoal::daemon {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorUpstream, name, url)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorBlob, digest, size, source, complete, readers, last_used)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorState, address, upstreams, limit, size, blobs)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BlobView, digest, size, source, complete, readers, last_used)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorView, address, upstreams, limit, size, blobs)
+}  // namespace shoal::daemon
 
+namespace shoal::remote {
 namespace {
 
 bool abbreviates_digest(std::string_view selector, std::string_view digest) {
