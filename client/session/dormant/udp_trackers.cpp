@@ -23,14 +23,8 @@ constexpr auto kRepeatAfter = 5s;
 constexpr auto kRequestTimeout = 30s;
 enum Action : std::uint32_t { kConnect = 0, kAnnounce = 1, kError = 3 };
 
-std::uint64_t number_at(std::string_view packet, std::size_t at, std::size_t bytes) {
-    std::uint64_t number = 0;
-    for (const char byte : packet.substr(at, bytes)) number = number << 8 | static_cast<unsigned char>(byte);
-    return number;
-}
-
 int count_at(std::string_view packet, std::size_t at) {
-    return static_cast<int>(number_at(packet, at, 4) & 0x7fffffff);
+    return static_cast<int>(read_big_endian<std::uint32_t>(packet.substr(at)) & 0x7fffffff);
 }
 
 std::uint32_t number_of(AnnounceEvent event) {
@@ -43,11 +37,11 @@ std::optional<UdpTrackerPacket> parse_udp_tracker_packet(std::string_view packet
     constexpr std::size_t kHead = 8;
     constexpr std::size_t kCounts = 20;
     if (packet.size() < kHead) return std::nullopt;
-    const auto action = number_at(packet, 0, 4);
+    const auto action = read_big_endian<std::uint32_t>(packet);
     UdpTrackerPacket said;
-    said.transaction = static_cast<std::uint32_t>(number_at(packet, 4, 4));
+    said.transaction = read_big_endian<std::uint32_t>(packet.substr(4));
     if (action == kConnect && packet.size() >= 2 * kHead) {
-        said.connection = number_at(packet, kHead, 8);
+        said.connection = read_big_endian<std::uint64_t>(packet.substr(kHead));
     } else if (action == kError) {
         said.answer.why = packet.size() > kHead ? packet.substr(kHead) : "the tracker rejected the request";
     } else if (action == kAnnounce && packet.size() >= kCounts) {

@@ -12,6 +12,7 @@
 #include "client/session/internals/udp_sockets.hpp"
 #include "client/session/interop/added_places.hpp"
 #include "common/base/log.hpp"
+#include "common/net/big_endian.hpp"
 #include "common/net/socket_address.hpp"
 
 namespace shoal::client {
@@ -26,11 +27,6 @@ constexpr unsigned char kExtensionBits = 2;
 
 std::error_code last_error() {
     return {errno, std::generic_category()};
-}
-
-std::uint16_t big_endian(std::string_view bytes, std::size_t at) {
-    return static_cast<std::uint16_t>(static_cast<unsigned char>(bytes[at]) << 8 |
-                                      static_cast<unsigned char>(bytes[at + 1]));
 }
 
 bool set_option(int socket, int level, int name, int value) {
@@ -76,23 +72,17 @@ int milliseconds_until(std::optional<Clock::time_point> when) {
 
 std::optional<UtpSyn> UtpSyn::parse(std::string_view packet) {
     if (packet.size() < kHeader || static_cast<unsigned char>(packet[0]) != kSyn) return std::nullopt;
-    return UtpSyn{.connection = big_endian(packet, 2),
-                  .sequence = big_endian(packet, 16),
+    return UtpSyn{.connection = read_big_endian<std::uint16_t>(packet.substr(2)),
+                  .sequence = read_big_endian<std::uint16_t>(packet.substr(16)),
                   .old_libutp = static_cast<unsigned char>(packet[1]) == kExtensionBits};
 }
 
 std::string utp_reset(const UtpSyn& syn, std::chrono::microseconds now) {
-    std::string packet(kHeader, '\0');
-    const auto put = [&packet](std::size_t at, std::uint16_t value) {
-        packet[at] = static_cast<char>(value >> 8);
-        packet[at + 1] = static_cast<char>(value & 0xff);
-    };
-    const auto timestamp = static_cast<std::uint32_t>(now.count());
-    packet[0] = kReset;
-    put(2, syn.connection);
-    put(4, static_cast<std::uint16_t>(timestamp >> 16));
-    put(6, static_cast<std::uint16_t>(timestamp & 0xffff));
-    put(18, syn.sequence);  // acknowledged
+    std::string packet{kReset, 0};
+    append_big_endian(packet, syn.connection);
+    append_big_endian(packet, static_cast<std::uint32_t>(now.count()));
+    packet.resize(kHeader - sizeof syn.sequence);
+    append_big_endian(packet, syn.sequence);  // acknowledged
     return packet;
 }
 
