@@ -2,14 +2,12 @@
 
 #include <sys/socket.h>
 
-#include <charconv>
-#include <filesystem>
 #include <libtorrent/alert_types.hpp>
 #include <string>
-#include <system_error>
 
 #include "client/session/wire/endpoint.hpp"
 #include "common/net/socket_address.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -35,14 +33,8 @@ std::optional<Endpoint> new_udp_socket(const lt::alert* alert) {
 
 std::vector<int> udp_sockets_at(const Endpoint& local) {
     std::vector<int> found;
-    std::error_code error;
-    const std::filesystem::directory_iterator end;
-    for (std::filesystem::directory_iterator at("/proc/self/fd", error); at != end; at.increment(error)) {
-        const std::string name = at->path().filename();
-        int fd = -1;
-        std::from_chars(name.data(), name.data() + name.size(), fd);
-        if (is_udp_at(fd, local)) found.push_back(fd);
-    }
+    for (const std::string& name : names_in("/proc/self/fd"))
+        if (const int fd = std::stoi(name); is_udp_at(fd, local)) found.push_back(fd);
     return found;
 }
 
