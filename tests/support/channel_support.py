@@ -5,19 +5,16 @@ import copy
 import ctypes
 import json
 import os
-import pathlib
 import shutil
-import tempfile
 import time
 import unittest
 import unittest.mock
-import urllib.error
-import urllib.request
 
 from client_support import random_file
-from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
+from shoal_testing.case import ProgramTest
+from shoal_testing.processes import free_port, run, wait_until
+from shoal_testing.programs import LOOPBACK, NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program, tool
-from tracker_program import Tracker
 
 TOKEN = "a-long-admin-token"
 REFUSED = 9
@@ -30,27 +27,23 @@ def clock(ahead):
     return {"LD_PRELOAD": program("libtime_scale.so"), "TIME_SCALE": "2", "TIME_SCALE_ORIGIN": str(int(time.time()) + 2 * ahead)}
 
 
-class ChannelCase(unittest.TestCase):
+class ChannelCase(ProgramTest):
     tracker_options = ()
     publisher_bin = tracker_bin = None  # the directories of their programs; None: SHOAL_BIN
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-e2e-"))
-        self.addCleanup(shutil.rmtree, self.folder)
-        token = self.folder / "token"
-        token.write_text(TOKEN)
-        token.chmod(0o600)
+        super().setUp()
+        self.write("token", TOKEN, 0o600)
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         self.tracker = self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options, listen=(f"127.0.0.1:{self.port}",),
-                                                 db=str(self.folder / "db"), path=program("shoal-tracker", self.tracker_bin)))
+                                                 db=self.folder / "db", programs=self.tracker_bin))
         for name in ("root", "camera", "other"):
             self.shoal("key", "new", name)
         self.content = random_file(self.folder / "today", 300_000)
 
     def shoal(self, *words, code=0, programs=None):
-        done = run([program("shoal", programs or self.publisher_bin), *map(str, words)], cwd=self.folder)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        done = self.run_program("shoal", *words, code=code, programs=programs or self.publisher_bin, cwd=self.folder)
         return done.stderr if code else done.stdout
 
     def create(self, *words, publisher="camera"):
@@ -71,15 +64,9 @@ class ChannelCase(unittest.TestCase):
     def days_ago(self, days):
         """What is started in the block, and the tracker until its end, has a clock that is so many days behind."""
         with unittest.mock.patch.dict(os.environ, clock(-days * DAY)):
-            self.restart_tracker()
+            self.tracker.restart()
             yield
-        self.restart_tracker()
-
-    def restart_tracker(self):
-        """With the clock of what is started now."""
-        self.tracker.stop()
-        self.tracker.env = dict(os.environ)
-        self.tracker.start()
+        self.tracker.restart()
 
     def channel(self):
         self.create()
@@ -87,13 +74,8 @@ class ChannelCase(unittest.TestCase):
 
     def call(self, method, query="", body=None, headers=None):
         """(status, body) of the channel's path."""
-        request = urllib.request.Request(f"{self.url}/api/v1/channels/camera/latest{query}", body, headers or {}, method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                return answer.status, answer.read()
-        except urllib.error.HTTPError as refusal:
-            with refusal:
-                return refusal.code, refusal.read()
+        response = self.tracker.request(f"/api/v1/channels/camera/latest{query}", method, body, headers)
+        return response.status, response.body
 
 
 def enter_own_network():
@@ -106,11 +88,8 @@ def enter_own_network():
 
 def start_local_daemon(case):
     """That daemon."""
-    daemon = Background([program("shoal", case.publisher_bin), "daemon", "--state-dir", case.folder / "state",
-                         "--download-dir", case.folder / "downloads", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], case.folder / "daemon")
-    case.addCleanup(daemon.stop)
-    daemon.wait_for("control port")
-    return daemon
+    return case.enterContext(Daemon(case.folder / "state", case.folder / "downloads", network=("--listen", "127.0.0.1:0", *NO_DISCOVERY),
+                                    programs=case.publisher_bin))
 
 
 class FollowingCase(ChannelCase):
@@ -126,19 +105,11 @@ class FollowingCase(ChannelCase):
         """Publishes other content, and goes on serving it. The content."""
         self.publishers += 1
         kept = random_file(self.folder / f"content{self.publishers}" / "today", size, seed=seed)
-        publisher = Background([program("shoal", self.publisher_bin), "publish", "camera-latest.channel", kept, "--key", f"{key}.key",
-                                "--seed-for", "1h", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words],
-                               self.folder / f"publisher{self.publishers}", cwd=self.folder)
-        self.addCleanup(publisher.stop)
+        publisher = self.start_program("shoal", "publish", "camera-latest.channel", kept, "--key", f"{key}.key", "--seed-for", "1h",
+                                       "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0", *words, programs=self.publisher_bin, cwd=self.folder)
         self.running.append(publisher)
         publisher.wait_for("published: ")
         return kept.read_bytes()
-
-    def program(self, name, text):
-        path = self.folder / name
-        path.write_text(f"#!/bin/sh\n{text}\n")
-        path.chmod(0o755)
-        return path
 
 
 class Machine:
@@ -151,7 +122,8 @@ class Machine:
     def __init__(self, case, name, *options, environment=None, programs=None):
         self.case = case
         self.programs = programs
-        self.options = options if "--dht-bootstrap" in options else ("--no-dht", *options)
+        self.options = options
+        self.network = [word for word in LOOPBACK if word != "--no-dht" or "--dht-bootstrap" not in options]
         self.folder = self.home = case.folder / name
         self.folder.mkdir()
         self.to = self.folder / "to"
@@ -170,13 +142,9 @@ class Machine:
         return other
 
     def start(self, environment=None):
-        self.daemon = Background(
-            [*self.box, program("shoal", self.programs), "daemon", "--state-dir", self.home / "state", "--download-dir", self.home / "downloads",
-             "--listen", "127.0.0.1:0", "--no-lsd", "--rpc-listen", "127.0.0.1:0", *self.options],
-            self.folder / "log", env={**os.environ, **(environment or {})})
-        self.case.addCleanup(self.daemon.stop)
-        port = self.daemon.wait_for(r"control port address=127\.0\.0\.1:(\d+)").group(1)
-        self.rpc = f"127.0.0.1:{port}"
+        self.daemon = self.case.enterContext(Daemon(self.home / "state", self.home / "downloads", *self.options, network=self.network,
+                                                    prefix=self.box, programs=self.programs, environment=environment))
+        self.rpc = self.daemon.rpc_address
 
     def follow(self, *words, code=0):
         return self.case.shoal("follow", "camera/latest", "--to", self.to, "--rpc", self.rpc, *words, code=code, programs=self.programs)

@@ -1,40 +1,23 @@
 """What the tests of shoal share: content, a small tracker that tells what it heard, and runs of the programs."""
 
 import hashlib
-import http.server
 import json
 import os
-import pathlib
 import random
-import shutil
 import socket
-import tempfile
-import threading
-import unittest
-import urllib.error
 import urllib.parse
-import urllib.request
 
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.bittorrent import bencode
+from shoal_testing.case import ProgramTest
+from shoal_testing.mock_http import MockHandler, MockServer
+from shoal_testing.processes import run
+from shoal_testing.programs import Daemon
 from shoal_testing.tools import program
 from shoal_testing.withholding import WithholdingSeed
 
 MIB = 1024 * 1024
 # Of a `get` that nobody serves, which waits for its end: it has the time to learn why also on a busy machine.
 IN_VAIN = ("--timeout", "8s")
-
-
-def bencode(value):
-    if isinstance(value, int):
-        return b"i%de" % value
-    if isinstance(value, str):
-        value = value.encode()
-    if isinstance(value, bytes):
-        return b"%d:%s" % (len(value), value)
-    if isinstance(value, list):
-        return b"l" + b"".join(bencode(v) for v in value) + b"e"
-    pairs = sorted((k.encode() if isinstance(k, str) else k, v) for k, v in value.items())
-    return b"d" + b"".join(bencode(k) + bencode(v) for k, v in pairs) + b"e"
 
 
 def random_file(path, size, seed=1):
@@ -53,23 +36,7 @@ def tree(folder):
     return {str(p.relative_to(folder)): digest(p) for p in sorted(folder.rglob("*")) if p.is_file()}
 
 
-class _QuietServer(http.server.ThreadingHTTPServer):
-    def handle_error(self, request, client_address):
-        pass  # a client that was ended in the middle of its request
-
-
-class _Server:
-    def __init__(self, handler):
-        self.httpd = _QuietServer(("127.0.0.1", 0), handler)
-        self.port = self.httpd.server_address[1]
-        threading.Thread(target=self.httpd.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
-
-    def close(self):
-        self.httpd.shutdown()
-        self.httpd.server_close()
-
-
-class Tracker(_Server):
+class Tracker(MockServer):
     """Keeps every announce in `heard`. What it claims to count can be set by the test.
 
     @param peers_for_seeds  without, only leechers can find the others, as where they are behind a NAT
@@ -85,20 +52,14 @@ class Tracker(_Server):
         self.claimed_seeds = self.claimed_leechers = None
         tracker = self
 
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
                 query = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(self.path).query, encoding="latin-1"))
                 body = bencode({"failure reason": failure}) if failure else tracker.answer(query)
-                self.send_response(200)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def log_message(self, *_):
-                pass
+                self.reply(200, body)
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}/announce"
+        self.url = f"{self.url}/announce"
 
     def answer(self, query):
         self.heard.append(query)
@@ -120,61 +81,37 @@ class Tracker(_Server):
         return [query.get("event") for query in self.heard]
 
 
-class FileServer(_Server):
+class FileServer(MockServer):
     """Serves what is in `pages`: path -> body, or path -> ("redirect", location)."""
 
     def __init__(self, pages):
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
                 page = pages.get(self.path)
                 if isinstance(page, tuple):
-                    self.send_response(302)
-                    self.send_header("Location", page[1])
-                    self.send_header("Content-Length", "0")
-                    self.end_headers()
-                    return
-                body = page if page is not None else b"no such page"
-                self.send_response(200 if page is not None else 404)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def log_message(self, *_):
-                pass
+                    self.reply(302, Location=page[1])
+                elif page is None:
+                    self.reply(404, b"no such page")
+                else:
+                    self.reply(200, page)
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
 
 
-class Redirector(_Server):
+class Redirector(MockServer):
     """Sends every request to what `where` makes of its path."""
 
     def __init__(self, where):
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Handler(MockHandler):
             def do_GET(self):
-                self.send_response(302)
-                self.send_header("Location", where(self.path))
-                self.send_header("Content-Length", "0")
-                self.end_headers()
-
-            def log_message(self, *_):
-                pass
+                self.reply(302, Location=where(self.path))
 
         super().__init__(Handler)
-        self.url = f"http://127.0.0.1:{self.port}"
 
 
-class ClientTest(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-client-"))
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        self.serial = 0
-
+class ClientTest(ProgramTest):
     def start(self, *args, **options):
-        self.serial += 1
-        process = Background([program("shoal"), *args], self.folder / f"{args[0]}-{self.serial}.log", **options)
-        self.addCleanup(process.stop)
-        return process
+        return self.start_program("shoal", *args, **options)
 
     def serve(self, server):
         self.addCleanup(server.close)
@@ -182,8 +119,7 @@ class ClientTest(unittest.TestCase):
 
     def make_torrent(self, content, *options, name="content.torrent"):
         torrent = self.folder / name
-        made = run([program("torrentgen"), "create", content, "-o", torrent, *options])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", content, "-o", torrent, *options)
         return torrent
 
     def seed(self, torrent, content, *options):
@@ -195,23 +131,7 @@ class ClientTest(unittest.TestCase):
         return self.enterContext(WithholdingSeed(torrent, content, self.folder, *options, **allowed))
 
     def daemon(self, *options):
-        """A running `shoal daemon`; `port` is its control port."""
-        process = self.start("daemon", "--state-dir", self.folder / "state", "--download-dir", self.folder / "downloads",
-                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--rpc-listen", "127.0.0.1:0", *options)
-        process.port = process.wait_for(r"control port address=127\.0\.0\.1:(\d+)").group(1)
-        return process
-
-    def rpc(self, daemon, method, arguments={}):
-        """What the daemon answers to this request of the Transmission RPC."""
-        request = urllib.request.Request(f"http://127.0.0.1:{daemon.port}/transmission/rpc",
-                                         data=json.dumps({"method": method, "arguments": arguments}).encode())
-        try:
-            urllib.request.urlopen(request, timeout=PATIENCE)
-        except urllib.error.HTTPError as refused:
-            with refused:
-                request.add_header("X-Transmission-Session-Id", refused.headers["X-Transmission-Session-Id"])
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return json.load(answer)["arguments"]
+        return self.enterContext(Daemon(self.folder / "state", self.folder / "downloads", *options))
 
     def get_args(self, torrent, target, *options):
         return ["get", torrent, "-o", target, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--json", *options]

@@ -97,9 +97,8 @@ class Get(ClientTest):
             random_file(self.content / f"small{number:02}", 4096, number)
         self.start_seed()
         self.disk.lose(names="small10")
-        done = run([program("shoal"), *self.get_args(self.torrent, self.target, *self.peer)],
-                   preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (128, 128)))
-        self.assertEqual(done.returncode, 5, done.stderr)
+        done = self.run_program("shoal", *self.get_args(self.torrent, self.target, *self.peer), code=5,
+                                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (128, 128)))
         self.assertIn(f"small10: {QUOTA}", done.stderr)
         self.recovers()
 
@@ -151,9 +150,7 @@ class Push(ClientTest):
         self.disk = mount(self, self.folder / "target")
         self.content = make_set(self.folder)
         self.origin = self.enterContext(Network(1)).hosts[0]
-        launcher = self.folder / "launch"
-        launcher.write_text(f'#!/bin/sh\nPATH=$(dirname {program("shoal")}):$PATH exec sh -c "$2"\n')
-        launcher.chmod(0o755)
+        launcher = self.script("launch", f'PATH=$(dirname {program("shoal")}):$PATH exec sh -c "$2"')
         self.command = [program("shoal"), "push", self.content, "--to", self.disk.mount_point, "--hosts", "a", "--launcher", launcher]
 
     def fails(self, message, *options):
@@ -193,7 +190,7 @@ class Daemon(DaemonTest):
         self.disk = mount(self, self.downloads)
         self.content = make_set(self.folder)
         self.manifest = self.folder / "set.torrent"
-        make_torrent(self.content, self.manifest, "--announce", f"http://127.0.0.1:{self.tracker_port}/announce", *PIECES)
+        make_torrent(self.content, self.manifest, "--announce", self.tracker.announce_url, *PIECES)
         self.origin = self.seed(self.manifest, self.content)
         self.running = self.daemon()
 
@@ -204,7 +201,7 @@ class Daemon(DaemonTest):
         self.shoal(self.running, "resume", "1")
 
     def move(self, folder):
-        self.call(self.running, "torrent-set-location", ids=1, location=str(folder), move=True)
+        self.running.rpc("torrent-set-location", ids=1, location=str(folder), move=True)
 
     def wait_for_error(self, *words):
         error = wait_until(lambda: self.get(self.running, 1, "errorString"), "the torrent fails")
@@ -272,7 +269,7 @@ class Daemon(DaemonTest):
         self.add("--files", "a.bin")
         self.running.wait_for("torrent done")
         self.disk.lose(names=names)
-        self.call(self.running, "torrent-set", ids=1, files_wanted=[1, 2])
+        self.running.rpc("torrent-set", ids=1, files_wanted=[1, 2])
         self.wait_for_error("b.bin", QUOTA)
         self.assertFalse((self.disk.stored / "set" / "b.bin").exists())
         self.disk.heal()
