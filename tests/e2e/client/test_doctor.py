@@ -6,15 +6,15 @@ import socket
 import unittest
 
 from client_support import MIB, ClientTest, FileServer, Redirector, Tracker, random_file
-from shoal_testing.processes import Background, run
+from shoal_testing import programs
+from shoal_testing.processes import run
 from shoal_testing.tools import program
 
 
 class Doctor(ClientTest):
     def doctor(self, *options, expect=0):
         """The checks by name."""
-        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--listen", "127.0.0.1:0", *options])
-        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        done = self.run_program("shoal", "doctor", "--json", "--to", self.folder, "--listen", "127.0.0.1:0", *options, code=expect)
         report = json.loads(done.stdout)
         self.assertEqual(report["ok"], expect == 0)
         return {check["check"]: check for check in report["checks"]}
@@ -43,11 +43,7 @@ class Doctor(ClientTest):
                          ("ok", version) if fixed else ("warn", f"{version} lacks the security fixes of 2.0.14"))
 
     def test_the_clock_against_our_own_tracker(self):
-        tracker = Background([program("shoal-tracker"), "--listen", "127.0.0.1:0", "--db", ":memory:"],
-                             self.folder / "tracker.log")
-        self.addCleanup(tracker.stop)
-        port = tracker.wait_for(r"listening .*127\.0\.0\.1:(\d+)").group(1)
-        url = f"http://127.0.0.1:{port}/announce"
+        url = self.enterContext(programs.Tracker()).announce_url
         checks = self.doctor("--tracker", url)
         self.assertEqual(checks[f"tracker {url}"]["state"], "ok")
         self.assertEqual(checks["clock"]["state"], "ok")
@@ -79,11 +75,11 @@ class Doctor(ClientTest):
 
     def test_the_port_of_the_daemon(self):
         daemon = self.daemon()
-        port = self.rpc(daemon, "session-get", {"fields": ["peer-port"]})["peer-port"]
-        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--rpc", f"127.0.0.1:{daemon.port}"])
+        port = daemon.rpc("session-get", {"fields": ["peer-port"]})["peer-port"]
+        done = run([program("shoal"), "doctor", "--json", "--to", self.folder, "--rpc", daemon.rpc_address])
         checks = {check["check"]: check for check in json.loads(done.stdout)["checks"]}
         self.assertEqual(checks[f"port {port}"]["found"], "used by the running daemon, which accepts connections")
-        named = self.doctor("--listen", f"127.0.0.1:{port}", "--rpc", f"127.0.0.1:{daemon.port}")
+        named = self.doctor("--listen", f"127.0.0.1:{port}", "--rpc", daemon.rpc_address)
         self.assertEqual(named[f"port {port}"]["state"], "ok")
 
     def test_web_seeds(self):
@@ -127,8 +123,7 @@ class Doctor(ClientTest):
         self.assertEqual(self.doctor("--tracker", tracker.url)[f"tracker {tracker.url}"]["state"], "ok")
 
     def test_the_table_and_the_exit_code(self):
-        shown = run([program("shoal"), "doctor", "--to", self.folder, "--listen", "127.0.0.1:0", "--tracker", "udp://127.0.0.1:1"])
-        self.assertEqual(shown.returncode, 1)
+        shown = self.run_program("shoal", "doctor", "--to", self.folder, "--listen", "127.0.0.1:0", "--tracker", "udp://127.0.0.1:1", code=1)
         self.assertRegex(shown.stdout, r"ok +port 127\.0\.0\.1:0 +free")
         self.assertRegex(shown.stdout, r"FAIL +tracker udp://127\.0\.0\.1:1 +does not answer")
         self.assertIn("-> check the address", shown.stdout)

@@ -9,18 +9,18 @@ import re
 import signal
 import socket
 import ssl
-import subprocess
 import tempfile
 import time
 import unittest
 
-from client_support import MIB, ClientTest, Tracker, bencode, digest, random_file, tree
+from client_support import MIB, ClientTest, Tracker, digest, random_file, tree
 from extra_ports import ExtraPorts, consecutive_ports
+from shoal_testing.bittorrent import bdecode, bencode
+from shoal_testing.certificates import RSA, make_certificate
 from shoal_testing.clients import aria2
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE, Background, free_port, run, wait_until
-from shoal_testing.tools import program, tool
-from tracker_program import bdecode
+from shoal_testing.tools import tool
 
 SIZE = 16 * MIB  # enough for four stripes
 PIECES = ("--piece-size", "256KiB")
@@ -339,9 +339,8 @@ class Trust(StripesTest):
 
     def certificate(self, name, authority=None, common_name="*"):
         pem, key = self.folder / f"{name}.pem", self.folder / f"{name}.key"
-        signer = ("-CA", self.folder / f"{authority}.pem", "-CAkey", self.folder / f"{authority}.key") if authority else ()
-        run([tool("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={common_name if authority else name}",
-             "-keyout", key, "-out", pem, *signer]).check_returncode()
+        signer = authority and (self.folder / f"{authority}.pem", self.folder / f"{authority}.key")
+        make_certificate(pem, key, name=common_name if authority else name, algorithm=RSA, authority=signer)
         return pem, key
 
     def answers_over_tls(self, certificate):
@@ -457,9 +456,7 @@ class Damage(StripesTest):
         self.assert_striped()
 
     def test_a_disk_that_fills_up(self):
-        self.target.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=24m", "none", self.target], check=True)
-        self.addCleanup(subprocess.run, ["umount", "-l", self.target], check=True)
+        self.small_disk(self.target, "24m")
         seed, get = self.start_withheld(1)
         with self.assertRaises(OSError):
             (self.target / "other").write_bytes(bytes(24 * MIB))
@@ -476,16 +473,14 @@ class Options(ClientTest):
             for option, values in (("--network-threads", ("0", "-1", "1000", "many")), ("--extra-ports", ("0", "65535", "70000", "7000-7003"))):
                 for value in values:
                     with self.subTest(command=command[0], option=option, value=value):
-                        done = run([program("shoal"), *command, f"{option}={value}"], cwd=self.folder)
-                        self.assertEqual(done.returncode, 2, done.stderr)
+                        done = self.run_program("shoal", *command, f"{option}={value}", code=2, cwd=self.folder)
                         self.assertRegex(done.stderr, rf"\Ashoal: .*{option}.*\n\Z")
 
     def test_extra_ports_that_include_the_ordinary_port(self):
         content = random_file(self.folder / "model.bin", MIB)
         ports = consecutive_ports(4)
-        done = run([program("shoal"), "seed", self.make_torrent(content), content, "--listen", f"127.0.0.1:{ports[2]}", "--no-dht", "--no-lsd",
-                    "--seed-for", "1s", *THREADS, "--extra-ports", ports[0]])
-        self.assertEqual(done.returncode, 2, done.stderr)
+        done = self.run_program("shoal", "seed", self.make_torrent(content), content, "--listen", f"127.0.0.1:{ports[2]}", "--no-dht", "--no-lsd",
+                                "--seed-for", "1s", *THREADS, "--extra-ports", ports[0], code=2)
         self.assertIn("--extra-ports", done.stderr)
 
 

@@ -12,48 +12,21 @@ import subprocess
 import termios
 import unittest
 
+from blobs_support import COUNT, BlobsTest
 from daemon_support import DaemonTest, wait_until
-from shoal_testing.processes import PATIENCE, Background, run
+from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
-COUNT = 40
 
-
-class ManyTorrents(DaemonTest):
-    def setUp(self):
-        super().setUp()
-        self.blobs = self.folder / "blobs"
-        self.blobs.mkdir()
-        for number in range(COUNT):
-            (self.blobs / f"blob-{number:02}").write_bytes(os.urandom(20_000))
-        self.manifests = self.folder / "manifests"
-        made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "-a",
-                    f"http://127.0.0.1:{self.tracker_port}/announce"])
-        self.assertEqual(made.returncode, 0, made.stderr)
-
-    def origin(self, **more):
-        """A daemon that has them all."""
-        self.downloads = self.blobs
-        daemon = self.daemon(**more)
-        self.shoal(daemon, "add", self.manifests)
-        wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them seeding")
-        return daemon
-
-    def assert_copied(self, folder, count=COUNT):
-        copies = {path.name: path.read_bytes() for path in folder.iterdir()}
-        self.assertEqual(len(copies), count)
-        for name, content in copies.items():
-            self.assertEqual(content, (self.blobs / name).read_bytes(), name)
-
+class ManyTorrents(BlobsTest):
     def test_added_to_a_daemon_with_bad_ones_among_them(self):
         origin = self.origin()
         (self.manifests / "broken.torrent").write_text("no manifest")
         names = self.folder / "list"
         names.write_text(f"# ours\n{self.manifests}\n\n{self.folder}/missing.torrent\n")
         self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
-        daemon = self.daemon(log="other.log")
-        failed = run([program("shoal"), "add", "--from-list", names, "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
-        self.assertEqual(failed.returncode, 1)
+        daemon = self.daemon()
+        failed = self.run_program("shoal", "add", "--from-list", names, "--json", "--rpc", daemon.rpc_address, code=1)
         self.assertIn("missing.torrent", failed.stderr)
         self.assertIn(f"2 of {COUNT + 2} torrents: could not be added", failed.stderr.splitlines()[-1])
         listed = json.loads(failed.stdout)
@@ -65,9 +38,8 @@ class ManyTorrents(DaemonTest):
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"] * COUNT, "all of them here too")
         wait_until(lambda: not list(self.downloads.glob(".shoal-*")), "the hidden folders are gone")
         self.assert_copied(self.downloads)
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.assertEqual(len(self.rows(again)), COUNT)
         self.assertEqual(origin.stop(), 0)
 
@@ -83,8 +55,7 @@ class ManyTorrents(DaemonTest):
         origin = self.origin()
         (self.manifests / "again.torrent").write_bytes((self.manifests / "blob-00.torrent").read_bytes())
         target = self.folder / "got"
-        done = run([program("shoal"), "get", self.manifests, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0"])
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = self.run_program("shoal", "get", self.manifests, "-o", target, "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
         self.assertIn("specified more than once", done.stderr)
         self.assert_copied(target)
         self.assertEqual(origin.stop(), 0)
@@ -106,14 +77,13 @@ class ManyTorrents(DaemonTest):
     def test_torrents_of_several_pieces_share_the_origin(self):
         for blob in self.blobs.iterdir():
             blob.write_bytes(os.urandom(100_000))
-        made = run([program("torrentgen"), "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
-                    f"http://127.0.0.1:{self.tracker_port}/announce"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", "--each", self.blobs, "-o", self.manifests, "--piece-size", "16KiB", "--force", "-a",
+                         self.tracker.announce_url)
         self.origin()
         hosts = {}
         for name in ("one", "two", "three"):
             self.state, self.downloads = self.folder / f"{name}-state", self.folder / name
-            hosts[self.downloads] = self.daemon(log=f"{name}.log")
+            hosts[self.downloads] = self.daemon()
         for host in hosts.values():
             self.shoal(host, "add", self.manifests)
         for folder, host in hosts.items():
@@ -124,26 +94,13 @@ class ManyTorrents(DaemonTest):
     def test_the_next_blob_comes_from_the_last_supplier_while_the_tracker_is_down(self):
         self.origin()
         self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
-        daemon = self.daemon(log="other.log")
+        daemon = self.daemon()
         self.shoal(daemon, "add", self.manifests / "blob-00.torrent")
         wait_until((self.downloads / "blob-00").exists, "the first blob")
-        self.tracker.process.kill()
-        self.tracker.process.wait()
+        self.tracker.kill()
         self.shoal(daemon, "add", self.manifests / "blob-01.torrent")
         wait_until((self.downloads / "blob-01").exists, "the second blob")
         self.assertEqual((self.downloads / "blob-01").read_bytes(), (self.blobs / "blob-01").read_bytes())
-
-    def get(self, *args, target, **options):
-        """The ended command, on whatever finds the tracker alone."""
-        return run([program("shoal"), "get", *args, "-o", target, "--seed-for", "0", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"],
-                   **options)
-
-    def twin(self, name):
-        """The manifest of another blob that has this one's name."""
-        (self.folder / "twins").mkdir()
-        (self.folder / "twins" / name).write_bytes(b"another")
-        made = run([program("torrentgen"), "create", self.folder / "twins" / name, "-o", self.manifests / "twin.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
 
     def test_get_names_what_is_wrong_and_fetches_the_rest(self):
         self.origin()
@@ -179,23 +136,13 @@ class ManyTorrents(DaemonTest):
         (self.manifests / "broken.torrent").write_text("no manifest")
         reasons = {one: "/proc/nowhere", two: "/proc/nowhere", broken: "not a valid torrent"}
         for torrents, code in [([one, two], 1), ([broken, one], 1), ([one], 1), ([broken], 3)]:
-            done = run([program("shoal"), "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
-            self.assertEqual(done.returncode, code, done.stderr)
+            done = self.run_program("shoal", "add", *torrents, "--dir", "/proc/nowhere", "--json", "--rpc", daemon.rpc_address, code=code)
             listed = json.loads(done.stdout)
             self.assertEqual([entry["source"] for entry in listed], torrents)
             for entry in listed:
                 self.assertEqual(set(entry), {"source", "error"})
                 self.assertIn(reasons[entry["source"]], entry["error"])
                 self.assertEqual(done.stderr.count(entry["error"]), 1, done.stderr)
-
-    def other_daemon(self, downloads, *options, **more):
-        """One beside the origin."""
-        self.state, self.downloads = self.folder / "other-state", downloads
-        return self.daemon(*options, log="other.log", **more)
-
-    def wait_for_all_blobs(self, daemon):
-        wait_until(lambda: [row["state"] for row in self.rows(daemon) if row["name"].startswith("blob-")] == ["seeding"] * COUNT,
-                   "all blobs here too")
 
     def test_a_list_comes_from_standard_input(self):
         origin = self.origin()
@@ -210,7 +157,7 @@ class ManyTorrents(DaemonTest):
         self.assert_copied(target, 2)
         self.assertEqual(origin.stop(), 0)
         daemon = self.other_daemon(self.folder / "copies", "--add-paused")
-        piped("add", "--rpc", f"127.0.0.1:{daemon.port}")
+        piped("add", "--rpc", daemon.rpc_address)
         self.assertEqual([row["name"] for row in self.rows(daemon)], ["blob-03", "blob-05"])
 
     def test_list_sorts_and_turns_pages(self):
@@ -240,7 +187,7 @@ class ManyTorrents(DaemonTest):
         self.addCleanup(os.close, ours)
         fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 30, 120, 0, 0))
         # It draws only for a key, so what is shown next is that key's screen.
-        top = subprocess.Popen([program("shoal"), "top", "--sort", "id", "--interval", "1h", "--rpc", f"127.0.0.1:{daemon.port}"],
+        top = subprocess.Popen([program("shoal"), "top", "--sort", "id", "--interval", "1h", "--rpc", daemon.rpc_address],
                                stdin=theirs, stdout=theirs)
         self.addCleanup(top.wait)
         self.addCleanup(top.kill)
@@ -315,11 +262,8 @@ class ManyTorrents(DaemonTest):
         self.assert_copied(self.downloads)
 
     def share_each(self, *options):
-        share = Background([program("shoal"), "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker",
-                            f"http://127.0.0.1:{self.tracker_port}/announce", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options],
-                           self.folder / "share.log")
-        self.addCleanup(share.stop)
-        return share
+        return self.start_program("shoal", "share", "--each", self.blobs, "-o", self.folder / "shared", "--tracker", self.tracker.announce_url,
+                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", *options)
 
     def test_share_each_names_a_bad_blob_at_once_and_serves_the_rest(self):
         (self.blobs / "empty").touch()
@@ -355,8 +299,7 @@ class ManyTorrents(DaemonTest):
         self.assertEqual(share.stop(), 6)
 
     def test_share_each_of_a_folder_that_is_not_there(self):
-        failed = run([program("shoal"), "share", "--each", self.folder / "nowhere", "--json"])
-        self.assertEqual(failed.returncode, 5, failed.stderr)
+        failed = self.run_program("shoal", "share", "--each", self.folder / "nowhere", "--json", code=5)
         self.assertIn("nowhere: No such file", json.loads(failed.stdout)["message"])
 
     def test_get_fills_a_small_disk_with_whole_blobs(self):
@@ -407,7 +350,7 @@ class ManyTorrents(DaemonTest):
         plenty = resource.prlimit(pid, resource.RLIMIT_NOFILE)
         # Nobody sends them yet, so each keeps the descriptor of its lock.
         resource.prlimit(pid, resource.RLIMIT_NOFILE, (len(os.listdir(f"/proc/{pid}/fd")) + COUNT // 2, plenty[1]))
-        done = run([program("shoal"), "add", self.manifests, "--json", "--rpc", f"127.0.0.1:{daemon.port}"])
+        done = run([program("shoal"), "add", self.manifests, "--json", "--rpc", daemon.rpc_address])
         resource.prlimit(pid, resource.RLIMIT_NOFILE, plenty)
         self.assertEqual(done.returncode, 1, done.stderr)
         listed = json.loads(done.stdout)
@@ -427,9 +370,8 @@ class ManyTorrents(DaemonTest):
     def test_get_does_not_read_again_what_it_has_put_into_place(self):
         self.origin()
         disk = self.small_disk("disk", "8m,strictatime")
-        get = Background([program("shoal"), "get", self.manifests, "-o", disk, "--parallel", "4", "--limit-down", "200kB/s", "--seed-for", "0",
-                          "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"], self.folder / "get.log")
-        self.addCleanup(get.stop)
+        get = self.start_program("shoal", "get", self.manifests, "-o", disk, "--parallel", "4", "--limit-down", "200kB/s", "--seed-for", "0",
+                                 "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
         get.wait_for(r"(?s)(verified.*){5}")
         get.stop(signal.SIGKILL)
         # The kill may come between the renaming of a further file and the note that it is verified.
@@ -450,8 +392,7 @@ class ManyTorrents(DaemonTest):
     def test_the_largest_first(self):
         self.origin()
         (self.folder / "large").write_bytes(os.urandom(400_000))
-        made = run([program("torrentgen"), "create", self.folder / "large", "-o", self.manifests / "z-large.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", self.folder / "large", "-o", self.manifests / "z-large.torrent")
         done = self.get(self.manifests, "--sort", "size", "--parallel", "1", "--timeout", "2s", "--json", target=self.folder / "got")
         first = next(event for event in map(json.loads, done.stdout.splitlines()) if event["event"] == "metadata")
         self.assertEqual(first["name"], "large")
@@ -484,9 +425,8 @@ class ManyTorrents(DaemonTest):
         self.remote(daemon, "-t", "2", "-Bn")
         self.assertEqual([row["priority"] for row in self.rows(daemon)], ["high", "normal"])
         wait_until(lambda: self.saved(2)["settings"]["priority"] == 0, "the change is saved")
-        daemon.process.kill()
-        daemon.process.wait()
-        again = self.daemon(log="again.log")
+        daemon.kill()
+        again = self.daemon()
         self.assertEqual([row["priority"] for row in self.rows(again)], ["high", "normal"])
 
 
@@ -500,15 +440,13 @@ class MoreThanAreUnderWay(DaemonTest):
         for number in range(260):
             (blobs / f"blob-{number:03}").write_bytes(b"%d" % number)
         self.manifests = self.folder / "manifests"
-        made = run([program("torrentgen"), "create", "--each", blobs, "-o", self.manifests])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", "--each", blobs, "-o", self.manifests)
         self.blobs = blobs
 
     def test_one_is_removed_and_one_is_urgent_while_they_wait(self):
         urgent = self.folder / "urgent"
         urgent.write_bytes(b"now")
-        made = run([program("torrentgen"), "create", urgent, "-o", self.folder / "urgent.torrent"])
-        self.assertEqual(made.returncode, 0, made.stderr)
+        self.run_program("torrentgen", "create", urgent, "-o", self.folder / "urgent.torrent")
         daemon = self.daemon()
         # One request, and none of the daemon's ticks in between.
         self.shoal(daemon, "add", self.manifests, self.folder / "urgent.torrent", "--priority", "normal")

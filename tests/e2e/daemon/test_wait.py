@@ -60,7 +60,7 @@ class Torrents(DaemonTest):
             added = json.loads(self.shoal(daemon, "add", torrent, "--dir", content.parent, "--label", f"is-{version}", "--json"))[0]
             link = run([program("torrentgen"), "magnet", torrent]).stdout.strip()
             for name in (version, torrent, link, added["info_hash"], added["info_hash"][:8], str(added["id"]), f"is-{version}"):
-                with self.subTest(name=name), unittest.mock.patch.dict(os.environ, SHOAL_RPC=f"127.0.0.1:{daemon.port}"):
+                with self.subTest(name=name), unittest.mock.patch.dict(os.environ, SHOAL_RPC=daemon.rpc_address):
                     self.assertEqual(self.shoal(daemon, "wait", name, "--timeout", f"{PATIENCE}s"), f"{content}\n")
                     self.assertEqual(shoal.wait(name, timeout=0), str(content))
         self.assertEqual(json.loads(self.shoal(daemon, "wait", "hybrid", "--json")),
@@ -87,7 +87,7 @@ class Torrents(DaemonTest):
 
     def test_failures(self):
         daemon = self.daemon()
-        remote = shoal.Daemon(f"127.0.0.1:{daemon.port}")
+        remote = shoal.Daemon(daemon.rpc_address)
         self.assertEqual(self.shoal(daemon, "wait", "model", "--timeout", "0", expect=4),
                          "shoal: model: timed out: the daemon has no such torrent or channel yet\n")
         with self.assertRaisesRegex(shoal.TimedOut, "model: timed out: the daemon has no such"):
@@ -115,7 +115,7 @@ class Channels(FollowingCase):
         def wait(*words, code=0):
             return self.shoal("wait", "camera/latest", "--rpc", machine.rpc, *words, code=code)
 
-        machine.follow("--check", self.program("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }'))
+        machine.follow("--check", self.script("check", 'test "$SHOAL_HOOK_RELEASE" != 2 || { echo too dark; exit 1; }'))
         self.assertIn("no release is known yet", wait("--timeout", "0", code=4))
         first = self.release(1)
         self.assertEqual(wait(), f"{current}\n")
@@ -139,7 +139,7 @@ class Channels(FollowingCase):
 
     def test_a_service_that_the_switch_restarts_may_wait(self):
         machine = Machine(self, "one")
-        machine.follow("--on-switch", self.program("restart", f"{program('shoal')} wait camera/latest --rpc {machine.rpc} >{self.folder}/path"))
+        machine.follow("--on-switch", self.script("restart", f"{program('shoal')} wait camera/latest --rpc {machine.rpc} >{self.folder}/path"))
         self.release(1)
         machine.wait("healthy", 1)
         self.assertEqual((self.folder / "path").read_text(), f"{machine.to}/current\n")

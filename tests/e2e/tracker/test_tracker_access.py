@@ -1,28 +1,20 @@
 import http.client
 import os
 import re
-import signal
 import ssl
-import subprocess
-import tempfile
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import PROGRAM, Tracker, bdecode, eventually, peers
+from shoal_testing.bittorrent import bdecode, peers
+from shoal_testing.case import ProgramTest
+from shoal_testing.certificates import make_certificate
+from shoal_testing.processes import PATIENCE, run, wait_until
+from shoal_testing.programs import Tracker
+from shoal_testing.tools import program
 
 HASH = b"a" * 20
 
 
-class Lists(unittest.TestCase):
-    def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
-
-    def write(self, name, content):
-        path = os.path.join(self.folder, name)
-        with open(path, "w") as file:
-            file.write(content)
-        return path
-
+class Lists(ProgramTest):
     def test_keys_can_be_revoked(self):
         keys = self.write("keys", "first-key hall1\nsecond-key hall2\n")
         tracker = self.enterContext(Tracker("--key-file", keys))
@@ -31,12 +23,12 @@ class Lists(unittest.TestCase):
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
         self.assertIn("interval", tracker.announce(1, path="/announce/second-key"))
         self.write("keys", "first-key hall1\n")
-        tracker.process.send_signal(signal.SIGHUP)
-        eventually(lambda: "failure reason" in tracker.announce(1, path="/announce/second-key"), "the key is revoked")
+        tracker.reload()
+        wait_until(lambda: "failure reason" in tracker.announce(1, path="/announce/second-key"), "the key is revoked")
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
         self.write("keys", "x\n")
-        tracker.process.send_signal(signal.SIGHUP)
-        eventually(lambda: "keys:1:" in tracker.process.stderr.readline(), "the error is logged")
+        tracker.reload()
+        tracker.next_line("keys:1:")
         self.assertIn("interval", tracker.announce(1, path="/announce/first-key"))
 
     def test_the_allow_list(self):
@@ -135,18 +127,17 @@ class Lists(unittest.TestCase):
 
     def test_connections(self):
         tracker = self.enterContext(Tracker("--max-connections", "1"))
-        first = http.client.HTTPConnection("127.0.0.1", tracker.port, timeout=PATIENCE)
+        first = tracker.connect()
         first.request("GET", "/healthz")
         first.getresponse().read()
         with self.assertRaises((ConnectionError, IndexError)):
             tracker.get("/healthz")
         first.close()
-        eventually(lambda: _healthy(tracker), "the place is free again")
+        wait_until(lambda: _healthy(tracker), "the place is free again")
 
     def test_check_config(self):
         def check(*options):
-            return subprocess.run([PROGRAM, "--check-config", *options], capture_output=True, text=True, timeout=PATIENCE,
-                                  cwd=self.folder)
+            return run([program("shoal-tracker"), "--check-config", *options], cwd=self.folder)
 
         good = check("--listen", "127.0.0.1:1", "--db", "none.db", "--site", "a=10.0.0.0/8")
         self.assertEqual((good.returncode, good.stderr), (0, ""))
@@ -163,17 +154,17 @@ class Lists(unittest.TestCase):
         config = self.write("t.toml", 'interval = "7m"\nmax-interval = "8m"\n[]\n'.replace("[]\n", ""))
         tracker = self.enterContext(Tracker("--config", config))
         self.assertGreaterEqual(tracker.announce(1)["interval"], 420)
-        tracker = self.enterContext(Tracker("--config", config, env={"SHOAL_INTERVAL": "100s"}))
+        tracker = self.enterContext(Tracker("--config", config, environment={"SHOAL_INTERVAL": "100s"}))
         self.assertTrue(100 <= tracker.announce(1)["interval"] <= 120)
 
 
-class Example(unittest.TestCase):
+class Example(ProgramTest):
     """examples/shoal-tracker.toml must stay true."""
 
     PATH = os.path.join(os.path.dirname(__file__), "..", "..", "..", "examples", "shoal-tracker.toml")
 
     def test_it_names_every_option(self):
-        result = subprocess.run([PROGRAM, "--help-all"], capture_output=True, text=True, timeout=PATIENCE)
+        result = run([program("shoal-tracker"), "--help-all"])
         options = set(re.findall(r"^ +(?:-., )?--([a-z][a-z-]+)", result.stdout, re.M)) - {
             "help", "help-all", "version", "config", "check-config",
             "admin-token", "shared-file"}  # the one is better in a file, the other is told beside `shared`
@@ -182,41 +173,29 @@ class Example(unittest.TestCase):
         self.assertEqual(named, options)
 
     def test_it_is_valid_with_all_options_set(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
         files = {"torrents": "a1" * 20 + "\n", "keys": "f3Kq09xTz2 hall-1\n", "admin-token": "s3cret\n",
                  "tokens": "publish f3Kq09xTz2 camera\n"}
-        make_certificate(os.path.join(folder, "cert.pem"), os.path.join(folder, "key.pem"), "x")
+        make_certificate(self.folder / "cert.pem", self.folder / "key.pem")
         for name, content in files.items():
-            with open(os.path.join(folder, name), "w") as file:
-                file.write(content)
-            os.chmod(os.path.join(folder, name), 0o600)
+            self.write(name, content, 0o600)
         with open(self.PATH) as file:
             text = re.sub(r"^#(?=[a-z-]+ = )", "", file.read(), flags=re.M)
-        config = os.path.join(folder, "all.toml")
-        with open(config, "w") as file:
-            # An authority is for TLS.
-            text = text.replace('"redis://', '"rediss://').replace("/etc/redis/ca.pem", f"{folder}/cert.pem")
-            file.write(text.replace("/etc/shoal-tracker", folder))
-        result = subprocess.run([PROGRAM, "--config", config, "--check-config"], capture_output=True, text=True,
-                                timeout=PATIENCE)
+        # An authority is for TLS.
+        text = text.replace('"redis://', '"rediss://').replace("/etc/redis/ca.pem", f"{self.folder}/cert.pem")
+        config = self.write("all.toml", text.replace("/etc/shoal-tracker", str(self.folder)))
+        result = run([program("shoal-tracker"), "--config", config, "--check-config"])
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
 
-def make_certificate(cert, key, name):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                    "-keyout", key, "-out", cert, "-days", "90", "-subj", f"/CN={name}", "-addext",
-                    "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
-
-
-class Tls(unittest.TestCase):
+class Tls(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.cert = os.path.join(self.folder, "cert.pem")
         self.key = os.path.join(self.folder, "key.pem")
         self.make_certificate("first")
 
     def make_certificate(self, name):
-        make_certificate(self.cert, self.key, name)
+        make_certificate(self.cert, self.key, name=name, alt_name="IP:127.0.0.1")
 
     def client(self, tracker):
         context = ssl.create_default_context(cafile=self.cert)
@@ -236,7 +215,7 @@ class Tls(unittest.TestCase):
         self.announce(client, 1)
         self.assertEqual(peers(self.announce(client, 2)), [("127.0.0.1", 6001)])
         self.make_certificate("second")
-        tracker.process.send_signal(signal.SIGHUP)
+        tracker.reload()
 
         def renewed():
             try:
@@ -244,17 +223,16 @@ class Tls(unittest.TestCase):
             except ssl.SSLError:
                 return None
 
-        eventually(renewed, "the new certificate is used")
+        wait_until(renewed, "the new certificate is used")
         self.announce(client, 4)  # on the old connection
-        self.assertEqual(tracker.request(b"GET / HTTP/1.0\r\n\r\n")[:5], b"", "plain HTTP is not answered")
+        self.assertEqual(tracker.exchange(b"GET / HTTP/1.0\r\n\r\n")[:5], b"", "plain HTTP is not answered")
         self.assertEqual(tracker.stop(), 0)
 
     def test_a_bad_certificate_is_named(self):
         with open(self.cert, "w") as file:
             file.write("no certificate")
-        result = subprocess.run([PROGRAM, "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert,
-                                 "--tls-key", self.key], capture_output=True, text=True, timeout=PATIENCE)
-        self.assertEqual(result.returncode, 2)
+        result = self.run_program("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:", "--tls-cert", self.cert, "--tls-key", self.key,
+                                  code=2)
         self.assertIn(f"shoal-tracker: {self.cert}: ", result.stderr)
         self.assertEqual(result.stderr.count("\n"), 1)
 

@@ -1,30 +1,23 @@
 import os
 import resource
 import shutil
-import signal
 import socket
 import sqlite3
-import subprocess
-import tempfile
 import threading
 import unittest
 
-from shoal_testing.processes import PATIENCE
-from tracker_program import Tracker, bdecode, eventually, peers
+from shoal_testing.bittorrent import bdecode, peers
+from shoal_testing.case import ProgramTest
+from shoal_testing.content import fill_disk
+from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.programs import Tracker
 
 HASH = b"a" * 20
 
 
-def metric(tracker, name):
-    for line in tracker.get("/metrics")[2].decode().splitlines():
-        if line.startswith(name + " "):
-            return int(line.split(" ")[1])
-    raise AssertionError(f"there is no metric {name}")
-
-
-class Faults(unittest.TestCase):
+class Faults(ProgramTest):
     def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
         self.db = os.path.join(self.folder, "t.db")
 
     def leechers(self, tracker):
@@ -32,30 +25,25 @@ class Faults(unittest.TestCase):
 
     def assert_degrades_and_recovers(self, tracker, break_it, repair_it):
         """Peers 2 to 11 announce while the file cannot be written, and are in it afterwards."""
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 1)
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 1)
         break_it()
         for number in range(2, 12):
             answer = tracker.announce(number)
             self.assertEqual((answer["incomplete"], len(peers(answer))), (number, number - 1))
-        loud = eventually(lambda: self.line_with(tracker, "cannot be written"), "a loud line")
+        loud = tracker.next_line("cannot be written")
         self.assertIn(" error ", loud)
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 0)
-        self.assertGreater(metric(tracker, "shoal_tracker_store_failures_total"), 0)
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 0)
+        self.assertGreater(tracker.metric("shoal_tracker_store_failures_total"), 0)
         self.assertTrue(tracker.get("/healthz")[2].startswith(b"degraded: "))
         self.assertEqual(tracker.announce(1)["incomplete"], 11, "it goes on in memory")
         repair_it()
-        eventually(lambda: self.line_with(tracker, "writable again"), "recovery")
-        self.assertEqual(metric(tracker, "shoal_tracker_store_healthy"), 1)
+        tracker.next_line("writable again")
+        self.assertEqual(tracker.metric("shoal_tracker_store_healthy"), 1)
         self.assertEqual(tracker.get("/healthz")[2], b"ok\n")
         self.assertEqual(tracker.stop(), 0)
-        self.assertEqual([line for line in tracker.lines if "cannot be written" in line], [], "it is said once")
+        self.assertEqual(tracker.output().count("cannot be written"), 1, "it is said once")
         with Tracker(db=self.db) as again:
             self.assertEqual(self.leechers(again), 11)
-
-    @staticmethod
-    def line_with(tracker, words):
-        line = tracker.process.stderr.readline()
-        return line if words in line else None
 
     def test_a_locked_file(self):
         with Tracker(db=self.db) as tracker:
@@ -66,28 +54,17 @@ class Faults(unittest.TestCase):
                                               lambda: locker.execute("ROLLBACK"))
 
     def test_a_full_disk(self):
-        if os.geteuid() != 0:
-            raise AssertionError("a disk to fill needs root: run this as root")
-        disk = os.path.join(self.folder, "disk")
-        os.mkdir(disk)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
-        self.db = os.path.join(disk, "t.db")
-        filler = os.path.join(disk, "filler")
+        disk = self.small_disk("disk", "1m")
+        self.db = disk / "t.db"
 
         def fill():
-            with open(filler, "wb", buffering=0) as file:
-                try:
-                    while file.write(bytes(4096)):
-                        pass
-                except OSError:
-                    pass
+            fill_disk(disk)
             self.assertLess(shutil.disk_usage(disk).free, 4096)
 
         with Tracker(db=self.db) as tracker:
             tracker.announce(1)
-            eventually(lambda: metric(tracker, "shoal_tracker_store_records_total") >= 2, "the first peer in the file")
-            self.assert_degrades_and_recovers(tracker, fill, lambda: os.remove(filler))
+            wait_until(lambda: tracker.metric("shoal_tracker_store_records_total") >= 2, "the first peer in the file")
+            self.assert_degrades_and_recovers(tracker, fill, (disk / "filler").unlink)
 
     def test_kill_9_loses_at_most_the_last_second(self):
         with Tracker(db=self.db) as tracker:
@@ -98,9 +75,8 @@ class Faults(unittest.TestCase):
                 with sqlite3.connect(f"file:{self.db}?mode=ro", uri=True) as reader:
                     return reader.execute("SELECT count(*) FROM peer").fetchone()[0] == 100
 
-            eventually(stored, "100 peers in the file")
-            tracker.process.kill()
-            tracker.process.wait()
+            wait_until(stored, "100 peers in the file")
+            tracker.kill()
         with Tracker(db=self.db) as tracker:
             self.assertEqual(self.leechers(tracker), 100)
 
@@ -113,9 +89,8 @@ class Faults(unittest.TestCase):
                            for i in range(1, 4)]
                 for client in clients:
                     client.start()
-                eventually(lambda: len(answered) > 200, "200 answers")
-                tracker.process.send_signal(signal.SIGKILL)
-                tracker.process.wait()
+                wait_until(lambda: len(answered) > 200, "200 answers")
+                tracker.kill()
                 for client in clients:
                     client.join()
                 total += 10_000
