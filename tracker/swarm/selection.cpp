@@ -82,6 +82,13 @@ AddressScope announcer_scope(const PeerContact& contact) {
     return on_this_machine ? AddressScope::kMachine : v4;
 }
 
+/// aria2 and WebTorrent report that nothing is left until they have the metadata of a magnet link, so a seed
+/// that has transferred nothing may need other seeds. shoal's own seeds would only waste connections on them.
+bool may_lack_metadata(const AnnounceRequest& request) {
+    const bool transferred = request.downloaded != 0 || request.uploaded != 0;
+    return request.left == 0u && !transferred && !request.peer_id.view().starts_with("-SH");
+}
+
 }  // namespace
 
 void Selection::Candidates::add(const PeerList& list) {
@@ -111,9 +118,8 @@ inline const ListedPeer& Selection::Candidates::operator[](std::uint32_t i) cons
     return lists_[list]->peers()[i];
 }
 
-void Selection::choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted,
-                       const AnnounceRequest& request, UnixSeconds now, Random& random,
-                       std::vector<PeerContact>& out) {
+void Selection::choose(std::uint32_t announcer, std::uint32_t wanted, const AnnounceRequest& request,
+                       UnixSeconds now, Random& random, std::vector<PeerContact>& out) {
     announcer_ = announcer;
     family_ = request.family;
     lists_suffice_ = request.compact && family_ != AddressFamily::kIpv6 && now < swarm_.first_expiry;
@@ -121,7 +127,7 @@ void Selection::choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t 
     now_ = now;
     random_ = &random;
     out_ = &out;
-    if (pool_[announcer].state != PeerState::kLeecher && !wants_seeds) {
+    if (pool_[announcer].state != PeerState::kLeecher && !may_lack_metadata(request)) {
         choose_from(PeerState::kLeecher, wanted);
         return;
     }

@@ -26,11 +26,9 @@ class Selection {
     Selection(const PeerPool& pool, const Swarm& swarm, double site_share)
         : pool_(pool), swarm_(swarm), site_share_(site_share) {}
 
-    /// @param wants_seeds  also where the announcer counts as a seed
-    /// @param request      its `family` and `compact` count: see AnnounceAnswer::peers
-    void choose(std::uint32_t announcer, bool wants_seeds, std::uint32_t wanted,
-                const AnnounceRequest& request, UnixSeconds now, Random& random,
-                std::vector<PeerContact>& out);
+    /// @param request  tells whether a seed may be a leecher; for `family` and `compact`, see AnnounceAnswer
+    void choose(std::uint32_t announcer, std::uint32_t wanted, const AnnounceRequest& request,
+                UnixSeconds now, Random& random, std::vector<PeerContact>& out);
 
   private:
     /// Several lists as one, without the announcer: it is left out of the numbering, not skipped, since

@@ -40,12 +40,6 @@ PeerState state_of(const AnnounceRequest& request) {
     return request.event == Event::kPaused ? PeerState::kPartialSeed : PeerState::kLeecher;
 }
 
-/// aria2 says that nothing is left until it has the metadata of a magnet link. It counts as a seed then,
-/// since its seeds say the same, but only other seeds may have the metadata for it.
-bool may_lack_metadata(const AnnounceRequest& request) {
-    return request.left == 0u && request.downloaded == 0 && request.peer_id.view().starts_with("A2-");
-}
-
 /// For how long a client that announces slower than it was told is believed; 0 where that is not known. An
 /// event comes out of turn: it says nothing about the client's pace. `paused` is no such event: a partial
 /// seed says it each time (BEP 21).
@@ -105,7 +99,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
     const std::uint32_t wanted = std::min(request.numwant.value_or(options_.numwant), options_.max_peers);
     if (wanted > 0) {
         Selection(pool_, swarm, options_.site_share)
-            .choose(place, may_lack_metadata(request), wanted, request, now, random, answer.peers);
+            .choose(place, wanted, request, now, random, answer.peers);
     }
     return std::nullopt;
 }

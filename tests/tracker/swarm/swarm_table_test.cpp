@@ -86,6 +86,26 @@ TEST_F(SwarmTableTest, GivesSeedsToAria2WhichSaysThatNothingIsLeftBeforeItHasThe
     EXPECT_EQ(table.swarm(hash('a'), now)->size, 5'000u);
 }
 
+TEST_F(SwarmTableTest, GivesSeedsToAnyOtherClientThatHasNothingLeftUntilItHasTransferredSomething) {
+    announce(1, 0);
+    PeerContact other = contact(2);
+    other.peer_id = *PeerId::from_bytes("-WW0300-abcdefghijkl");
+    const auto peers_after = [&](std::uint64_t downloaded, std::uint64_t uploaded) {
+        AnnounceRequest request;
+        request.info_hash = hash('a');
+        request.peer_id = other.peer_id;
+        request.left = 0;
+        request.downloaded = downloaded;
+        request.uploaded = uploaded;
+        AnnounceAnswer answer;
+        table.announce(request, other, now, answer);
+        return addresses(answer);
+    };
+    EXPECT_EQ(peers_after(0, 0), std::set<std::string>{"10.0.0.1"});
+    EXPECT_THAT(peers_after(1, 0), testing::IsEmpty());
+    EXPECT_THAT(peers_after(0, 1), testing::IsEmpty());
+}
+
 TEST_F(SwarmTableTest, GivesALeecherSeedsAndOthersWhateverTheMix) {
     for (std::uint32_t host = 1; host <= 3; ++host) announce(host, 0);
     for (std::uint32_t host = 11; host <= 900; ++host) announce(host, 100);
