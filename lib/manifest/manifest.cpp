@@ -248,6 +248,11 @@ std::string magnet_link(const Manifest& manifest, const std::vector<std::string>
         for (const std::string& url : tier) link += "&tr=" + percent_encoded(url);
     }
     for (const std::string& url : manifest.web_seeds) link += "&ws=" + percent_encoded(url);
+    for (const std::string& node : manifest.dht_nodes) {
+        // libtorrent does not decode this parameter, so the colon before the port must stay as it is.
+        const std::size_t colon = node.rfind(':');
+        link += "&dht=" + percent_encoded(node.substr(0, colon)) + node.substr(colon);
+    }
     for (const std::string& peer : peers) link += "&x.pe=" + percent_encoded(peer);
     return link;
 }

@@ -129,7 +129,7 @@ std::string chunk_index_of(std::string_view bytes, std::string_view source_name)
 /// null.
 Manifest load_manifest(const std::string& path, std::string* bytes = nullptr);
 
-/// "magnet:?xt=urn:btih:...&dn=...&tr=...&ws=...&x.pe=..." with every tracker and web seed.
+/// "magnet:?xt=urn:btih:...&dn=...&tr=...&ws=...&dht=...&x.pe=..." with every tracker, web seed and DHT node.
 /// @param peers  "HOST:PORT" each, to be asked before any tracker
 std::string magnet_link(const Manifest& manifest, const std::vector<std::string>& peers = {});
 

@@ -393,6 +393,9 @@ TEST(MagnetLink, HoldsHashesNameTrackersAndSeeds) {
                   "&x.pe=10.0.0.1%3A80");
     manifest.info_hash_v1.clear();
     EXPECT_TRUE(magnet_link(manifest).starts_with("magnet:?xt=urn:btmh:1220bbb"));
+    manifest.dht_nodes = {"10.0.0.2:6881", "[::1]:7", "a&b:8"};
+    EXPECT_THAT(magnet_link(manifest),
+                testing::EndsWith("&dht=10.0.0.2:6881&dht=%5B%3A%3A1%5D:7&dht=a%26b:8"));
 }
 
 }  // namespace

@@ -33,6 +33,10 @@ void setup_magnet(CLI::App& app) {
     command->callback([options] {
         const manifest::Manifest manifest = manifest::load_manifest(options->torrent);
         print_remark(manifest);
+        if (manifest.is_private)
+            print_warnings(
+                {"the torrent is private, so seeds may refuse to send its metadata to a client that "
+                 "has only this link: distribute the manifest instead"});
         for (const std::string& peer : options->peers)
             if (!is_host_and_port(peer))
                 print_warnings(

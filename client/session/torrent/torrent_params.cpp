@@ -63,10 +63,7 @@ lt::add_torrent_params from_magnet(const std::string& link) {
     for (std::size_t tier = 0; tier < magnet.trackers.size(); ++tier)
         params.tracker_tiers.push_back(static_cast<int>(tier));
     params.url_seeds = magnet.web_seeds;
-    for (const std::string& node : magnet.dht_nodes) {
-        const auto colon = node.rfind(':');
-        params.dht_nodes.emplace_back(node.substr(0, colon), std::stoi(node.substr(colon + 1)));
-    }
+    for (const std::string& node : magnet.dht_nodes) params.dht_nodes.push_back(dht_node_of(node));
     return params;
 }
 
@@ -115,6 +112,13 @@ lt::add_torrent_params from_manifest(const TorrentSpec& spec) {
 
 Error refused(const TorrentSpec& spec, const lt::error_code& error) {
     return {ExitCode::kBadTorrent, spec.label, "rejected by libtorrent: " + error.message()};
+}
+
+std::pair<std::string, int> dht_node_of(const std::string& host_and_port) {
+    const std::size_t colon = host_and_port.rfind(':');
+    std::string host = host_and_port.substr(0, colon);
+    if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+    return {std::move(host), std::stoi(host_and_port.substr(colon + 1))};
 }
 
 bool tracker_is_enough(const lt::add_torrent_params& params) {

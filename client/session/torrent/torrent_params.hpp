@@ -2,6 +2,8 @@
 
 #include <libtorrent/add_torrent_params.hpp>
 #include <libtorrent/fwd.hpp>
+#include <string>
+#include <utility>
 
 #include "client/swarm/torrent_spec.hpp"
 #include "common/base/error.hpp"
@@ -17,5 +19,8 @@ lt::add_torrent_params torrent_params(const TorrentSpec& spec);
 bool tracker_is_enough(const lt::add_torrent_params& params);
 /// libtorrent's own refusal of a torrent, for people.
 Error refused(const TorrentSpec& spec, const lt::error_code& error);
+
+/// Splits a valid "HOST:PORT" as libtorrent needs it: an IPv6 address has no brackets.
+std::pair<std::string, int> dht_node_of(const std::string& host_and_port);
 
 }  // namespace shoal::client

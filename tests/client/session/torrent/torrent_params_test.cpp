@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace shoal::client {
 namespace {
@@ -21,6 +23,13 @@ TEST(TorrentParams, OnlyASinglePieceWithATrackerNeedsNoGossip) {
     EXPECT_TRUE(tracker_is_enough(params(1, tracker)));
     EXPECT_FALSE(tracker_is_enough(params(1, "")));
     EXPECT_FALSE(tracker_is_enough(params(2, tracker)));
+}
+
+TEST(TorrentParams, TakesTheDhtNodesOfAMagnetLink) {
+    TorrentSpec spec;
+    spec.magnet = "magnet:?xt=urn:btih:" + std::string(40, 'a') + "&dht=node:6881&dht=%5B%3A%3A1%5D:7";
+    const std::vector<std::pair<std::string, int>> nodes{{"node", 6881}, {"::1", 7}};
+    EXPECT_EQ(torrent_params(spec).dht_nodes, nodes);
 }
 
 }  // namespace
