@@ -3,6 +3,7 @@ add_subdirectory(disk)
 # These use private members of libtorrent and Asio, among them a bit field, to which no pointer can be formed.
 add_library(shoal_session_private STATIC
   internals/dial_now.cpp
+  internals/last_announces.cpp
   internals/payload_totals.cpp
   internals/ssl_torrents.cpp
   internals/tls_batches.cpp
@@ -79,7 +80,9 @@ add_library(shoal_session STATIC
   internals/certificate_lookup.cpp
   items/dht_items.cpp
   complete_activity.cpp
+  dht_rejoin.cpp
   layer_waits.cpp
+  peer_search.cpp
   session_settings.cpp
   session_torrents.cpp
   sessions.cpp
@@ -89,6 +92,7 @@ add_library(shoal_session STATIC
   stripes/stripe_set.cpp
   stripes/stripe_view.cpp
   stripes/striped_torrent.cpp
+  tier_schedule.cpp
   torrent/piece_layers.cpp
   torrent/torrent_control.cpp
   torrent/torrent_params.cpp

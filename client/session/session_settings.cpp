@@ -144,7 +144,7 @@ void set_announcing(pack& s, const NetworkProfile& network) {
     s.set_int(pack::stop_tracker_timeout, network.stop_tracker_timeout);
     // A tracker's name may get a new address, and libtorrent would keep the old one for 20 minutes.
     s.set_int(pack::resolver_cache_timeout, 5);
-    s.set_bool(pack::announce_to_all_tiers, false);
+    s.set_bool(pack::announce_to_all_tiers, network.announce_to_all_trackers);
     s.set_bool(pack::announce_to_all_trackers, network.announce_to_all_trackers);
     // Tiers are meant as they are written: libtorrent would move a UDP tracker before the others of its host.
     s.set_bool(pack::prefer_udp_trackers, false);

@@ -20,6 +20,8 @@ using namespace std::chrono_literals;
 
 constexpr auto kStep = 1s;
 constexpr auto kBusyStep = 200ms;  ///< while thousands wait to be announced
+/// At the exit. Only Announcer::step reads the answers of UDP trackers.
+constexpr int kUdpPollMilliseconds = 2;
 /// A step. Each takes libtorrent's thread a fraction of a millisecond.
 constexpr std::size_t kLeaveAtOnce = 500;
 /// To one tracker.
@@ -52,9 +54,7 @@ SessionTorrents::SessionTorrents(const lt::session_handle& session, const Networ
       idle_(dormant_after),
       dormant_(session),
       http_(kConnections),
-      announcer_(http_,
-                 {network.announce_to_all_trackers, network.trusts_manifests,
-                  std::chrono::seconds(network.min_announce_interval)},
+      announcer_(http_, {network.trusts_manifests, std::chrono::seconds(network.min_announce_interval)},
                  random_peer_id(session.get_settings().get_str(lt::settings_pack::peer_fingerprint)),
                  std::random_device{}()),
       goodbye_(network.stop_tracker_timeout) {
@@ -65,12 +65,11 @@ SessionTorrents::~SessionTorrents() {
     for (const auto& [id, entry] : torrents_)
         if (!entry.handle.is_valid()) announcer_.remove(id, true);
     const Clock::time_point end = Clock::now() + goodbye_;
-    for (auto now = Clock::now(); announcer_.busy() && now < end; now = Clock::now()) {
+    for (auto now = Clock::now(); announcer_.has_stops() && now < end; now = Clock::now()) {
         announcer_.step(now);
         // The process may be out of descriptors, and a destructor must not throw: this opens none.
         pollfd answers{http_.file_descriptor(), POLLIN, 0};
-        ::poll(&answers, 1,
-               static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(end - now).count()));
+        ::poll(&answers, 1, kUdpPollMilliseconds);
         for (const auto& news : http_.take()) announcer_.take(news, now);
     }
 }

@@ -21,11 +21,14 @@
 
 #include "client/session/alert_translation.hpp"
 #include "client/session/complete_activity.hpp"
+#include "client/session/dht_rejoin.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
 #include "client/session/internals/dial_now.hpp"
+#include "client/session/internals/last_announces.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
 #include "client/session/membership/tracker_urls.hpp"
+#include "client/session/peer_search.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
 #include "client/session/sessions.hpp"
@@ -57,11 +60,13 @@ class TorrentSession final : public Swarm {
     }
     ~TorrentSession() override {
         session_.set_alert_notify([] {});
+        internals::finish_announces(session_);
     }
 
     TorrentId add(const TorrentSpec& spec) override {
         lt::add_torrent_params params = make_torrent_params(spec, profile_);
         tracker_urls_.add_keys(params);
+        dht_rejoin_.add_nodes(params);
         if (spec.manifest.empty()) keep_idle_connections(true);
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
@@ -119,6 +124,7 @@ class TorrentSession final : public Swarm {
         forget_unapproved(id);
         layer_waits_.remove(id);
         torrents_.forget(id);
+        internals::prepare_stop_announce(session_, handle);
         session_.remove_torrent(handle,
                                 delete_content ? lt::session_handle::delete_files : lt::remove_flags_t{});
     }
@@ -138,6 +144,8 @@ class TorrentSession final : public Swarm {
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
         sessions_.update_ip_filter();
+        dht_rejoin_.step(Clock::now());
+        peer_search_.step(Clock::now());
         for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
             stripes->step({profile_.limit_down, profile_.limit_up},
@@ -193,6 +201,7 @@ class TorrentSession final : public Swarm {
 
     void reannounce(TorrentId torrent) override {
         const lt::torrent_handle& handle = at(torrent);
+        peer_search_.widen_for(handle, Clock::now());
         handle.force_reannounce(0, -1,
                                 network_.ignore_tracker_minimum ? lt::torrent_handle::ignore_min_interval
                                                                 : lt::reannounce_flags_t{});
@@ -489,6 +498,8 @@ class TorrentSession final : public Swarm {
     Sessions sessions_;
     lt::session& session_ = sessions_.main();
     TrackerUrls tracker_urls_{sessions_.members()};
+    DhtRejoin dht_rejoin_{session_, profile_};
+    PeerSearch peer_search_{session_};
     SessionTorrents torrents_;  ///< ends before the session
 };
 

@@ -95,6 +95,7 @@ constexpr NetworkProfile kFleet{
     .min_announce_interval = 5,
     // The tracker is ours, and who starved gets going seconds after it knows somebody.
     .ignore_tracker_minimum = true,
+    // A host that reaches only one of the trackers must find the seeds there.
     .announce_to_all_trackers = true,
     // Failed announces are repeated after 5 s, 10 s, ...: the tracker may only be restarting.
     .tracker_backoff = 100,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "client/metainfo/tracker_words.hpp"
 #include "common/net/url.hpp"
@@ -37,14 +38,14 @@ void Announcer::listening(const Endpoint& endpoint) {
 
 void Announcer::add(TorrentId id, const Torrent& torrent, Clock::time_point now) {
     for (std::size_t i = 0; i < torrent.hashes.size(); ++i) {
-        Entry entry{torrent.hashes[i], torrent.trackers, {}, torrent.uploaded, torrent.downloaded, now};
-        entry.trackers.resize(torrent.trackers->size());
-        for (Tracker& tracker : entry.trackers) {
-            tracker.next = now;
-            tracker.told = torrent.known;
-        }
         const Key key = key_of(id, i);
-        wait_in_line(key, entries_[key] = std::move(entry));
+        Entry& entry = entries_[key];
+        entry = {torrent.hashes[i], torrent.trackers, {}, torrent.uploaded, torrent.downloaded};
+        entry.trackers.resize(torrent.trackers->size());
+        for (std::size_t tracker = 0; tracker < entry.trackers.size(); ++tracker) {
+            entry.trackers[tracker].told = torrent.known;
+            schedule(key, entry, tracker, now);
+        }
     }
 }
 
@@ -57,10 +58,8 @@ void Announcer::remove(TorrentId id, bool goodbye) {
             if (!entry.trackers[tracker].told || entry.trackers[tracker].fails > 0) continue;
             const SeedAnnounce stop{entry.hash, entry.uploaded, entry.downloaded, AnnounceEvent::kStopped};
             const std::string& url = (*entry.list)[tracker].url;
-            if (is_udp_tracker(url))
-                udp_.announce(url, self_, stop, Clock::now());
-            else
-                farewells_.push_back(announce_url(url, self_, stop));
+            server_of(url).stops.push_back({url, stop});
+            ++stops_;
         }
         entries_.erase(found);
     }
@@ -71,52 +70,56 @@ void Announcer::step(Clock::time_point now) {
     for (UdpTrackers::Answer& one : udp_.step(now))
         if (const auto asked = over_udp_.extract(one.id))
             answered(asked.mapped(), std::move(one.answer), now);
-    while (under_way_.size() < kAtOnce && !farewells_.empty()) {
-        under_way_[ask(farewells_.front())] = {};
-        farewells_.pop_front();
-    }
-    while (under_way_.size() + over_udp_.size() < kAtOnce && !line_.empty() && line_.top().first <= now) {
-        const auto [when, key] = line_.top();
-        line_.pop();
-        const auto found = entries_.find(key);
-        if (found != entries_.end() && found->second.next == when) announce(key, found->second, now);
+    for (auto& [name, server] : servers_) {
+        for (; server.under_way < kAtOnce && !server.stops.empty(); server.stops.pop_front())
+            send(server.stops.front().url, server.stops.front().announce, {.server = &server, .stop = true},
+                 now);
+        while (server.under_way < kAtOnce && server.has_due(now)) announce_next(server, now);
     }
 }
 
-void Announcer::for_each_asked(Entry& entry, const std::function<void(std::size_t)>& visit) const {
-    bool works = false;
-    for (std::size_t i = 0; i < entry.trackers.size(); ++i) {
-        const bool next_tier = i > 0 && (*entry.list)[i].tier != (*entry.list)[i - 1].tier;
-        if (works && (next_tier || !options_.whole_tiers)) return;
-        visit(i);
-        works = works || entry.trackers[i].fails == 0;
-    }
-}
-
-void Announcer::announce(Key key, Entry& entry, Clock::time_point now) {
-    for_each_asked(entry, [&](std::size_t i) {
-        Tracker& tracker = entry.trackers[i];
-        if (tracker.next > now) return;
-        tracker.next = now + 2 * kAnnounceTimeout;  // by then there is an answer
-        const AnnounceEvent event = tracker.told ? AnnounceEvent::kNone : AnnounceEvent::kStarted;
-        const SeedAnnounce seed{entry.hash, entry.uploaded, entry.downloaded, event};
-        const std::string& place = (*entry.list)[i].url;
-        if (is_udp_tracker(place)) {
-            over_udp_[udp_.announce(place, self_, seed, now)] = {key, i};
-            return;
-        }
-        const std::string url = announce_url(place, self_, seed);
-        under_way_[ask(url)] = {key, i};
-        // Who has one kind alone answers the same again.
-        if (const std::string other = other_source(place); !other.empty()) under_way_[ask(url, other)] = {};
+bool Announcer::behind(Clock::time_point now) const {
+    return std::ranges::any_of(servers_, [now](const auto& named) {
+        return named.second.under_way >= kAtOnce && named.second.has_due(now);
     });
-    wait_in_line(key, entry);
 }
 
-void Announcer::wait_in_line(Key key, Entry& entry) {
-    entry.next = Clock::time_point::max();
-    for_each_asked(entry, [&](std::size_t i) { entry.next = std::min(entry.next, entry.trackers[i].next); });
-    line_.emplace(entry.next, key);
+Announcer::Server& Announcer::server_of(const std::string& url) {
+    return servers_[std::string(split_url(url).value_or(UrlText{}).server)];
+}
+
+void Announcer::schedule(Key key, Entry& entry, std::size_t tracker, Clock::time_point when) {
+    entry.trackers[tracker].next = when;
+    server_of((*entry.list)[tracker].url).announces.emplace(when, key, tracker);
+}
+
+void Announcer::announce_next(Server& server, Clock::time_point now) {
+    const auto [when, key, tracker] = server.announces.top();
+    server.announces.pop();
+    const auto found = entries_.find(key);
+    if (found == entries_.end()) return;
+    Entry& entry = found->second;
+    if (tracker >= entry.trackers.size() || entry.trackers[tracker].next != when) return;
+    schedule(key, entry, tracker, now + 2 * kAnnounceTimeout);  // by then there is an answer
+    const AnnounceEvent event = entry.trackers[tracker].told ? AnnounceEvent::kNone : AnnounceEvent::kStarted;
+    send((*entry.list)[tracker].url, {entry.hash, entry.uploaded, entry.downloaded, event},
+         {.server = &server, .key = key, .tracker = tracker}, now);
+}
+
+void Announcer::send(const std::string& url, const SeedAnnounce& announce, const Request& request,
+                     Clock::time_point now) {
+    ++request.server->under_way;
+    if (is_udp_tracker(url)) {
+        over_udp_[udp_.announce(url, self_, announce, now)] = request;
+        return;
+    }
+    const std::string query = announce_url(url, self_, announce);
+    under_way_[ask(query)] = request;
+    // A tracker with one address family gives the same answer twice.
+    if (const std::string other = other_source(url); !other.empty() && !request.stop) {
+        ++request.server->under_way;
+        under_way_[ask(query, other)] = {.server = request.server};
+    }
 }
 
 std::string Announcer::other_source(const std::string& url) const {
@@ -151,17 +154,18 @@ fetch::HttpRequests::Id Announcer::ask(const std::string& url, const std::string
 
 void Announcer::find_wanted() {
     constexpr std::size_t kHashes = 50;  // a URL of 3 KB, which trackers take
-    if (!scrapes_.empty()) return;
+    std::set<std::string> busy;
+    for (const auto& [id, scrape] : scrapes_) busy.insert(scrape.tracker);
     std::map<std::string, Scrape> asked;
     for (auto& [key, entry] : entries_) {
-        for_each_asked(entry, [&, key = key, &entry = entry](std::size_t tracker) {
+        for (std::size_t tracker = 0; tracker < entry.trackers.size(); ++tracker) {
             const std::string& url = (*entry.list)[tracker].url;
-            if (is_udp_tracker(url)) return;
+            if (is_udp_tracker(url) || busy.contains(url)) continue;
             Scrape& next = asked[url];
             next.keys.push_back(key);
             next.hashes.push_back(entry.hash);
             if (next.keys.size() == kHashes) scrape(url, std::exchange(next, {}));
-        });
+        }
     }
     for (auto& [url, last] : asked)
         if (!last.keys.empty()) scrape(url, std::move(last));
@@ -169,6 +173,7 @@ void Announcer::find_wanted() {
 
 void Announcer::scrape(const std::string& tracker, Scrape scrape) {
     const std::string url = scrape_url(tracker, scrape.hashes);
+    scrape.tracker = tracker;
     if (!url.empty()) scrapes_[ask(url)] = std::move(scrape);
 }
 
@@ -192,10 +197,12 @@ void Announcer::take(const fetch::HttpLoop::News& news, Clock::time_point now) {
 }
 
 void Announcer::answered(const Request& request, TrackerAnswer answer, Clock::time_point now) {
+    --request.server->under_way;
+    if (request.stop) --stops_;
     const auto found = entries_.find(request.key);
-    if (found == entries_.end()) return;
+    if (found == entries_.end() || request.tracker >= found->second.trackers.size()) return;
     Entry& entry = found->second;
-    Tracker& tracker = entry.trackers.at(request.tracker);
+    Tracker& tracker = entry.trackers[request.tracker];
     const auto id = static_cast<TorrentId>(request.key >> 1);
     const std::string& url = (*entry.list)[request.tracker].url;
     if (answer.why.empty()) {
@@ -213,11 +220,12 @@ void Announcer::answered(const Request& request, TrackerAnswer answer, Clock::ti
                    true};
         if (answer.leechers > 0) wanted_.push_back(id);
     } else {
-        events_.emplace_back(TrackerFailed{id, url, answer.why});
         tracker.why = std::move(answer.why);
         tracker.next = now + retry_after(++tracker.fails);
+        if (std::ranges::count(entry.trackers, 0, &Tracker::fails) == 0)
+            events_.emplace_back(TrackerFailed{id, url, tracker.why});
     }
-    wait_in_line(request.key, entry);
+    schedule(request.key, entry, request.tracker, tracker.next);
 }
 
 std::vector<TrackerDetail> Announcer::trackers(TorrentId id, Clock::time_point now) const {

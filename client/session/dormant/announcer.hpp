@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <queue>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -28,15 +30,14 @@ struct TrackerPlace {
 };
 using TrackerList = std::vector<TrackerPlace>;
 
-/// Announces complete torrents to their trackers: tens of thousands, each when its tracker wants it,
+/// Announces complete torrents to all their trackers: tens of thousands, each when its tracker wants it,
 /// over few connections. Has no clock and no thread of its own: its owner calls step() about once a second.
 class Announcer {
   public:
     using Clock = std::chrono::steady_clock;
 
     struct Options {
-        bool whole_tiers = false;  ///< to every tracker of a tier, not only to the first that answers
-        bool redirects = true;     ///< followed
+        bool redirects = true;  ///< followed
         std::chrono::seconds shortest_interval{0};
     };
     struct Torrent {
@@ -46,7 +47,7 @@ class Announcer {
         std::uint64_t downloaded = 0;
         bool known = false;  ///< the trackers were told that it has started
     };
-    /// Requests that are under way at a time.
+    /// Requests that are under way to one server at a time.
     static constexpr std::size_t kAtOnce = 200;
 
     Announcer(fetch::HttpRequests& http, Options options, std::string peer_id, std::uint32_t key);
@@ -63,18 +64,14 @@ class Announcer {
     void take(const fetch::HttpLoop::News& news, Clock::time_point now);
     /// Torrents that somebody downloads, as their trackers say; each once.
     std::vector<TorrentId> take_wanted() { return std::exchange(wanted_, {}); }
-    /// TrackerFailed, and the TrackerAnswered that ends that.
+    /// TrackerFailed if all trackers of a torrent fail, and TrackerAnswered when one of them recovers.
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
     [[nodiscard]] std::vector<TrackerDetail> trackers(TorrentId id, Clock::time_point now) const;
     /// After a step: does something that is due wait for an answer to something else?
-    [[nodiscard]] bool behind(Clock::time_point now) const {
-        return under_way_.size() + over_udp_.size() >= kAtOnce && !line_.empty() && line_.top().first <= now;
-    }
+    [[nodiscard]] bool behind(Clock::time_point now) const;
     [[nodiscard]] std::uint16_t port() const { return self_.port; }
-    /// Is anything under way, or still to be said to a tracker?
-    [[nodiscard]] bool busy() const {
-        return !under_way_.empty() || !scrapes_.empty() || !farewells_.empty() || udp_.busy();
-    }
+    /// Whether a `stopped` announce is queued or awaits its answer.
+    [[nodiscard]] bool has_stops() const { return stops_ > 0; }
 
   private:
     using Key = std::uint64_t;  ///< a torrent and which of its hashes
@@ -94,23 +91,43 @@ class Announcer {
         std::vector<Tracker> trackers;  ///< one for each of `list`
         std::uint64_t uploaded;
         std::uint64_t downloaded;
-        Clock::time_point next;  ///< its place in `line_`; others of it there count for nothing
+    };
+    struct Stop {
+        std::string url;
+        SeedAnnounce announce;
+    };
+    /// Each server has its own queue, so that one that does not answer delays no other.
+    struct Server {
+        /// A time, a torrent and the index of its tracker. It is obsolete unless the time is Tracker::next.
+        using Due = std::tuple<Clock::time_point, Key, std::size_t>;
+
+        std::priority_queue<Due, std::vector<Due>, std::greater<>> announces;
+        std::deque<Stop> stops;
+        std::size_t under_way = 0;
+
+        [[nodiscard]] bool has_due(Clock::time_point now) const {
+            return !announces.empty() && std::get<0>(announces.top()) <= now;
+        }
     };
     struct Request {
-        Key key = 0;
+        Server* server = nullptr;
+        Key key = 0;  ///< 0 if the answer is not needed
         std::size_t tracker = 0;
+        bool stop = false;
     };
     struct Scrape {
+        std::string tracker;
         std::vector<Key> keys;
         std::vector<InfoHash> hashes;
     };
 
     static Key key_of(TorrentId id, std::size_t hash) { return Key{id} << 1 | hash; }
-    /// Those that are to know of it now: of the first tier with one that works.
-    void for_each_asked(Entry& entry, const std::function<void(std::size_t)>& visit) const;
-    void announce(Key key, Entry& entry, Clock::time_point now);
+    Server& server_of(const std::string& url);
+    void schedule(Key key, Entry& entry, std::size_t tracker, Clock::time_point when);
+    void announce_next(Server& server, Clock::time_point now);
+    void send(const std::string& url, const SeedAnnounce& announce, const Request& request,
+              Clock::time_point now);
     void answered(const Request& request, TrackerAnswer answer, Clock::time_point now);
-    void wait_in_line(Key key, Entry& entry);
     fetch::HttpRequests::Id ask(const std::string& url, const std::string& source = {});
     /// Where a tracker may have IPv6 and IPv4, it is to know both of our addresses (BEP 7): the one of IPv4,
     /// which is not taken by itself. Empty: one announce will do.
@@ -122,13 +139,12 @@ class Announcer {
     Announcing self_;
     std::vector<Endpoint> listening_;
     std::unordered_map<Key, Entry> entries_;
-    using Place = std::pair<Clock::time_point, Key>;
-    std::priority_queue<Place, std::vector<Place>, std::greater<>> line_;
+    std::map<std::string, Server> servers_;  ///< by SCHEME://AUTHORITY
     std::unordered_map<fetch::HttpRequests::Id, Request> under_way_;
     UdpTrackers udp_;
     std::unordered_map<UdpTrackers::Id, Request> over_udp_;
     std::unordered_map<fetch::HttpRequests::Id, Scrape> scrapes_;  ///< under way
-    std::deque<std::string> farewells_;                            ///< URLs that tell of a stop
+    std::size_t stops_ = 0;                                        ///< queued or under way
     std::vector<TorrentId> wanted_;
     std::vector<Event> events_;
 };

@@ -100,6 +100,7 @@ const std::vector<std::string> kFleetSettings{
     "send_not_sent_low_watermark=131072",
     "allow_multiple_connections_per_ip=1",
     "rate_limit_ip_overhead=0",
+    "announce_to_all_trackers=1",
     "announce_to_all_tiers=1",
     "prefer_udp_trackers=0",
     "enable_outgoing_utp=0",
@@ -201,8 +202,9 @@ TEST(NetworkProfile, InternetIsAsLibtorrentIs) {
     for (const int setting :
          {pack::enable_outgoing_utp, pack::enable_incoming_utp, pack::enable_upnp, pack::enable_natpmp,
           pack::allow_multiple_connections_per_ip, pack::smooth_connects, pack::seeding_outgoing_connections,
-          pack::announce_to_all_trackers, pack::dht_restrict_routing_ips, pack::dht_restrict_search_ips,
-          pack::dht_ignore_dark_internet, pack::dht_prefer_verified_node_ids}) {
+          pack::announce_to_all_trackers, pack::announce_to_all_tiers, pack::dht_restrict_routing_ips,
+          pack::dht_restrict_search_ips, pack::dht_ignore_dark_internet,
+          pack::dht_prefer_verified_node_ids}) {
         EXPECT_EQ(s.get_bool(setting), defaults.get_bool(setting)) << lt::name_for_setting(setting);
     }
     // libtorrent writes this value to the whole traffic class byte. The default of 2.0.14, 1, marks nothing.

@@ -82,32 +82,63 @@ TEST_F(AnnouncerTest, SaysGoodbyeOnlyWhereSomebodyKnowsIt) {
     announcer_.remove(1, true);
     announcer_.remove(2, false);
     announcer_.remove(3, true);
-    EXPECT_TRUE(announcer_.busy());
+    EXPECT_TRUE(announcer_.has_stops());
     after(0s);
     EXPECT_THAT(http_.urls, ElementsAre(HasSubstr("event=stopped")));
     answer(1, "de");
-    EXPECT_FALSE(announcer_.busy());
+    EXPECT_FALSE(announcer_.has_stops());
 }
 
-TEST_F(AnnouncerTest, AsksTheNextTierWhileTheFirstFails) {
+TEST_F(AnnouncerTest, AnnouncesToEveryTierAtItsOwnInterval) {
     announcer_.add(7, torrent('a', {{"http://one/announce", 0}, {"http://two/announce", 1}}), now_);
     after(0s);
-    EXPECT_THAT(http_.urls, ElementsAre(StartsWith("http://one/")));
+    ASSERT_THAT(http_.urls, ElementsAre(StartsWith("http://one/"), StartsWith("http://two/")));
+    answer(1, "d8:intervali1800ee");
+    answer(2, "d8:intervali30ee");
+    after(30s);
+    ASSERT_THAT(http_.urls, SizeIs(3));
+    EXPECT_THAT(http_.urls.back(), StartsWith("http://two/"));
+}
+
+TEST_F(AnnouncerTest, ReportsAFailureOnlyWhenAllTrackersFail) {
+    announcer_.add(7, torrent('a', {{"http://one/announce", 0}, {"http://two/announce", 1}}), now_);
+    after(0s);
     answer(1, "", 503);
+    EXPECT_THAT(announcer_.take_events(), IsEmpty());
+    EXPECT_THAT(announcer_.trackers(7, now_).front().why, HasSubstr("503"));
+    answer(2, "", 503);
     const std::vector<Event> failed = announcer_.take_events();
     ASSERT_THAT(failed, SizeIs(1));
     EXPECT_EQ(std::get<TrackerFailed>(failed.front()).torrent, 7u);
-    after(0s);
-    ASSERT_THAT(http_.urls, SizeIs(2));
-    EXPECT_THAT(http_.urls.back(), StartsWith("http://two/"));
-    answer(2, "d8:intervali1800ee");
     after(5s);
-    ASSERT_THAT(http_.urls, SizeIs(3));
-    EXPECT_THAT(http_.urls.back(), StartsWith("http://one/"));
+    ASSERT_THAT(http_.urls, SizeIs(4));
     answer(3, "d8:intervali1800ee");
-    ASSERT_THAT(announcer_.take_events(), SizeIs(1)) << "it answers again";
-    after(30min);
-    EXPECT_THAT(http_.urls, SizeIs(4)) << "the second one is not needed any more";
+    const std::vector<Event> answered = announcer_.take_events();
+    ASSERT_THAT(answered, SizeIs(1));
+    EXPECT_EQ(std::get<TrackerAnswered>(answered.front()).url, "http://one/announce");
+}
+
+TEST_F(AnnouncerTest, ASilentTrackerDoesNotDelayTheAnnouncesToAnother) {
+    for (TorrentId id = 1; id <= Announcer::kAtOnce + 1; ++id)
+        announcer_.add(id, torrent('a', {{"http://live/announce", 0}, {"http://silent/announce", 1}}), now_);
+    after(0s);
+    ASSERT_THAT(http_.urls, SizeIs(2 * Announcer::kAtOnce));
+    ASSERT_THAT(http_.urls.front(), StartsWith("http://live/"));
+    answer(1, "d8:intervali1800ee");
+    after(1s);
+    ASSERT_THAT(http_.urls, SizeIs(2 * Announcer::kAtOnce + 1));
+    EXPECT_THAT(http_.urls.back(), StartsWith("http://live/"));
+}
+
+TEST_F(AnnouncerTest, DoesNotWaitAtTheEndForATrackerThatNeverAnswered) {
+    announcer_.add(7, torrent('a', {{"http://live/announce", 0}, {"http://silent/announce", 1}}), now_);
+    after(0s);
+    answer(1, "d8:intervali1800ee");
+    announcer_.remove(7, true);
+    after(0s);
+    ASSERT_THAT(http_.urls, SizeIs(3));
+    answer(3, "de");
+    EXPECT_FALSE(announcer_.has_stops());
 }
 
 TEST_F(AnnouncerTest, TellsWhatSomebodyDownloads) {
@@ -138,16 +169,15 @@ TEST_F(AnnouncerTest, TellsATrackerWithANameOfBothKindsOfAddresses) {
     EXPECT_THAT(http_.urls, SizeIs(4));
 }
 
-TEST_F(AnnouncerTest, GivesUpAUdpTrackerThatIsSilentAndAsksTheNextTier) {
-    announcer_.add(7, torrent('a', {{"udp://127.0.0.1:9/announce", 0}, {"http://t/announce", 1}}), now_);
+TEST_F(AnnouncerTest, GivesUpAUdpTrackerThatIsSilent) {
+    announcer_.add(7, torrent('a', {{"udp://127.0.0.1:9/announce", 0}}), now_);
     after(0s);
-    EXPECT_TRUE(announcer_.busy());
-    EXPECT_THAT(http_.urls, IsEmpty());
+    EXPECT_THAT(announcer_.take_events(), IsEmpty());
     after(31s);
     const std::vector<Event> failed = announcer_.take_events();
     ASSERT_THAT(failed, SizeIs(1));
     EXPECT_EQ(std::get<TrackerFailed>(failed.front()).url, "udp://127.0.0.1:9/announce");
-    EXPECT_THAT(http_.urls, ElementsAre(StartsWith("http://t/")));
+    EXPECT_THAT(http_.urls, IsEmpty());
 }
 
 TEST_F(AnnouncerTest, HasNoMoreThanSomeRequestsUnderWay) {

@@ -1,0 +1,63 @@
+#include "client/session/dht_rejoin.hpp"
+
+#include <algorithm>
+#include <libtorrent/session_params.hpp>
+#include <libtorrent/torrent_handle.hpp>
+#include <libtorrent/torrent_info.hpp>
+
+#include "client/session/torrent/network_thread.hpp"
+#include "client/session/torrent/torrent_params.hpp"
+#include "common/net/host_and_port.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+DhtRejoin::DhtRejoin(lt::session_handle session, const SessionProfile& profile)
+    : session_(std::move(session)),
+      enabled_(profile.dht),
+      max_delay_(network_profile(profile.network).dht_announce_interval) {
+    for (const std::string& node : profile.dht_bootstrap)
+        if (is_host_and_port(node)) nodes_.push_back(dht_node_of(node));
+    bootstrap_nodes_ = nodes_.size();
+}
+
+void DhtRejoin::add_nodes(const lt::add_torrent_params& params) {
+    for (const Node& node : params.dht_nodes) add_node(node);
+    if (!params.ti) return;
+    for (const Node& node : params.ti->nodes()) add_node(node);
+}
+
+void DhtRejoin::add_node(const Node& node) {
+    constexpr std::size_t kMaxTorrentNodes = 100;  // a manifest may name any number
+    if (std::ranges::find(nodes_, node) != nodes_.end()) return;
+    if (nodes_.size() == bootstrap_nodes_ + kMaxTorrentNodes)
+        nodes_.erase(nodes_.begin() + static_cast<std::ptrdiff_t>(bootstrap_nodes_));
+    nodes_.push_back(node);
+    delay_ = kFirstDelay;
+    next_attempt_ = {};
+}
+
+void DhtRejoin::step(Clock::time_point now) {
+    if (!enabled_ || nodes_.empty() || now < next_check_) return;
+    next_check_ = now + kFirstDelay;
+    const bool joined = !session_.session_state(lt::session_handle::save_dht_state).dht_state.nodes.empty();
+    if (joined && !joined_) {
+        delay_ = kFirstDelay;
+        announce_some_torrents();
+    }
+    joined_ = joined;
+    if (joined || now < next_attempt_) return;
+    for (const Node& node : nodes_) session_.add_dht_node(node);
+    next_attempt_ = now + delay_;
+    delay_ = std::min(2 * delay_, max_delay_);
+}
+
+void DhtRejoin::announce_some_torrents() const {
+    // A node bans an address that sends it 50 packets in ten seconds. The others follow at their usual times.
+    constexpr std::size_t kMaxTorrents = 4;
+    std::vector<lt::torrent_handle> torrents = session_.get_torrents();
+    torrents.resize(std::min(torrents.size(), kMaxTorrents));
+    for (const lt::torrent_handle& torrent : torrents) unless_removed([&] { torrent.force_dht_announce(); });
+}
+
+}  // namespace shoal::client
