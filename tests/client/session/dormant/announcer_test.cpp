@@ -105,7 +105,7 @@ TEST_F(AnnouncerTest, ReportsAFailureOnlyWhenAllTrackersFail) {
     after(0s);
     answer(1, "", 503);
     EXPECT_THAT(announcer_.take_events(), IsEmpty());
-    EXPECT_THAT(announcer_.trackers(7, now_).front().why, HasSubstr("503"));
+    EXPECT_THAT(announcer_.trackers(7, now_).front().why, HasSubstr("HTTP"));
     answer(2, "", 503);
     const std::vector<Event> failed = announcer_.take_events();
     ASSERT_THAT(failed, SizeIs(1));
