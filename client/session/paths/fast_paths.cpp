@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
+#include <functional>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
 #include <libtorrent/session_handle.hpp>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "client/session/internals/dial_now.hpp"
+#include "client/session/internals/handshake.hpp"
 #include "client/session/internals/peer_list.hpp"
 #include "client/session/paths/card_list.hpp"
 #include "client/session/paths/path_liveness.hpp"
@@ -26,6 +28,7 @@ namespace {
 
 constexpr const char* kCardsKey = "shoal_cards";
 constexpr const char* kMovedKey = "shoal_moved";
+constexpr const char* kReplacesKey = "shoal_replaces";
 constexpr const char* kPathPlugin = "shoal_path";
 
 class PathPeer;
@@ -40,14 +43,26 @@ class FastPaths : public lt::plugin,
           closed_(static_cast<bool>(profile.membership)),
           cards_(std::move(cards)) {}
 
-    void added(const lt::session_handle& session) override { session_ = session; }
+    void added(const lt::session_handle& session) override {
+        session_ = session;
+        context_ = &session_.get_context();
+    }
     std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle&, lt::client_data_t) override {
         return shared_from_this();
     }
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override;
 
     PathTable& table() { return table_; }
-    lt::io_context& context() { return session_.get_context(); }
+    lt::io_context& context() { return *context_; }
+    /// The incoming connections that their peers may replace, by the peer id, which differs for each.
+    std::map<std::string, lt::peer_connection_handle>& replaceable() { return replaceable_; }
+
+    /// @param old_id  this host's peer id on the connection that has ended, or empty
+    void dial_instead(const lt::torrent_handle& torrent, const Endpoint& peer, const std::string& old_id) {
+        dialling_ = {peer, old_id};
+        DialNow::connect(torrent, to_libtorrent(peer));
+        dialling_ = {};
+    }
 
     /// Returns what to list in a handshake; nothing if this host has only one card.
     [[nodiscard]] std::string cards_for(const IpAddress& remote) const {
@@ -86,24 +101,31 @@ class FastPaths : public lt::plugin,
     const bool closed_;
     const std::shared_ptr<const HostCards> cards_;
     lt::session_handle session_;
+    lt::io_context* context_ = nullptr;
     PathTable table_;
+    std::pair<Endpoint, std::string> dialling_;  ///< the arguments of dial_instead(), while it runs
+    std::map<std::string, lt::peer_connection_handle> replaceable_;
     std::map<Endpoint, std::vector<std::weak_ptr<PathPeer>>> probing_;
 };
 
 class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<PathPeer> {
   public:
-    PathPeer(const lt::peer_connection_handle& connection, std::shared_ptr<FastPaths> paths)
+    PathPeer(const lt::peer_connection_handle& connection, std::shared_ptr<FastPaths> paths,
+             std::string replaces)
         : connection_(connection),
           remote_(from_libtorrent(connection.remote().address(), connection.remote().port())),
           paths_(std::move(paths)),
-          known_(connection.is_outgoing() ? paths_->table().replaced_by(remote_) : std::nullopt) {}
+          known_(connection.is_outgoing() ? paths_->table().replaced_by(remote_) : std::nullopt),
+          replaces_(std::move(replaces)) {}
 
     [[nodiscard]] lt::string_view type() const override { return kPathPlugin; }
     [[nodiscard]] bool may_move_soon() const { return deciding_; }
 
     void add_handshake(lt::entry& handshake) override {
-        if (std::string cards = paths_->cards_for(remote_.address); !cards.empty())
-            handshake[kCardsKey] = std::move(cards);
+        std::string cards = paths_->cards_for(remote_.address);
+        if (!cards.empty() && !connection_.is_outgoing()) listed_cards_ = true;
+        if (!cards.empty()) handshake[kCardsKey] = std::move(cards);
+        if (!replaces_.empty()) handshake[kReplacesKey] = replaces_;
         if (known_) handshake[kMovedKey] = 1;
     }
 
@@ -115,6 +137,8 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
         const std::vector<PeerCard> cards = decode_cards({listed.data(), listed.size()});
         watched_ = known_ || handshake.dict_find_int_value(kMovedKey) == 1;
         if (watched_) start_keepalive(connection_);
+        close_replaced(std::string(handshake.dict_find_string_value(kReplacesKey)));
+        if (listed_cards_) paths_->replaceable().emplace(connection_.pid().to_string(), connection_);
         if (known_) {
             confirm(cards);
         } else if (connection_.is_outgoing() && !cards.empty()) {
@@ -122,7 +146,7 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
             faster_ = paths_->faster_than(local.address, remote_.address, cards);
             try_faster_path();
         }
-        return watched_ || !faster_.empty();
+        return watched_ || listed_cards_ || !faster_.empty();
     }
 
     void tick() override {
@@ -133,12 +157,14 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
     }
 
     void on_disconnect(const lt::error_code& why) override {
+        if (listed_cards_) paths_->replaceable().erase(connection_.pid().to_string());
         if (!instead_ && known_ && is_path_failure(why)) abandon_path(why.message());
         if (!instead_) return;
         internals::forget_attempt(connection_);
-        boost::asio::post(paths_->context(), [torrent = connection_.associated_torrent(), peer = *instead_] {
-            DialNow::connect(torrent, to_libtorrent(peer));
-        });
+        boost::asio::post(
+            paths_->context(),
+            std::bind_front(&FastPaths::dial_instead, paths_, connection_.associated_torrent(), *instead_,
+                            greeted_ ? internals::own_peer_id(connection_) : replaces_));
     }
 
     /// Moves to a path that is known to work, or probes the best one that has not failed lately.
@@ -156,6 +182,13 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
 
   private:
     using Clock = PathTable::Clock;
+
+    /// The old connection may still deliver data, or be dead. Either way its requests would keep this one
+    /// from asking for the same blocks, and libtorrent would not ask again when they are finally dropped.
+    void close_replaced(const std::string& old_id) {
+        if (const auto old = paths_->replaceable().extract(old_id))
+            hang_up(old.mapped(), lt::errors::duplicate_peer_id);
+    }
 
     void confirm(const std::vector<PeerCard>& cards) {
         if (std::ranges::count(cards, known_->address, &PeerCard::address) > 0)
@@ -194,18 +227,22 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
     const Endpoint remote_;
     const std::shared_ptr<FastPaths> paths_;
     const std::optional<Endpoint> known_;  ///< if this host dialled a faster endpoint in place of it
+    const std::string replaces_;           ///< this host's peer id on the connection that this one replaces
     const Clock::time_point started_ = Clock::now();
     std::vector<IpAddress> faster_;
     std::optional<Endpoint> instead_;  ///< to dial when this connection ends
     bool connected_ = false;
-    bool greeted_ = false;   ///< the extended handshake has arrived
-    bool watched_ = false;   ///< it uses a faster path, and another one can replace it
-    bool deciding_ = false;  ///< it waits for a probe, or is being replaced
+    bool listed_cards_ = false;  ///< to a peer that dialled, and so may move
+    bool greeted_ = false;       ///< the extended handshake has arrived
+    bool watched_ = false;       ///< it uses a faster path, and another one can replace it
+    bool deciding_ = false;      ///< it waits for a probe, or is being replaced
 };
 
 std::shared_ptr<lt::peer_plugin> FastPaths::new_connection(const lt::peer_connection_handle& connection) {
     if (connection.type() != lt::connection_type::bittorrent) return nullptr;
-    auto peer = std::make_shared<PathPeer>(connection, shared_from_this());
+    const bool replaces =
+        from_libtorrent(connection.remote().address(), connection.remote().port()) == dialling_.first;
+    auto peer = std::make_shared<PathPeer>(connection, shared_from_this(), replaces ? dialling_.second : "");
     if (connection.is_outgoing()) peer->try_faster_path();
     return peer;
 }
