@@ -301,10 +301,7 @@ class TorrentSession final : public Swarm {
     }
 
     void set_trackers(TorrentId torrent, const std::vector<std::vector<std::string>>& tiers) override {
-        auto with_keys = tiers;
-        for (auto& tier : with_keys)
-            for (std::string& url : tier) url = tracker_urls_.with_key(url);
-        replace_trackers(at(torrent), with_keys);
+        at(torrent).replace_trackers(tracker_urls_.with_keys(announce_entries(tiers)));
     }
 
     DiskCounts disk_counts() const override {

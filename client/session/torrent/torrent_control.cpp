@@ -109,7 +109,7 @@ bool has_unverified_piece(const lt::torrent_handle& torrent) {
     });
 }
 
-void replace_trackers(const lt::torrent_handle& torrent, const std::vector<std::vector<std::string>>& tiers) {
+std::vector<lt::announce_entry> announce_entries(const std::vector<std::vector<std::string>>& tiers) {
     std::vector<lt::announce_entry> entries;
     std::uint8_t tier = 0;
     for (const auto& urls : tiers) {
@@ -120,7 +120,7 @@ void replace_trackers(const lt::torrent_handle& torrent, const std::vector<std::
         }
         if (tier < std::numeric_limits<std::uint8_t>::max()) ++tier;
     }
-    torrent.replace_trackers(entries);
+    return entries;
 }
 
 TorrentActivity activity_of(TorrentId id, const lt::torrent_status& status) {

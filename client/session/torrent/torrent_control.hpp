@@ -21,7 +21,7 @@ std::vector<lt::download_priority_t> file_priorities(const lt::file_storage& fil
 /// In their order, padding left out.
 std::vector<lt::file_index_t> content_files(const lt::file_storage& files);
 std::vector<std::uint64_t> content_file_progress(const lt::torrent_handle& torrent);
-void replace_trackers(const lt::torrent_handle& torrent, const std::vector<std::vector<std::string>>& tiers);
+std::vector<lt::announce_entry> announce_entries(const std::vector<std::vector<std::string>>& tiers);
 /// Has an error stopped it with a piece whose blocks are all there? Where that piece could not be read back,
 /// libtorrent neither hashes it again nor asks for it.
 bool has_unverified_piece(const lt::torrent_handle& torrent);
