@@ -59,7 +59,7 @@ class AddingAgain(DaemonTest):
         daemon.process.kill()
         daemon.process.wait()
         self.new.heard.clear()
-        daemon = self.daemon(*options, log="again.log")
+        daemon = self.daemon(*options)
         wait_until(lambda: self.new.heard, "an announce after the restart")
         self.assertEqual(self.tracker_urls(daemon), [self.new.url, self.old.url])
 

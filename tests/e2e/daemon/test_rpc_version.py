@@ -12,7 +12,7 @@ class RpcVersion(DaemonTest):
     def test_clients_see_transmission_4_and_status_shows_shoals_version(self):
         own = run([program("shoal"), "--version"]).stdout.split()[1]
         daemon = self.daemon()
-        self.assertEqual(self.call(daemon, "session-get", fields=["version", "shoal-version"]),
+        self.assertEqual(daemon.rpc("session-get", fields=["version", "shoal-version"]),
                          {"version": f"4.0.0 (shoal {own})", "shoal-version": own})
         self.assertEqual(json.loads(self.shoal(daemon, "status", "--json"))["version"], f"{own} (shoal)")
 
