@@ -121,11 +121,15 @@ shoal_unit_test(client_tests
     session/dormant/idle_torrents_test.cpp
     session/dormant/tracker_exchange_test.cpp
     session/internals/certificate_lookup_test.cpp
+    session/listen_settings_test.cpp
+    session/paths/card_list_test.cpp
+    session/paths/path_table_test.cpp
     session/session_settings_test.cpp
     session/torrent/torrent_params_test.cpp
     metainfo/magnet_test.cpp
     metainfo/resolve_test.cpp
     metainfo/torrent_list_test.cpp
+    swarm/network_cards_test.cpp
     swarm/network_profile_test.cpp
     swarm/network_threads_test.cpp
     swarm/reannounce_rule_test.cpp

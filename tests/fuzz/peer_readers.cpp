@@ -8,6 +8,7 @@
 #include "client/policy/rack_imports.hpp"
 #include "client/policy/ration.hpp"
 #include "client/policy/suppliers.hpp"
+#include "client/session/paths/card_list.hpp"
 #include "client/session/wire/wire.hpp"
 #include "tests/fuzz/reader.hpp"
 
@@ -25,6 +26,16 @@ bool read_origins(std::string_view body) {
         require(client::wire::origins(client::wire::kOriginsId, *origins).ends_with(body),
                 "other origins than were sent");
     return origins.has_value();
+}
+
+bool read_card_list(std::string_view bytes) {
+    const std::vector<client::PeerCard> cards = client::decode_cards(bytes);
+    if (cards.empty()) return false;
+    const IpAddress current = cards.front().address;
+    for (const IpAddress& faster :
+         client::faster_addresses(current, 1000, cards, [](const auto&) { return 25'000; }))
+        require(is_public(current) || !is_public(faster), "a public address replaces a private one");
+    return true;
 }
 
 constexpr std::uint32_t kBlock = 16384;
@@ -235,6 +246,11 @@ bool talk_to_rack_host(std::string_view bytes) {
 
 std::vector<Reader> peer_readers() {
     return {{"origins", read_origins, [] { return std::vector<std::string>{std::string(32, 'o')}; }},
+            {"cards", read_card_list,
+             [] {
+                 using namespace std::string_literals;
+                 return std::vector<std::string>{"\4\12\1\0\1\0\0\3\350\4\12\2\0\1\0\0\141\250"s};
+             }},
             {"slots", talk_to_rack_host,
              [] { return std::vector<std::string>{"\1\2\3\1\4\4\1\1\5\2\2\3\5\2\3\6\2\3\x09\1\1"}; }},
             {"ration", talk_to_origin, [] {

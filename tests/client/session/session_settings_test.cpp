@@ -1,5 +1,6 @@
 #include "client/session/session_settings.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <libtorrent/session_params.hpp>
 #include <libtorrent/settings_pack.hpp>
 
+#include "client/session/internals/unbound_address.hpp"
 #include "client/session/interop/utp_refusal.hpp"
 
 namespace shoal::client {
@@ -65,7 +67,9 @@ TEST(SessionSettings, SwitchesEveryWayOfFindingPeers) {
 }
 
 TEST(SessionSettings, TakesAnotherPortOnlyWhenNoneWasAskedFor) {
-    EXPECT_EQ(settings({}).get_str(pack::listen_interfaces), "0.0.0.0:6881,[::]:6881");
+    EXPECT_EQ(settings({}).get_str(pack::listen_interfaces),
+              fmt::format("{}:6881,[{}]:6881", internals::unbound_alias(IpAddress::v4({})).to_string(),
+                          internals::unbound_alias(IpAddress::v6({})).to_string()));
     EXPECT_TRUE(settings({}).get_bool(pack::listen_system_port_fallback));
     SessionProfile profile;
     profile.listen = {*Endpoint::parse("127.0.0.1:7000"), *Endpoint::parse("[::1]:0")};

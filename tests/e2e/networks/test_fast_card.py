@@ -1,9 +1,12 @@
 """Hosts with a management card, which ssh and the tracker use, and a faster card in a subnet that the server is not in."""
 
+import json
+
 from fleet_support import REFUSED_PEER
 from network_case import MIB, NetworkCase
 from routes import TIMEOUT, Channel, GetByTracker, GetInClosedFleet, Mirror, Push
 from shoal_testing.processes import Background, run
+from shoal_testing.sshd import DISK
 from shoal_testing.tools import program, tool
 
 # Without a fleet file, hosts also find each other by multicast on every card.
@@ -38,6 +41,31 @@ class FastCard(NetworkCase):
     def test_a_card_of_10_gbit_carries_the_content(self):
         self.check_fast(10_000, receivers=1)
 
+    def test_additional_network_threads_use_the_fast_card(self):
+        self.build(two_cards(rate=8_000_000), receivers=2)
+        self.check_routes([Push], FAST, size=16 * MIB, options=lambda host: ["--network-threads", "2"])
+
+    def test_the_summaries_and_the_status_name_the_network(self):
+        self.build(two_cards(rate=8_000_000))
+        fast = "eth1 (10.99.0.0/24, 100 Gbit/s)"
+
+        def output(route, host, *words):
+            process = route.shoal(host, *words)
+            route.finish(process)
+            return process.output()
+
+        with Push(self.cluster, 8 * MIB) as route:
+            self.assertIn(f"the origin used {fast}", output(route, route.origin, "push", route.source, "--to", DISK, "--hosts", "node1"))
+        with GetInClosedFleet(self.cluster, 8 * MIB) as route:
+            route.start()
+            self.assertIn(f"the transfer used {fast}", output(route, route.receivers[0], "get", route.manifest, "-o", route.folder / "copy"))
+        with Channel(self.cluster, 8 * MIB) as route:
+            self.check_route(route, FAST)
+            self.assertRegex(output(route, route.receivers[0], "status"), r"network +eth1 \(10\.99\.0\.0/24, 100 Gbit/s\)")
+            network = json.loads(output(route, route.receivers[0], "status", "--json"))["networks"][0]
+            self.assertEqual([network["interface"], network["network"], network["link_mbit"]], ["eth1", "10.99.0.0/24", 100_000])
+            self.assertAlmostEqual(network["received"] / route.size, 1, delta=0.05)
+
     def test_peers_from_with_the_fast_network_finds_the_peers(self):
         self.build(two_cards())
         self.check_routes(ROUTES, FAST, options=lambda host: ["--peers-from", "10.99.0.0/24"])
@@ -55,7 +83,7 @@ class FastCard(NetworkCase):
         self.check_routes(routes, SLOW, **options)
 
     def test_a_public_address_is_not_preferred_to_a_private_one(self):
-        self.check_slow(ROUTES, fast="198.51.100")
+        self.check_slow(ROUTES, fast="11.0.0")
 
     def test_listen_on_the_origin_keeps_the_content_on_the_slow_card(self):
         self.check_slow(ROUTES, options=listen_on_slow_card("control"))
