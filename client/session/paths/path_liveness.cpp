@@ -26,7 +26,7 @@ bool loses_all_packets(const libtorrent::peer_connection_handle& connection) {
     socklen_t size = sizeof info;
     return socket != nullptr &&
            ::getsockopt(socket->native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
-           info.tcpi_retransmits >= 2 && info.tcpi_last_ack_recv >= 1000;
+           info.tcpi_retransmits >= 2;
 }
 
 }  // namespace shoal::client

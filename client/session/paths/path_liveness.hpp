@@ -9,7 +9,7 @@ namespace shoal::client {
 /// Makes the kernel close an idle connection after three seconds without an answer.
 void start_keepalive(const libtorrent::peer_connection_handle& connection);
 
-/// Whether a segment has been sent three times, and nothing has been acknowledged for a second.
+/// Whether a segment has been sent three times without an acknowledgement, which takes at least 0.6 s.
 bool loses_all_packets(const libtorrent::peer_connection_handle& connection);
 
 }  // namespace shoal::client

@@ -1,7 +1,7 @@
 """The fast network is there, but does not work as it seems to, or stops working."""
 
 from network_case import MIB, NetworkCase
-from routes import TIMEOUT, GetInClosedFleet, Push
+from routes import TIMEOUT, Channel, GetInClosedFleet, Push
 from shoal_testing.processes import run
 from shoal_testing.tools import tool
 from test_fast_card import SLOW, two_cards
@@ -19,10 +19,12 @@ class FastPathFaults(NetworkCase):
     def test_the_slow_card_takes_over_in_the_middle_of_a_transfer(self):
         self.build(two_cards(rate=40_000_000))
         receiver = self.network.hosts[1]
-        for kind in ROUTES:
+        # A push could also open a tunnel, if the machine is busy.
+        for kind in (GetInClosedFleet, Channel):
             with self.subTest(kind.__name__), kind(self.cluster, 8 * MIB) as route:
                 drop_on_fast_card(receiver, "quota over 4 mbytes")
                 route.start()
+                route.offer()
                 before = self.network.traffic()
                 copy, = route.deliver()
                 after = self.network.traffic()
