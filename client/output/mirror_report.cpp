@@ -22,7 +22,8 @@ std::string blob_state(const remote::MirrorBlob& blob) {
 void show_mirrors(const remote::Replies<remote::MirrorState>& replies, bool json) {
     if (json) {
         nlohmann::json list = nlohmann::json::array();
-        for (const auto& [host, state] : replies.answers) list.push_back(with_host(mirror_json(state), host));
+        for (const auto& [host, state] : replies.answers)
+            list.push_back(with_host(remote::mirror_json(state), host));
         return print_json(list);
     }
     Table table({host_column(),
