@@ -15,6 +15,9 @@ target_compile_options(shoal_session_private PRIVATE -fno-access-control)
 add_library(shoal_session_plugins STATIC
   abuse/damage_watch.cpp
   abuse/place_keeper.cpp
+  discovery/local_discovery.cpp
+  discovery/lsd_link.cpp
+  discovery/lsd_message.cpp
   fanout/equal_slots.cpp
   fanout/fan_out.cpp
   fanout/have_batches.cpp

@@ -116,6 +116,7 @@ shoal_unit_test(client_tests
     receive/download/lingering_test.cpp
     receive/download/progress_sum_test.cpp
     receive/download/tracker_health_test.cpp
+    session/discovery/lsd_message_test.cpp
     session/dormant/announcer_test.cpp
     session/dormant/idle_torrents_test.cpp
     session/dormant/tracker_exchange_test.cpp

@@ -8,6 +8,7 @@
 #include "client/policy/rack_imports.hpp"
 #include "client/policy/ration.hpp"
 #include "client/policy/suppliers.hpp"
+#include "client/session/discovery/lsd_message.hpp"
 #include "client/session/wire/wire.hpp"
 #include "tests/fuzz/reader.hpp"
 
@@ -25,6 +26,20 @@ bool read_origins(std::string_view body) {
         require(client::wire::origins(client::wire::kOriginsId, *origins).ends_with(body),
                 "other origins than were sent");
     return origins.has_value();
+}
+
+bool read_local_announce(std::string_view packet) {
+    const auto message = client::parse_lsd(packet);
+    if (!message) return false;
+    require(message->port != 0 && !message->info_hashes.empty(), "an announce without a port or a torrent");
+    const std::string encoded = client::encode_lsd(*message, false);
+    require(encoded.size() > client::LsdMessage::kMaxBytes || client::parse_lsd(encoded) == message,
+            "another announce after encoding it again");
+    return true;
+}
+
+std::vector<std::string> local_announces() {
+    return {client::encode_lsd({6881, {{1}}, "1f"}, false), client::encode_lsd({1, {{2}, {3}}, ""}, true)};
 }
 
 constexpr std::uint32_t kBlock = 16384;
@@ -235,6 +250,7 @@ bool talk_to_rack_host(std::string_view bytes) {
 
 std::vector<Reader> peer_readers() {
     return {{"origins", read_origins, [] { return std::vector<std::string>{std::string(32, 'o')}; }},
+            {"local_announce", read_local_announce, local_announces},
             {"slots", talk_to_rack_host,
              [] { return std::vector<std::string>{"\1\2\3\1\4\4\1\1\5\2\2\3\5\2\3\6\2\3\x09\1\1"}; }},
             {"ration", talk_to_origin, [] {

@@ -1,0 +1,188 @@
+#include "client/session/discovery/local_discovery.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <functional>
+#include <libtorrent/alert_types.hpp>
+#include <libtorrent/peer_info.hpp>
+#include <libtorrent/torrent_info.hpp>
+#include <libtorrent/torrent_status.hpp>
+#include <random>
+#include <utility>
+
+#include "client/session/discovery/lsd_link.hpp"
+#include "client/session/internals/dial_now.hpp"
+#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/endpoint.hpp"
+#include "common/base/log.hpp"
+
+namespace shoal::client {
+namespace lt = libtorrent;
+
+namespace {
+
+/// Announces a torrent whenever it becomes ready for peers.
+class LsdTrigger : public lt::torrent_plugin {
+  public:
+    LsdTrigger(std::shared_ptr<LocalDiscovery> discovery, lt::torrent_handle torrent)
+        : discovery_(std::move(discovery)), torrent_(std::move(torrent)) {}
+
+    void on_files_checked() override { discovery_->announce(torrent_); }
+    bool on_resume() override {
+        discovery_->announce(torrent_);
+        return false;
+    }
+
+  private:
+    std::shared_ptr<LocalDiscovery> discovery_;
+    lt::torrent_handle torrent_;
+};
+
+bool is_private_torrent(const lt::torrent_handle& torrent) {
+    const auto info = torrent.torrent_file();
+    return info != nullptr && info->priv();
+}
+
+bool is_ready_for_peers(const lt::torrent_status& status) {
+    return !status.errc && !(status.flags & lt::torrent_flags::paused) &&
+           status.state != lt::torrent_status::checking_files &&
+           status.state != lt::torrent_status::checking_resume_data;
+}
+
+}  // namespace
+
+LocalDiscovery::LocalDiscovery(std::chrono::seconds interval)
+    : interval_(interval), cookie_(fmt::format("{:x}", std::random_device()() >> 1)) {}
+
+void LocalDiscovery::announce(const lt::torrent_handle& torrent) {
+    // Plugins are called before the torrent's state changes.
+    boost::asio::post(session_.get_context(), [this, self = shared_from_this(), torrent] {
+        constexpr std::size_t kMaxRepeats = 32;  // thousands of torrents may start together
+        send(torrent, links_);
+        std::erase_if(repeats_, [&](const auto& repeat) { return repeat.second == torrent; });
+        for (const int seconds : {2, 6})
+            repeats_.emplace(Clock::now() + std::chrono::seconds(seconds), torrent);
+        while (repeats_.size() > kMaxRepeats) repeats_.erase(repeats_.begin());
+    });
+}
+
+std::shared_ptr<lt::torrent_plugin> LocalDiscovery::new_torrent(const lt::torrent_handle& torrent,
+                                                                lt::client_data_t) {
+    torrents_.push_back(torrent);
+    if (torrent.torrent_file() == nullptr) announce(torrent);  // a magnet link has no files to check
+    return std::make_shared<LsdTrigger>(shared_from_this(), torrent);
+}
+
+void LocalDiscovery::on_alert(const lt::alert* alert) {
+    const auto* const listening = lt::alert_cast<lt::listen_succeeded_alert>(alert);
+    if (listening == nullptr || (listening->socket_type != lt::socket_type_t::tcp &&
+                                 listening->socket_type != lt::socket_type_t::tcp_ssl))
+        return;
+    const Endpoint at = from_libtorrent(listening->address, listening->port);
+    listening_[at.address] = at.port;
+    next_update_ = {};
+    boost::asio::post(session_.get_context(), [self = shared_from_this()] { self->update_links(); });
+}
+
+void LocalDiscovery::on_tick() {
+    const Clock::time_point now = Clock::now();
+    update_links();
+    while (!repeats_.empty() && repeats_.begin()->first <= now)
+        send(repeats_.extract(repeats_.begin()).mapped(), links_);
+    if (torrents_.empty() || now - last_periodic_ < interval_ / std::ssize(torrents_)) return;
+    last_periodic_ = now;
+    torrents_.push_back(torrents_.front());
+    torrents_.pop_front();
+    send(torrents_.back(), links_);
+}
+
+void LocalDiscovery::abort() {
+    aborted_ = true;
+    for (const Link& link : std::exchange(links_, {})) link.sockets->close();
+}
+
+std::vector<LocalDiscovery::Link> LocalDiscovery::wanted_links() const {
+    constexpr std::size_t kMaxLinks = 32;  // each has two descriptors
+    const std::vector<InterfaceAddress> addresses = interface_addresses();
+    std::vector<Link> wanted;
+    for (const InterfaceAddress& own : addresses) {
+        // libtorrent does not connect to link-local IPv6 addresses.
+        if (!own.has_carrier || (own.address.is_v6() && is_link_local(own.address))) continue;
+        for (const auto& [address, port] : listening_) {
+            if (address.is_v6() != own.address.is_v6()) continue;
+            if (address.is_unspecified() || address == own.address)
+                wanted.push_back({own, port});
+            else if (address.is_loopback() && own.address.is_loopback())  // such as 127.0.0.2
+                wanted.push_back({{own.interface, address, own.prefix_bits}, port});
+        }
+    }
+    wanted.resize(std::min(wanted.size(), kMaxLinks));
+    return wanted;
+}
+
+void LocalDiscovery::update_links() {
+    constexpr std::chrono::seconds kUpdateEvery{5};
+    if (aborted_ || Clock::now() < next_update_) return;
+    next_update_ = Clock::now() + kUpdateEvery;
+    // A handle keeps the memory of a removed torrent allocated.
+    std::erase_if(torrents_, [](const lt::torrent_handle& torrent) { return !torrent.is_valid(); });
+    std::vector<Link> old = std::exchange(links_, {});
+    std::vector<Link> opened;
+    for (Link& link : wanted_links()) {
+        const auto same = std::ranges::find_if(
+            old, [&](const Link& other) { return other.own == link.own && other.port == link.port; });
+        if (same != old.end()) {
+            links_.push_back(*same);
+            old.erase(same);
+            continue;
+        }
+        try {
+            link.sockets = std::make_shared<LsdLink>(session_.get_context(), link.own);
+        } catch (const boost::system::system_error& error) {
+            log::debug("no local discovery until the next attempt",
+                       {{"address", link.own.address.to_string()}, {"why", error.what()}});
+            continue;
+        }
+        link.sockets->receive(std::bind_front(&LocalDiscovery::add_peer, shared_from_this()));
+        links_.push_back(link);
+        opened.push_back(link);
+    }
+    for (const Link& link : old) link.sockets->close();
+    for (const lt::torrent_handle& torrent : torrents_) send(torrent, opened);
+}
+
+void LocalDiscovery::send(const lt::torrent_handle& torrent, const std::vector<Link>& links) const {
+    if (links.empty()) return;
+    unless_removed([&] {
+        if (is_private_torrent(torrent) || !is_ready_for_peers(torrent.status({}))) return;
+        // Some clients read only one info-hash of a packet.
+        torrent.info_hashes().for_each([&](const lt::sha1_hash& hash, lt::protocol_version) {
+            LsdMessage message{.cookie = cookie_};
+            std::copy(hash.begin(), hash.end(), message.info_hashes.emplace_back().begin());
+            for (const Link& link : links) {
+                message.port = link.port;
+                link.sockets->send(message);
+            }
+        });
+    });
+}
+
+void LocalDiscovery::add_peer(const IpAddress& sender, const LsdMessage& message) {
+    if (message.cookie == cookie_) return;
+    for (const auto& bytes : message.info_hashes) {
+        const lt::sha1_hash hash(reinterpret_cast<const char*>(bytes.data()));
+        const lt::torrent_handle torrent = session_.find_torrent(hash);
+        if (!torrent.is_valid() || is_private_torrent(torrent)) continue;
+        const lt::torrent_status before = torrent.status({});
+        torrent.connect_peer(to_libtorrent({sender, message.port}), lt::peer_info::lsd,
+                             hash == torrent.info_hashes().v1 ? lt::pex_flags_t{} : lt::pex_lt_v2);
+        // Only for a download's first peer: it restarts the count of the seeding time, and announces again.
+        const bool is_first = before.list_peers == 0 && torrent.status({}).list_peers > 0;
+        if (is_first && !before.is_finished && is_ready_for_peers(before) && torrent.trackers().empty())
+            DialNow::dial(torrent);
+    }
+}
+
+}  // namespace shoal::client
