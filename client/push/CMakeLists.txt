@@ -18,6 +18,7 @@ add_library(shoal_push STATIC
   origin/launches.cpp
   origin/logins.cpp
   origin/old_agent.cpp
+  origin/packet_loss.cpp
   origin/peer_connector.cpp
   origin/push.cpp
   origin/push_report.cpp

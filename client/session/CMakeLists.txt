@@ -18,6 +18,7 @@ add_library(shoal_session_plugins STATIC
   discovery/local_discovery.cpp
   discovery/lsd_link.cpp
   discovery/lsd_message.cpp
+  discovery/refused_peers.cpp
   fanout/equal_slots.cpp
   fanout/fan_out.cpp
   fanout/have_batches.cpp
@@ -34,6 +35,7 @@ add_library(shoal_session_plugins STATIC
   internals/handshake.cpp
   internals/peer_list.cpp
   internals/send_hold.cpp
+  internals/torrent_sockets.cpp
   internals/udp_sockets.cpp
   internals/unbound_address.cpp
   internals/utp_socket.cpp

@@ -55,8 +55,18 @@ std::optional<SlowReason> at_best(const char* verb, const Flow& flow, int partne
                     count_text(partners), rate_text(flow.session_rate))};
 }
 
+std::string all_refused(const TorrentStatus& status) {
+    const std::string peer = status.refused_peer.to_string();
+    if (status.peers_refused == 1) return "--peers-from excludes the only known peer, " + peer;
+    return "--peers-from excludes all known peers, such as " + peer;
+}
+
 std::string nobody(const TorrentStatus& status) {
     if (status.peers_known == 0) return "no peers found";
+    if (status.peers_known == status.peers_refused) return all_refused(status);
+    if (status.peers_refused > 0)
+        return "no allowed peer can be reached, and --peers-from excludes others, such as " +
+               status.refused_peer.to_string();
     if (status.peers_known == 1) return "the only known peer can't be reached";
     return fmt::format("none of the {} known peers can be reached", status.peers_known);
 }
@@ -74,6 +84,17 @@ std::string silence(const TorrentStatus& status) {
                    : fmt::format("all {} connected peers are choking this host", status.peers);
     if (status.seeds == 0 && status.peers_offering == 0) return none + " the missing pieces";
     return peers + (one ? " is sending no data" : " are sending no data");
+}
+
+/// A receiver cannot see the packets that are lost on their way to it, so it cannot be sure of the cause.
+std::string unanswered(const SilentPeer& peer) {
+    const std::string fact =
+        fmt::format("{} has not answered requests for {}", peer.connection.remote.to_string(),
+                    format_duration(std::chrono::floor<std::chrono::seconds>(peer.connection.since_data)));
+    if (peer.has_sent_content) return fact;
+    return fmt::format(
+        "{}, and only small packets have ever arrived from it: unless it is stuck, large ones are lost: {}",
+        fact, kMtuAdvice);
 }
 
 /// Of connected peers few of which send.
@@ -103,6 +124,9 @@ std::optional<SlowReason> receiving(const SlowFacts& facts) {
     if (!silent) {
         if (auto reason = at_best("downloading from", facts.down, status.peers_sending)) return reason;
     }
+    if (silent && status.lossy_connection)
+        return SlowReason{SlowCause::kLink, describe_packet_loss(*status.lossy_connection)};
+    if (silent && status.silent_peer) return SlowReason{SlowCause::kPeers, unanswered(*status.silent_peer)};
     if (status.rationing_origins > 0)
         return SlowReason{
             SlowCause::kRationed,
@@ -128,6 +152,8 @@ std::optional<SlowReason> receiving(const SlowFacts& facts) {
 std::optional<SlowReason> sending(const SlowFacts& facts) {
     const TorrentStatus& status = facts.status;
     if (status.peers_asking == 0) return std::nullopt;
+    if (status.lossy_connection)
+        return SlowReason{SlowCause::kLink, describe_packet_loss(*status.lossy_connection)};
     if (auto reason = at_limit("uploading", facts.up, status.limits_up, status.sending_waits_for_limit,
                                status.peers_served))
         return reason;
@@ -139,6 +165,12 @@ std::optional<SlowReason> sending(const SlowFacts& facts) {
 }
 
 }  // namespace
+
+std::string describe_packet_loss(const TcpHealth& connection) {
+    return fmt::format(
+        "large packets to {} are lost, while small ones arrive (this machine sends up to {} bytes): {}",
+        connection.remote.to_string(), connection.mtu, kMtuAdvice);
+}
 
 std::string_view name_of(SlowCause cause) {
     switch (cause) {

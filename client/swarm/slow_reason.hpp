@@ -40,6 +40,12 @@ struct SlowReason {
     std::string why;  ///< in words that tell where to look
 };
 
+/// Ends every reason that blames lost packets.
+inline constexpr std::string_view kMtuAdvice = "check the MTU of each link on the way";
+
+/// The reason for a connection that loses_large_packets().
+std::string describe_packet_loss(const TcpHealth& connection);
+
 /// "disk", "link", "peers", "tracker", "rationed"
 std::string_view name_of(SlowCause cause);
 

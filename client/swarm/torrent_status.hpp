@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "common/net/tcp_health.hpp"
+
 namespace shoal::client {
 
 /// Bytes a second; 0: none.
@@ -12,8 +14,15 @@ struct TransferLimits {
     std::uint64_t session = 0;  ///< of all torrents together
 };
 
+/// A peer from which nothing has arrived for some seconds, although its kernel has acknowledged our requests.
+struct SilentPeer {
+    TcpHealth connection{};
+    bool has_sent_content = false;  ///< on this connection, which shows that large packets have passed
+};
+
 /// A torrent at one moment. Rates are left to RateMeter, which takes the 64-bit totals.
 struct TorrentStatus {
+    static constexpr int kMaxPeersRefused = 20;
     enum class State { kMetadata, kChecking, kDownloading, kSeeding };
     State state = State::kChecking;
     std::uint32_t pieces = 0;
@@ -40,9 +49,13 @@ struct TorrentStatus {
     std::chrono::steady_clock::time_point origins_at_work{};
     TransferLimits limits_down;
     TransferLimits limits_up;
-    int peers_known = 0;                  ///< addresses learned, connected or not
-    std::optional<int> tracker_leechers;  ///< counted by a tracker, us included
-    std::optional<int> tracker_seeds;     ///< counted by a tracker, us included
+    int peers_known = 0;      ///< addresses learned, connected or not
+    int peers_refused = 0;    ///< of those, the ones outside --peers-from, up to kMaxPeersRefused
+    Endpoint refused_peer{};  ///< one of them
+    std::optional<SilentPeer> silent_peer{};
+    std::optional<TcpHealth> lossy_connection{};  ///< on which our large packets are lost
+    std::optional<int> tracker_leechers;          ///< counted by a tracker, us included
+    std::optional<int> tracker_seeds;             ///< counted by a tracker, us included
 };
 
 }  // namespace shoal::client

@@ -11,6 +11,7 @@ add_library(shoal_common STATIC
   net/ip_address.cpp
   net/ip_network.cpp
   net/socket_address.cpp
+  net/tcp_health.cpp
   posix/child_process.cpp
   posix/copy_bytes.cpp
   posix/empty_folders.cpp

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "client/swarm/slow_reason.hpp"
 #include "common/net/host_list.hpp"
 #include "common/text/units.hpp"
 
@@ -21,6 +22,7 @@ std::string_view name_of(HostState state) {
 void HostStatus::enter(HostState next, Clock::time_point now) {
     state = next;
     heard = progressed = now;
+    lossy_connection.reset();
 }
 
 void HostStatus::connected(const Hello& hello, Clock::time_point now) {
@@ -89,19 +91,28 @@ std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::tim
     const Clock::time_point since =
         state == HostState::kWaiting ? any_progressed : std::max(progressed, passed_over);
     if (state < HostState::kChecking || now - since < limit) return std::nullopt;
+    const std::string message =
+        fmt::format("made no progress for {}: {}", format_duration(limit), activity(now));
+    if (message.find(kMtuAdvice) != std::string::npos) return Failed{ExitCode::kNoPeer, message};
     const bool cut_off = state == HostState::kDownloading && progress.seeds == 0;
-    return Failed{
-        ExitCode::kNoPeer,
-        fmt::format("made no progress for {}: {}{}", format_duration(limit), activity(now),
-                    cut_off ? ": check that the firewalls allow TCP between the machines, on port " +
-                                  std::to_string(port)
-                            : ": raise --timeout if the host is only slow")};
+    return Failed{ExitCode::kNoPeer,
+                  message + (cut_off ? ": check that the firewalls allow TCP between the machines, on port " +
+                                           std::to_string(port)
+                                     : ": raise --timeout if the host is only slow")};
+}
+
+Failed HostStatus::explain(Failed reported) const {
+    // The origin's heartbeats wait behind the lost packet.
+    if (lossy_connection && reported.message.starts_with("the host gave up"))
+        reported.message = "the host gave up: " + describe_packet_loss(*lossy_connection);
+    return reported;
 }
 
 std::string HostStatus::activity(Clock::time_point now) const {
     using std::chrono::milliseconds;
     if (state >= HostState::kConnected && now - heard >= kSilentAfter)
         return "no response for " + format_duration(std::chrono::duration_cast<milliseconds>(now - heard));
+    if (lossy_connection) return describe_packet_loss(*lossy_connection);
     switch (state) {
         case HostState::kInstalling:
             return "installing shoal";

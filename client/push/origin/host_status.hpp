@@ -9,6 +9,7 @@
 #include "client/push/origin/old_agent.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "common/base/rate_meter.hpp"
+#include "common/net/tcp_health.hpp"
 
 namespace shoal::client::push {
 
@@ -63,6 +64,8 @@ struct HostStatus {
     std::optional<std::string> system{};  ///< see NeedsProgram
     std::vector<Awaited> awaited{};
     NeedsSample sample{};  ///< its last request for one
+    /// A connection to it that has lost large packets since its last progress.
+    std::optional<TcpHealth> lossy_connection{};
 
     [[nodiscard]] bool launching() const {
         return state == HostState::kConnecting || state == HostState::kInstalling;
@@ -89,6 +92,8 @@ struct HostStatus {
     /// @param any_progressed  when any host of the push last made progress
     [[nodiscard]] std::optional<Failed> timed_out(const Timeouts& timeouts, Clock::time_point any_progressed,
                                                   Clock::time_point now) const;
+    /// Returns the failure that its agent has sent, or the cause of it if the origin knows better.
+    [[nodiscard]] Failed explain(Failed reported) const;
     /// What it is doing, or what limits its rate.
     [[nodiscard]] std::string activity(Clock::time_point now) const;
 };

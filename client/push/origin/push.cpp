@@ -10,6 +10,7 @@
 #include "client/push/origin/host_answers.hpp"
 #include "client/push/origin/host_timers.hpp"
 #include "client/push/origin/launches.hpp"
+#include "client/push/origin/packet_loss.hpp"
 #include "client/push/origin/peer_connector.hpp"
 #include "client/push/origin/tls_choice.hpp"
 #include "client/push/relay/broadcasts.hpp"
@@ -127,6 +128,7 @@ class Push {
         next_tick_ = now + kTick;
         timers_.observe({content_.is_reading(), origin_.server().rechecking(), origin_.is_stalled()}, hosts_,
                         now);
+        packet_loss_.examine(hosts_, now);
         const bool beat = timers_.heartbeat_is_due(now);
         for (std::size_t host = 0; host < hosts_.size(); ++host) {
             if (!connections_[host]) continue;
@@ -272,6 +274,7 @@ class Push {
         const auto now = Clock::now();
         status.accepts_peers(ready.addresses.front().port, now);
         peers_.join(host, status, ready, now);
+        packet_loss_.add_addresses(host, ready);
         report_.host_ready(status, ready.addresses.front(), now);
     }
 
@@ -301,7 +304,9 @@ class Push {
         report_.host_finished(status, now);
     }
 
-    void handle(std::size_t host, const Failed& failed) { fail(host, failed, kStopGrace); }
+    void handle(std::size_t host, const Failed& failed) {
+        fail(host, hosts_[host].explain(failed), kStopGrace);
+    }
 
     void end_agents(Clock::duration grace, bool keep) {
         report_.flush();
@@ -343,6 +348,7 @@ class Push {
     HostAnswers answers_{options_, job_.facts, origin_, connections_, broadcasts_, launches_, wake_};
     TlsChoice tls_{options_.network, has_public_address()};
     HostTimers timers_{{options_.launcher.connect_timeout, options_.timeout}};
+    PacketLoss packet_loss_{options_, wake_};
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
     Clock::time_point next_tick_{};
 };

@@ -7,6 +7,7 @@
 #include <libtorrent/torrent_status.hpp>
 #include <vector>
 
+#include "client/session/internals/torrent_sockets.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 
 namespace shoal::client {
@@ -48,9 +49,23 @@ void count_what_it_gets(const info& peer, TorrentStatus& status) {
     if (peer.write_state & info::bw_disk) ++status.sending_waits_for_disk;
 }
 
+void examine_connection(const info& peer, int socket, TorrentStatus& status) {
+    constexpr std::chrono::seconds kSilentAfter{3};
+    const bool awaits_data = peer.download_queue_length > 0 && !(peer.flags & info::remote_choked) &&
+                             !(peer.read_state & (info::bw_limit | info::bw_disk));
+    if (!awaits_data && !(peer.flags & info::remote_interested)) return;
+    const std::optional<TcpHealth> health = tcp_health(socket);
+    if (!health) return;
+    if (health->loses_large_packets()) status.lossy_connection = health;
+    if (!awaits_data || health->since_data < kSilentAfter || health->timeouts > 0) return;
+    if (!status.silent_peer || health->since_data > status.silent_peer->connection.since_data)
+        status.silent_peer = SilentPeer{*health, peer.total_download > 0};
+}
+
 void count_peers(const lt::torrent_handle& torrent, TorrentStatus& status) {
     std::vector<info> peers;
     torrent.get_peer_info(peers);
+    const auto sockets = internals::tcp_sockets(torrent);
     for (const info& peer : peers) {
         if (peer.flags & (info::handshake | info::connecting)) continue;
         ++status.peers;
@@ -63,6 +78,9 @@ void count_peers(const lt::torrent_handle& torrent, TorrentStatus& status) {
             status.bytes_to_write += static_cast<std::uint64_t>(peer.pending_disk_bytes);
         count_what_it_gives(peer, status);
         count_what_it_gets(peer, status);
+        if (const auto socket = sockets.find(peer.ip);
+            socket != sockets.end() && peer.connection_type == info::standard_bittorrent)
+            examine_connection(peer, socket->second, status);
     }
 }
 

@@ -40,6 +40,20 @@ TEST(HostStatus, BytesThatFallAndRiseAgainAreNoProgress) {
     EXPECT_THAT(failure_at(host, 60), testing::MatchesRegex("made no progress for .*: why: .*--timeout.*"));
 }
 
+TEST(HostStatus, BlamesLostPacketsUntilTheHostMakesProgress) {
+    HostStatus host{"a"};
+    host.update({Progress::Step::kChecking, 1, 0, 0, 0, {}}, at_second(0));
+    host.lossy_connection = {.remote = *Endpoint::parse("10.2.0.11:22"), .mtu = 9000};
+    host.heard = at_second(60);
+    EXPECT_THAT(failure_at(host, 60), testing::HasSubstr("large packets to 10.2.0.11:22 are lost"));
+    EXPECT_THAT(failure_at(host, 60), testing::Not(testing::HasSubstr("--timeout")));
+    EXPECT_THAT(host.explain({ExitCode::kFailed, "the host gave up: it heard nothing"}).message,
+                testing::HasSubstr("large packets"));
+    EXPECT_EQ(host.explain({ExitCode::kFileSystem, "the disk is full"}).message, "the disk is full");
+    host.update({Progress::Step::kChecking, 2, 0, 0, 0, {}}, at_second(60));
+    EXPECT_EQ(host.activity(at_second(60)), "checking existing files");
+}
+
 TEST(HostStatus, AnAnnouncedPauseIsNoSilence) {
     HostStatus host{"a"};
     host.update({Progress::Step::kDownloading, 10, 10, 1, 1, "why", 0, 5000}, at_second(0));

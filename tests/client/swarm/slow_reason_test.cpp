@@ -64,6 +64,39 @@ TEST(SlowReason, TellsUnreachablePeersFromNone) {
     EXPECT_EQ(why(silent(0, 0, 0, 3)), "none of the 3 known peers can be reached");
 }
 
+TEST(SlowReason, NamesTheOptionThatExcludesPeers) {
+    SlowFacts facts = silent(0, 0, 0, 1);
+    facts.status.peers_refused = 1;
+    facts.status.refused_peer = *Endpoint::parse("10.1.0.10:6881");
+    EXPECT_EQ(why(facts), "--peers-from excludes the only known peer, 10.1.0.10:6881");
+    facts.status.peers_known = 2;
+    EXPECT_THAT(why(facts), testing::StartsWith("no allowed peer can be reached, and --peers-from"));
+    facts.status.peers_refused = 2;
+    EXPECT_EQ(why(facts), "--peers-from excludes all known peers, such as 10.1.0.10:6881");
+}
+
+TEST(SlowReason, UnansweredRequestsAreNotRationing) {
+    SlowFacts facts = silent(1, 1, 0, 1);
+    facts.status.rationing_origins = 1;
+    facts.status.silent_peer = {
+        {.remote = *Endpoint::parse("10.1.0.10:6881"), .since_data = std::chrono::milliseconds(12'300)}};
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kPeers, std::string(kMtuAdvice)));
+    facts.status.silent_peer->has_sent_content = true;
+    EXPECT_EQ(why(facts), "10.1.0.10:6881 has not answered requests for 12s");
+}
+
+TEST(SlowReason, IgnoresASilentPeerWhileOthersSend) {
+    SlowFacts facts = receiving(5);
+    facts.status.silent_peer.emplace();
+    EXPECT_EQ(slow_reason(facts), std::nullopt);
+}
+
+TEST(SlowReason, OfASeedNamesThePeerToWhichLargePacketsAreLost) {
+    SlowFacts facts = seeding(1);
+    facts.status.lossy_connection = {.remote = *Endpoint::parse("10.2.0.11:51005"), .mtu = 9000};
+    EXPECT_THAT(slow_reason(facts), Is(SlowCause::kLink, "large packets to 10.2.0.11:51005 are lost"));
+}
+
 TEST(SlowReason, NamesWhoSendsDamageWhereNobodyElseIsLeft) {
     for (const int connected : {0, 1}) {
         SlowFacts facts = silent(connected, connected, 0, 1);
