@@ -126,14 +126,13 @@ void set_announcing(pack& s, const NetworkProfile& network) {
     s.set_bool(pack::announce_to_all_trackers, network.announce_to_all_trackers);
     // Tiers are meant as they are written: libtorrent would move a UDP tracker before the others of its host.
     s.set_bool(pack::prefer_udp_trackers, false);
-    s.set_int(pack::local_service_announce_interval, network.local_service_announce_interval);
 }
 
 void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile& network) {
     s.set_int(pack::num_want,
               profile.rack.empty() ? network.num_want : std::max(network.num_want, kRackSearch));
     s.set_bool(pack::enable_dht, profile.dht);
-    s.set_bool(pack::enable_lsd, profile.lsd);
+    s.set_bool(pack::enable_lsd, false);  // see LocalDiscovery
     s.set_int(pack::dht_announce_interval, network.dht_announce_interval);
     // Never the public routers, which is libtorrent's default.
     s.set_str(pack::dht_bootstrap_nodes, join(profile.dht_bootstrap));

@@ -11,6 +11,7 @@
 #include "client/session/membership/member_check.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/torrent/start_session.hpp"
+#include "client/session/torrent/torrent_control.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
@@ -116,11 +117,27 @@ lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refus
     add_member_tls(params);
     for (const auto& plugin : params.extensions)
         if (const auto refusal = std::dynamic_pointer_cast<UtpRefusal>(plugin)) utp_refusal_ = refusal;
+    params.extensions.push_back(refused_peers_);
+    if (profile_.lsd && !members_) {
+        const std::chrono::seconds interval(network_.local_service_announce_interval);
+        params.extensions.push_back(local_discovery_ = std::make_shared<LocalDiscovery>(interval));
+    }
     disk_ = disk::use_disk_io(params, disk_times_);
     params.settings.set_int(lt::settings_pack::connections_limit,
                             session_limit(network_, network_.session_connections, open_files_allowed()));
     const CertificateLookup lookup(profile_.contacts_servers);
     return start_session(std::move(params));
+}
+
+TorrentStatus Sessions::status(const lt::torrent_handle& torrent) const {
+    if (stripes_) stripes_->count_payload();
+    TorrentStatus status = status_of(torrent);
+    refused_peers_->add_to(status, torrent);
+    return status;
+}
+
+void Sessions::announce_locally(const lt::torrent_handle& torrent) const {
+    if (local_discovery_) local_discovery_->announce(torrent);
 }
 
 void Sessions::update_ip_filter() {

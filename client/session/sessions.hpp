@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "client/session/discovery/local_discovery.hpp"
+#include "client/session/discovery/refused_peers.hpp"
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/disk_times.hpp"
 #include "client/session/fanout/fan_out.hpp"
@@ -42,6 +44,11 @@ class Sessions {
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
     /// Includes those of stripes, which write through the files of the main session.
     std::vector<disk::Disk::LostWrite> take_lost_writes() { return (*disk_)->take_lost_writes(); }
+
+    /// For the main network thread. Leaves out the stripes, except for their payload.
+    [[nodiscard]] TorrentStatus status(const libtorrent::torrent_handle& torrent) const;
+    /// Does nothing without local discovery.
+    void announce_locally(const libtorrent::torrent_handle& torrent) const;
 
     /// For the main network thread.
     void expect_draft(DraftHooks hooks) { (*disk_)->expect_draft(std::move(hooks)); }
@@ -79,6 +86,8 @@ class Sessions {
     std::shared_ptr<MemberKeys> members_;
     std::vector<std::shared_ptr<MemberTls>> member_tls_;  ///< one for each session, or none
     std::weak_ptr<UtpRefusal> utp_refusal_;
+    std::shared_ptr<LocalDiscovery> local_discovery_;  ///< may be null
+    std::shared_ptr<RefusedPeers> refused_peers_ = std::make_shared<RefusedPeers>(profile_.peers_from);
     std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
     std::shared_ptr<disk::Disk*> disk_;
     FanOut fan_out_;

@@ -153,10 +153,7 @@ class TorrentSession final : public Swarm {
     TorrentStatus status(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return dormant_status();
         const lt::torrent_handle& handle = torrents_.at(torrent);
-        TorrentStatus status = on_network_thread(session_, [&] {
-            if (const StripeSessions* const stripes = sessions_.stripes()) stripes->count_payload();
-            return status_of(handle);
-        });
+        TorrentStatus status = on_network_thread(session_, [&] { return sessions_.status(handle); });
         status.rationing_origins = sessions_.fan_out().rationing_origins(handle.info_hashes());
         status.seeds += status.rationing_origins;
         if (status.rationing_origins > 0)
@@ -188,7 +185,7 @@ class TorrentSession final : public Swarm {
                                 network_.ignore_tracker_minimum ? lt::torrent_handle::ignore_min_interval
                                                                 : lt::reannounce_flags_t{});
         handle.force_dht_announce();
-        handle.force_lsd_announce();
+        sessions_.announce_locally(handle);
     }
 
     void pause(TorrentId torrent) override {

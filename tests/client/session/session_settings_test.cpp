@@ -56,11 +56,10 @@ TEST(SessionSettings, RefusesUtpWhereItDialsOverTcpAlone) {
 TEST(SessionSettings, SwitchesEveryWayOfFindingPeers) {
     SessionProfile profile;
     EXPECT_TRUE(settings(profile).get_bool(pack::enable_dht));
-    EXPECT_TRUE(settings(profile).get_bool(pack::enable_lsd));
-    profile.dht = profile.lsd = false;
+    EXPECT_FALSE(settings(profile).get_bool(pack::enable_lsd)) << "LocalDiscovery takes its place";
+    profile.dht = false;
     profile.dht_bootstrap = {"10.0.0.1:6881", "node:6882"};
     EXPECT_FALSE(settings(profile).get_bool(pack::enable_dht));
-    EXPECT_FALSE(settings(profile).get_bool(pack::enable_lsd));
     EXPECT_EQ(settings(profile).get_str(pack::dht_bootstrap_nodes), "10.0.0.1:6881,node:6882");
 }
 
