@@ -14,6 +14,12 @@ struct DoctorCommand : doctor::DoctorOptions {
     bool json = false;
 };
 
+IpNetwork parse_peers_from(const std::string& text) {
+    if (const auto network = IpNetwork::parse(text)) return *network;
+    throw CLI::ValidationError("--peers-from",
+                               "'" + text + "' is not understood, write it like 10.0.0.0/8 or fd00::/8");
+}
+
 void run_doctor(const DoctorCommand& options) {
     doctor::DoctorOptions complete = options;
     complete.rpc = with_service_credentials(options.rpc);
@@ -52,8 +58,18 @@ void setup_doctor(CLI::App& app) {
               "Also check this tracker; repeatable");
     add_value(command, "--dht-bootstrap,--dht-node", options.dht_nodes, "HOST:PORT",
               "Also check this DHT node; repeatable");
-    add_endpoints(command, "--listen", options.listen,
-                  "Peer address and port to check; repeatable; default: all addresses, port 6881");
+    add_endpoints(
+        command, "--listen", options.listen,
+        "Peer address and port to check and to announce from; repeatable; default: all addresses, port 6881");
+    command
+        .add_option_function<std::vector<std::string>>(
+            "--peers-from",
+            [&networks = options.peers_from](const std::vector<std::string>& texts) {
+                for (const std::string& text : texts) networks.push_back(parse_peers_from(text));
+            },
+            "Network to which the download limits its peers; repeatable")
+        ->type_name("CIDR")
+        ->allow_extra_args(false);
     add_value(command, "--to", options.target, "DIR",
               "Download directory to check; the local daemon's if the default is mounted read-only")
         ->check(not_empty())
@@ -61,9 +77,7 @@ void setup_doctor(CLI::App& app) {
     command
         .add_option_function<std::string>(
             "--profile",
-            [&network = options.network](const std::string& name) {
-                network = parse_network(name).value_or(network);
-            },
+            [&network = options.network](const std::string& name) { network = parse_network(name); },
             "Network profile of the download; internet forbids some URLs")
         ->check(CLI::IsMember({"fleet", "wan", "internet"}))
         ->default_str("fleet");

@@ -1,4 +1,5 @@
-add_library(shoal_doctor STATIC channel_checks.cpp examine.cpp machine_checks.cpp mirror_checks.cpp network_checks.cpp)
+add_library(shoal_doctor STATIC card_checks.cpp channel_checks.cpp examine.cpp machine_checks.cpp mirror_checks.cpp network_checks.cpp
+  source_address.cpp)
 target_link_libraries(shoal_doctor
   PUBLIC shoal_remote shoal_swarm shoal_webseed shoal_common
   PRIVATE shoal_client_channels shoal_client_fleet shoal_fetch shoal_metainfo shoal_session LibtorrentRasterbar::torrent-rasterbar shoal_warnings)

@@ -4,8 +4,10 @@
 #include <sys/statvfs.h>
 
 #include <ctime>
+#include <map>
 #include <nlohmann/json.hpp>
 
+#include "client/doctor/card_checks.hpp"
 #include "client/doctor/channel_checks.hpp"
 #include "client/doctor/machine_checks.hpp"
 #include "client/doctor/mirror_checks.hpp"
@@ -69,6 +71,24 @@ std::optional<Value> ask_daemon(const remote::RpcTargets& options, const char* m
     }
 }
 
+/// Returns the network options that the user gave, or without any, those of this machine's daemon.
+client::SessionProfile profile_to_check(const DoctorOptions& options) {
+    client::SessionProfile profile;
+    profile.listen = options.listen;
+    profile.peers_from = options.peers_from;
+    profile.network = options.network.value_or(profile.network);
+    if (!options.listen.empty() || !options.peers_from.empty() || options.network) return profile;
+    using Options = std::map<std::string, std::vector<std::string>>;
+    Options daemon = ask_daemon<Options>(options.rpc, "session-get", "network-options").value_or(Options());
+    for (const std::string& text : daemon["listen"])
+        if (const auto endpoint = Endpoint::parse(text)) profile.listen.push_back(*endpoint);
+    for (const std::string& text : daemon["peers-from"])
+        if (const auto network = IpNetwork::parse(text)) profile.peers_from.push_back(*network);
+    for (const std::string& text : daemon["profile"])
+        profile.network = client::parse_network(text).value_or(profile.network);
+    return profile;
+}
+
 /// In a container the current directory is usually read-only, and only the daemon downloads.
 std::filesystem::path directory_to_check(const DoctorOptions& options) {
     if (!options.target.empty()) return options.target;
@@ -99,8 +119,12 @@ Check examine_web_seed(const std::string& url, const Subject& subject, const web
 
 std::vector<Check> examine(const DoctorOptions& options) {
     const Subject subject = subject_of(options);
-    const bool strangers = !network_profile(options.network).trusts_manifests;
+    const client::SessionProfile profile = profile_to_check(options);
+    const bool strangers = !network_profile(profile.network).trusts_manifests;
+    const Sources sources = source_addresses(profile);
     std::vector<Check> checks = check_ports(options);
+    for (Check& check : check_cards(client::network_cards(profile, interface_addresses()), profile))
+        checks.push_back(std::move(check));
     const std::filesystem::path directory = directory_to_check(options);
     checks.push_back(check_space(directory, subject.bytes));
     checks.push_back(check_disk_speed(directory));
@@ -113,8 +137,8 @@ std::vector<Check> examine(const DoctorOptions& options) {
     std::vector<Check> trackers;
     for (const std::string& url : subject.trackers) {
         const TrackerCheck tracker =
-            fleet ? check_fleet_tracker(url, fleet->announce_url(url), subject.info_hash)
-                  : check_tracker(url, subject.info_hash, strangers);
+            fleet ? check_fleet_tracker(url, fleet->announce_url(url), subject.info_hash, sources)
+                  : check_tracker(url, subject.info_hash, strangers, sources);
         trackers.push_back(tracker.check);
         if (const auto proxy = check_tracker_proxy(url, options.fleet)) trackers.push_back(*proxy);
         if (tracker.clock) clocks.push_back(*tracker.clock);
@@ -122,11 +146,11 @@ std::vector<Check> examine(const DoctorOptions& options) {
     checks.push_back(check_clock(clocks, static_cast<std::int64_t>(std::time(nullptr))));
     checks.insert(checks.end(), trackers.begin(), trackers.end());
     for (const std::string& url : subject.web_seeds)
-        checks.push_back(examine_web_seed(url, subject, {{}, strangers}));
+        checks.push_back(examine_web_seed(url, subject, {profile.peers_from, strangers}));
     for (const std::string& node : subject.dht_nodes)
         checks.push_back(fleet ? Check{"DHT node " + node, Check::State::kWarn,
                                        "not checked: a closed fleet does not use the DHT", ""}
-                               : check_dht_node(node));
+                               : check_dht_node(node, sources));
     for (Check& check : check_mirror(options.rpc)) checks.push_back(std::move(check));
     const auto followed = ask_daemon<nlohmann::json::array_t>(options.rpc, "channel-get", "channels");
     for (Check& check : check_channels(followed.value_or(nlohmann::json::array_t()), options.fleet))

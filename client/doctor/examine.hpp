@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,13 +18,15 @@ struct DoctorOptions {
     std::vector<std::string> trackers;
     std::vector<std::string> dht_nodes;
     std::vector<Endpoint> listen;
+    std::vector<IpNetwork> peers_from;
     std::filesystem::path target;  ///< empty: the user has named no directory
-    client::Network network = client::Network::kFleet;
+    std::optional<client::Network> network;
     remote::RpcTargets rpc;
     client::FleetAccess fleet;
 };
 
-/// Runs all checks. Throws Error if the torrent cannot be read.
+/// Runs all checks. Without `listen`, `peers_from` and `network`, those of this machine's daemon apply.
+/// Throws Error if the torrent cannot be read.
 std::vector<Check> examine(const DoctorOptions& options);
 
 }  // namespace shoal::doctor

@@ -16,7 +16,6 @@
 #include "client/session/dormant/tracker_exchange.hpp"
 #include "common/base/error.hpp"
 #include "common/fetch/tracker_api.hpp"
-#include "common/net/socket_address.hpp"
 #include "common/net/url.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/text/hex.hpp"
@@ -55,11 +54,31 @@ bool has_announce_parameters(const std::string& url) {
     return false;
 }
 
-TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers) {
+/// Whether the server of an HTTP URL accepts a connection from this source.
+bool accepts_connection(const std::string& url, const SourceAddress& source) {
+    std::string server(split_url(url).value().authority);
+    server.erase(0, server.rfind('@') + 1);
+    if (server.ends_with(']') || server.find(':') == std::string::npos)
+        server += url.starts_with("https://") ? ":443" : ":80";
+    return std::ranges::any_of(client::resolve(server), [&](const Endpoint& endpoint) {
+        const FileDescriptor socket = source.connect(endpoint, SOCK_STREAM);
+        pollfd entry{socket.get(), POLLOUT, 0};
+        return socket.get() >= 0 && ::poll(&entry, 1, std::chrono::milliseconds(kTimeout).count()) > 0 &&
+               entry.revents == POLLOUT;
+    });
+}
+
+TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers,
+                        const SourceAddress& source) {
+    // libcurl binds a request to an address, but not also to a device.
+    if (!source.device.empty() && !accepts_connection(url, source))
+        return {{"tracker " + url, State::kFail, "accepts no connection" + source.note(), kUnreachable},
+                std::nullopt};
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
     fetch::HttpRequest request;
     request.url = probe_url(url, info_hash);
     request.route = fetch::Route::kDirect;
+    if (source.address) request.source = source.address->to_string();
     request.timeout = kTimeout;
     request.compressed = true;  // as a download asks it
     fetch::HttpAnswer answer;
@@ -78,7 +97,8 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
                             "use the final URL of the redirects"};
         else
             result.check = {result.check.name, State::kFail,
-                            fetch::with_proxy_note(failure.detail, request.route, url), kUnreachable};
+                            fetch::with_proxy_note(failure.detail, request.route, url) + source.note(),
+                            kUnreachable};
         return result;
     }
     const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
@@ -109,17 +129,15 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
 }
 
 /// Sends `packet` and waits for one that is told to be the answer; empty: none came.
-std::string ask_by_udp(const Endpoint& endpoint, const std::string& packet) {
-    const SocketAddress address(endpoint);
-    const FileDescriptor socket(::socket(address.get()->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+std::string ask_by_udp(const Endpoint& endpoint, const std::string& packet, const SourceAddress& source) {
+    // Connected: only the other end's packets come in, and an ICMP refusal ends the wait.
+    const FileDescriptor socket = source.connect(endpoint, SOCK_DGRAM);
     const int fd = socket.get();
     if (fd < 0) return {};
     std::string answer;
     constexpr int kTries = 3;  // a lost packet is no verdict
     constexpr int kWaitMilliseconds = 1500;
-    // Connected: only the other end's packets come in, and an ICMP refusal ends the wait.
-    bool connected = ::connect(fd, address.get(), address.size()) == 0;
-    for (int i = 0; i < kTries && connected && answer.empty(); ++i) {
+    for (int i = 0; i < kTries && answer.empty(); ++i) {
         if (::send(fd, packet.data(), packet.size(), 0) < 0) break;
         pollfd entry{fd, POLLIN, 0};
         if (::poll(&entry, 1, kWaitMilliseconds) <= 0) continue;
@@ -132,31 +150,47 @@ std::string ask_by_udp(const Endpoint& endpoint, const std::string& packet) {
 }
 
 /// The answer of the first address that gives one.
-std::string ask_by_udp(const std::string& host_and_port, const std::string& packet) {
+std::string ask_by_udp(const std::string& host_and_port, const std::string& packet, const Sources& sources) {
     for (const Endpoint& endpoint : client::resolve(host_and_port)) {
-        std::string answer = ask_by_udp(endpoint, packet);
-        if (!answer.empty()) return answer;
+        for (const SourceAddress& source : sources) {
+            std::string answer = ask_by_udp(endpoint, packet, source);
+            if (!answer.empty()) return answer;
+        }
     }
     return {};
 }
 
-TrackerCheck check_udp(const std::string& url) {
+TrackerCheck check_udp(const std::string& url, const Sources& sources) {
     using namespace std::string_literals;
     // BEP 15: protocol id, action 0 (connect), a transaction id that comes back.
     const std::string packet = "\0\0\x04\x17\x27\x10\x19\x80\0\0\0\0doct"s;
     TrackerCheck result{{"tracker " + url, State::kOk, "answers", ""}, std::nullopt};
-    const std::string answer = ask_by_udp(std::string(split_url(url).value().authority), packet);
+    const std::string answer = ask_by_udp(std::string(split_url(url).value().authority), packet, sources);
     if (answer.size() < 16 || answer.substr(0, 8) != "\0\0\0\0doct"s)
-        result.check = {result.check.name, State::kFail, "does not answer", kUnreachable};
+        result.check = {result.check.name, State::kFail, "does not answer" + sources.front().note(),
+                        kUnreachable};
     return result;
+}
+
+/// Returns the result of the first source that reaches the tracker, or else the first failure.
+TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers,
+                        const Sources& sources) {
+    std::optional<TrackerCheck> first;
+    for (const SourceAddress& source : sources) {
+        TrackerCheck result = check_http(url, info_hash, strangers, source);
+        if (result.check.advice != kUnreachable) return result;
+        if (!first) first = std::move(result);
+    }
+    return first.value();
 }
 
 }  // namespace
 
-TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers) {
+TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers,
+                           const Sources& sources) {
     try {
-        if (url.starts_with("udp://")) return check_udp(url);
-        if (fetch::is_http(url)) return check_http(url, info_hash, strangers);
+        if (url.starts_with("udp://")) return check_udp(url, sources);
+        if (fetch::is_http(url)) return check_http(url, info_hash, strangers, sources);
     } catch (const Error& error) {
         return {{"tracker " + url, State::kFail, error.what(), kUnreachable}, std::nullopt};
     }
@@ -165,13 +199,13 @@ TrackerCheck check_tracker(const std::string& url, const std::string& info_hash,
 }
 
 TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_with_key,
-                                 const std::string& info_hash) {
+                                 const std::string& info_hash, const Sources& sources) {
     const std::string name = "tracker " + url;
     if (url_with_key.empty())
         return {
             {name, State::kWarn, "not used: it is not in the fleet file", "use one of the fleet's trackers"},
             std::nullopt};
-    TrackerCheck result = check_tracker(url_with_key, info_hash, false);
+    TrackerCheck result = check_tracker(url_with_key, info_hash, false, sources);
     result.check.name = name;
     result.check.found = without_url_secrets(result.check.found);
     const auto is_refused = [](const TrackerCheck& one) {
@@ -181,7 +215,7 @@ TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_
         result.check = {name, State::kFail, "it does not accept this host's fleet file",
                         "copy the current fleet file to this host and to the tracker"};
     else if (result.check.state == State::kOk && fetch::is_http(url) &&
-             !is_refused(check_tracker(url, "", false)))
+             !is_refused(check_tracker(url, "", false, sources)))
         result.check = {name, State::kFail, "it also answers outsiders",
                         "copy the fleet file to the tracker"};
     return result;
@@ -222,13 +256,13 @@ Check check_clock(const std::vector<std::int64_t>& theirs, std::int64_t ours) {
             "set one of the clocks (NTP): certificates and logs depend on it"};
 }
 
-Check check_dht_node(const std::string& node) {
+Check check_dht_node(const std::string& node, const Sources& sources) {
     Check check{"DHT node " + node, State::kOk, "answers", ""};
     try {
         const std::string answer =
-            ask_by_udp(node, "d1:ad2:id20:shoal-doctor-0000000e1:q4:ping1:t2:dr1:y1:qe");
+            ask_by_udp(node, "d1:ad2:id20:shoal-doctor-0000000e1:q4:ping1:t2:dr1:y1:qe", sources);
         if (answer.find("1:y1:r") == std::string::npos)
-            check = {check.name, State::kFail, "does not answer", kUnreachable};
+            check = {check.name, State::kFail, "does not answer" + sources.front().note(), kUnreachable};
     } catch (const Error& error) {
         check = {check.name, State::kFail, error.what(), kUnreachable};
     }
