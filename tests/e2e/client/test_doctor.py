@@ -132,7 +132,8 @@ class Doctor(ClientTest):
         self.assertRegex(shown.stdout, r"ok +port 127\.0\.0\.1:0 +free")
         self.assertRegex(shown.stdout, r"FAIL +tracker udp://127\.0\.0\.1:1 +does not answer")
         self.assertIn("-> check the address", shown.stdout)
-        self.assertIn("1 of 7 checks failed", shown.stderr)
+        cards = len(re.findall(r"^\w+ +card ", shown.stdout, re.MULTILINE))
+        self.assertIn(f"1 of {7 + cards} checks failed", shown.stderr)
 
 
 if __name__ == "__main__":
