@@ -16,6 +16,10 @@ target_compile_options(shoal_session_private PRIVATE -fno-access-control)
 add_library(shoal_session_plugins STATIC
   abuse/damage_watch.cpp
   abuse/place_keeper.cpp
+  discovery/local_discovery.cpp
+  discovery/lsd_link.cpp
+  discovery/lsd_message.cpp
+  discovery/refused_peers.cpp
   fanout/equal_slots.cpp
   fanout/fan_out.cpp
   fanout/have_batches.cpp
@@ -32,6 +36,7 @@ add_library(shoal_session_plugins STATIC
   internals/handshake.cpp
   internals/peer_list.cpp
   internals/send_hold.cpp
+  internals/torrent_sockets.cpp
   internals/udp_sockets.cpp
   internals/unbound_address.cpp
   internals/utp_socket.cpp

@@ -8,6 +8,7 @@
 #include "client/policy/rack_imports.hpp"
 #include "client/policy/ration.hpp"
 #include "client/policy/suppliers.hpp"
+#include "client/session/discovery/lsd_message.hpp"
 #include "client/session/paths/card_list.hpp"
 #include "client/session/wire/wire.hpp"
 #include "tests/fuzz/reader.hpp"
@@ -36,6 +37,20 @@ bool read_card_list(std::string_view bytes) {
          client::faster_addresses(current, 1000, cards, [](const auto&) { return 25'000; }))
         require(is_public(current) || !is_public(faster), "a public address replaces a private one");
     return true;
+}
+
+bool read_local_announce(std::string_view packet) {
+    const auto message = client::parse_lsd(packet);
+    if (!message) return false;
+    require(message->port != 0 && !message->info_hashes.empty(), "an announce without a port or a torrent");
+    const std::string encoded = client::encode_lsd(*message, false);
+    require(encoded.size() > client::LsdMessage::kMaxBytes || client::parse_lsd(encoded) == message,
+            "another announce after encoding it again");
+    return true;
+}
+
+std::vector<std::string> local_announces() {
+    return {client::encode_lsd({6881, {{1}}, "1f"}, false), client::encode_lsd({1, {{2}, {3}}, ""}, true)};
 }
 
 constexpr std::uint32_t kBlock = 16384;
@@ -251,6 +266,7 @@ std::vector<Reader> peer_readers() {
                  using namespace std::string_literals;
                  return std::vector<std::string>{"\4\12\1\0\1\0\0\3\350\4\12\2\0\1\0\0\141\250"s};
              }},
+            {"local_announce", read_local_announce, local_announces},
             {"slots", talk_to_rack_host,
              [] { return std::vector<std::string>{"\1\2\3\1\4\4\1\1\5\2\2\3\5\2\3\6\2\3\x09\1\1"}; }},
             {"ration", talk_to_origin, [] {
