@@ -86,6 +86,9 @@ set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUIL
 
 add_library(shoal_session STATIC
   alert_translation.cpp
+  discovery/dht_rejoin.cpp
+  discovery/peer_search.cpp
+  discovery/tier_schedule.cpp
   dormant/announcer.cpp
   dormant/dormant_torrents.cpp
   dormant/idle_torrents.cpp
@@ -94,10 +97,9 @@ add_library(shoal_session STATIC
   internals/certificate_lookup.cpp
   items/dht_items.cpp
   complete_activity.cpp
-  dht_rejoin.cpp
   layer_waits.cpp
   listen_settings.cpp
-  peer_search.cpp
+  peer_finder.cpp
   plugin_events.cpp
   session_settings.cpp
   session_torrents.cpp
@@ -108,7 +110,6 @@ add_library(shoal_session STATIC
   stripes/stripe_set.cpp
   stripes/stripe_view.cpp
   stripes/striped_torrent.cpp
-  tier_schedule.cpp
   torrent/piece_layers.cpp
   torrent/torrent_control.cpp
   torrent/torrent_params.cpp

@@ -3,6 +3,7 @@
 #include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_info.hpp>
 
+#include "client/session/discovery/tier_schedule.hpp"
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/internals/tls_batches.hpp"
 #include "client/session/interop/request_limits.hpp"
@@ -10,7 +11,6 @@
 #include "client/session/small_torrents/first_dial.hpp"
 #include "client/session/small_torrents/known_supplier.hpp"
 #include "client/session/small_torrents/passive_close.hpp"
-#include "client/session/tier_schedule.hpp"
 #include "client/session/transport/no_delay.hpp"
 #include "client/session/transport/plain_handshake.hpp"
 #include "client/session/transport/request_batches.hpp"

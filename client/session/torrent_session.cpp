@@ -20,15 +20,13 @@
 
 #include "client/session/alert_translation.hpp"
 #include "client/session/complete_activity.hpp"
-#include "client/session/dht_rejoin.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/internals/last_announces.hpp"
 #include "client/session/items/dht_items.hpp"
 #include "client/session/layer_waits.hpp"
-#include "client/session/listen_settings.hpp"
 #include "client/session/membership/tracker_urls.hpp"
-#include "client/session/peer_search.hpp"
+#include "client/session/peer_finder.hpp"
 #include "client/session/plugin_events.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
@@ -67,7 +65,7 @@ class TorrentSession final : public Swarm {
     TorrentId add(const TorrentSpec& spec) override {
         lt::add_torrent_params params = make_torrent_params(spec, profile_);
         tracker_urls_.add_keys(params);
-        dht_rejoin_.add_nodes(params);
+        finder_.add(params);
         if (spec.manifest.empty()) keep_idle_connections(true);
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
@@ -132,7 +130,6 @@ class TorrentSession final : public Swarm {
 
     std::vector<Event> wait(std::chrono::milliseconds timeout, int wake_fd) override {
         if (sessions_.update_membership()) torrents_.update_tracker_keys(tracker_urls_);
-        if (sessions_.update_cards()) follow_cards();
         std::vector<lt::alert*> alerts;
         session_.pop_alerts(&alerts);
         if (alerts.empty() && told_.empty()) {
@@ -146,8 +143,7 @@ class TorrentSession final : public Swarm {
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
         sessions_.update_ip_filter();
-        dht_rejoin_.step(Clock::now());
-        peer_search_.step(Clock::now());
+        finder_.step(events);
         for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
             stripes->step({profile_.limit_down, profile_.limit_up},
@@ -187,15 +183,7 @@ class TorrentSession final : public Swarm {
         at(torrent).save_resume_data();
     }
 
-    void reannounce(TorrentId torrent) override {
-        const lt::torrent_handle& handle = at(torrent);
-        peer_search_.widen_for(handle, Clock::now());
-        handle.force_reannounce(0, -1,
-                                network_.ignore_tracker_minimum ? lt::torrent_handle::ignore_min_interval
-                                                                : lt::reannounce_flags_t{});
-        handle.force_dht_announce();
-        sessions_.announce_locally(handle);
-    }
+    void reannounce(TorrentId torrent) override { finder_.reannounce(at(torrent)); }
 
     void pause(TorrentId torrent) override {
         if (!torrents_.pause_dormant(torrent, true)) at(torrent).pause();
@@ -391,7 +379,7 @@ class TorrentSession final : public Swarm {
                 checked && with_named_peers_.erase(checked->torrent) > 0)
                 dial_now(at(checked->torrent));
             if (const auto* const listening = std::get_if<Listening>(&*event))
-                return report_socket(listening->endpoint, events);
+                return finder_.socket_opened(listening->endpoint, events);
             if (const auto* const metadata = std::get_if<MetadataReceived>(&*event)) {
                 const auto info = at(metadata->torrent).torrent_file();
                 if (info && lacks_piece_layers(*info)) layer_waits_.add(metadata->torrent, Clock::now());
@@ -407,25 +395,6 @@ class TorrentSession final : public Swarm {
                            {{"event", alert.what()}, {"why", failure.what()}});
             }
         }
-    }
-
-    void report_socket(const Endpoint& socket, std::vector<Event>& events) {
-        const auto reached = listen_reports_.opened(socket, sessions_.cards().current()->addresses);
-        events.insert(events.end(), reached.begin(), reached.end());
-        // The announcer needs to know whether there is an IPv6 address, but leaves that of IPv4 to the
-        // routes.
-        if (!socket.address.is_v6()) return torrents_.listening(socket);
-        for (const Listening& one : reached) torrents_.listening(one.endpoint);
-    }
-
-    /// A tracker may have become reachable, or may list an address that is gone.
-    void follow_cards() {
-        for (const Listening& added : listen_reports_.changed(sessions_.cards().current()->addresses)) {
-            if (added.endpoint.address.is_v6()) torrents_.listening(added.endpoint);
-            told_.emplace_back(added);
-        }
-        for (const lt::torrent_handle& torrent : session_.get_torrents())
-            if (const auto id = torrents_.id_of(torrent)) reannounce(*id);
     }
 
     /// Reports the torrent's activity of this moment, after all earlier events.
@@ -489,15 +458,13 @@ class TorrentSession final : public Swarm {
     std::set<TorrentId> with_named_peers_;    ///< until their files are checked
     std::set<TorrentId> unapproved_;
     LayerWaits layer_waits_;
-    ListenReports listen_reports_;
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;
     Sessions sessions_;
     lt::session& session_ = sessions_.main();
     TrackerUrls tracker_urls_{sessions_.members()};
-    DhtRejoin dht_rejoin_{session_, profile_};
-    PeerSearch peer_search_{session_};
     SessionTorrents torrents_;  ///< ends before the session
+    PeerFinder finder_{sessions_, torrents_, profile_};
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "client/session/dht_rejoin.hpp"
+#include "client/session/discovery/dht_rejoin.hpp"
 
 #include <algorithm>
 #include <libtorrent/session_params.hpp>

@@ -1,4 +1,4 @@
-#include "client/session/tier_schedule.hpp"
+#include "client/session/discovery/tier_schedule.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "client/session/peer_search.hpp"
+#include "client/session/discovery/peer_search.hpp"
 
 #include <algorithm>
 #include <libtorrent/settings_pack.hpp>
