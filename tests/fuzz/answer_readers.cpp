@@ -48,8 +48,9 @@ bool read_announce_answer(std::string_view bytes) {
     fetch::HttpLoop::News news{0, std::string(bytes), true, {}, {}};
     news.head.status = 200;
     for (news.id = 1; news.id <= 2; ++news.id) announcer.take(news, now);
+    const std::size_t requests = http.urls.size();
     announcer.step(now);
-    require(!announcer.busy(), "an answer makes it announce again at once");
+    require(http.urls.size() == requests, "an answer makes it announce again at once");
     const client::TrackerDetail tracker = announcer.trackers(1, now).at(0);
     require(std::chrono::seconds(tracker.next_in) <= 24h, "an answer ends its announces for more than a day");
     require(std::min({tracker.seeds, tracker.leechers, tracker.downloads}) >= -1, "a count below zero");
