@@ -5,6 +5,7 @@
 #include <libtorrent/peer_info.hpp>
 #include <libtorrent/torrent.hpp>
 #include <libtorrent/torrent_status.hpp>
+#include <tuple>
 
 namespace shoal::client {
 
@@ -14,10 +15,14 @@ void DialNow::dial(const lt::torrent_handle& torrent) {
     dialling_ = false;
     // Only a real pause renews this allowance. libtorrent uses all of it up if one peer must wait before it
     // is dialled again, as every peer must whose connection was handed over to stripes.
-    if (const auto native = torrent.native_handle())
-        native->m_connect_boost_counter = static_cast<std::uint8_t>(
-            native->session().settings().get_int(lt::settings_pack::torrent_connect_boost));
+    const auto native = torrent.native_handle();
+    if (native == nullptr) return;
+    native->m_connect_boost_counter = static_cast<std::uint8_t>(
+        native->session().settings().get_int(lt::settings_pack::torrent_connect_boost));
+    // Resuming restarts these clocks, and only a real pause adds their time to the totals.
+    const std::tuple since(native->m_started, native->m_became_seed, native->m_became_finished);
     torrent.resume();
+    std::tie(native->m_started, native->m_became_seed, native->m_became_finished) = since;
 }
 
 void DialNow::dial_if_running(const lt::torrent_handle& torrent) {
