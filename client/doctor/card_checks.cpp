@@ -7,29 +7,18 @@
 #include <map>
 #include <string>
 
+#include "client/swarm/card_use.hpp"
+
 namespace shoal::doctor {
 namespace {
 
 using client::Card;
 
-std::string speed_text(std::int64_t mbit) {
-    if (mbit == 0) return "no known speed";
-    return mbit < 1000 ? fmt::format("{} Mbit/s", mbit)
-                       : fmt::format("{:g} Gbit/s", static_cast<double>(mbit) / 1000);
-}
-
-bool is_listened_on(const Card& card, const client::SessionProfile& profile) {
-    return profile.listen.empty() || std::ranges::any_of(profile.listen, [&](const Endpoint& at) {
-               return at.address.is_unspecified() ? at.address.is_v6() == card.address.is_v6()
-                                                  : at.address == card.address;
-           });
-}
-
 /// @param addresses  of one interface
 std::string usage_text(const std::vector<Card>& addresses, const std::vector<Card>& all,
                        const client::SessionProfile& profile) {
     if (!addresses.front().has_carrier) return "not used, because its link is down";
-    if (std::ranges::none_of(addresses, [&](const Card& card) { return is_listened_on(card, profile); }))
+    if (std::ranges::none_of(addresses, [&](const Card& card) { return listens_at(profile, card.address); }))
         return "not used, because --listen names another address";
     if (std::ranges::none_of(addresses, &Card::selected))
         return "not used for peers in its subnet, because --peers-from excludes it";
@@ -51,7 +40,8 @@ std::vector<Check> check_cards(const std::vector<Card>& cards, const client::Ses
         for (const Card& card : addresses)
             facts.push_back(fmt::format("{}/{}", card.address.to_string(), card.prefix_bits));
         const bool is_up = addresses.front().has_carrier;
-        if (is_up) facts.push_back(speed_text(addresses.front().mbit));
+        const std::int64_t mbit = addresses.front().mbit;
+        if (is_up) facts.push_back(mbit == 0 ? "no known speed" : client::link_speed_text(mbit));
         Check check{"card " + name, Check::State::kOk,
                     fmt::format("{}: {}", fmt::join(facts, ", "), usage_text(addresses, cards, profile)), ""};
         if (!is_up && std::ranges::any_of(addresses, &Card::selected)) {

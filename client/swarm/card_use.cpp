@@ -5,11 +5,14 @@
 
 namespace shoal::client {
 
+std::string link_speed_text(std::int64_t mbit) {
+    if (mbit < 1000) return fmt::format("{} Mbit/s", mbit);
+    return fmt::format("{:g} Gbit/s", static_cast<double>(mbit) / 1000);
+}
+
 std::string describe(const CardUse& card) {
-    if (card.mbit == 0) return fmt::format("{} ({})", card.interface, card.network);
-    if (card.mbit < 1000) return fmt::format("{} ({}, {} Mbit/s)", card.interface, card.network, card.mbit);
-    return fmt::format("{} ({}, {:g} Gbit/s)", card.interface, card.network,
-                       static_cast<double>(card.mbit) / 1000);
+    const std::string speed = card.mbit == 0 ? "" : ", " + link_speed_text(card.mbit);
+    return fmt::format("{} ({}{})", card.interface, card.network, speed);
 }
 
 std::string describe(const std::vector<CardUse>& cards) {

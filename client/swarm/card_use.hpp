@@ -15,6 +15,8 @@ struct CardUse {
     std::uint64_t received = 0;
 };
 
+/// "100 Gbit/s"
+std::string link_speed_text(std::int64_t mbit);
 /// "eth1 (10.99.0.0/24, 100 Gbit/s)"
 std::string describe(const CardUse& card);
 /// Leaves out the cards that carried less than 1 %, and gives the shares if several remain.

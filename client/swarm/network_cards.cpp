@@ -51,17 +51,18 @@ std::int64_t container_speed(const std::filesystem::path& interface) {
 }
 
 bool carries_peers(const InterfaceAddress& own, const SessionProfile& profile) {
-    const auto listens = [&](const Endpoint& at) {
-        return at.address.is_unspecified() ? at.address.is_v6() == own.address.is_v6()
-                                           : at.address == own.address;
-    };
     const auto admits = [&](const IpNetwork& network) { return network.contains(own.address); };
-    return !is_link_local(own.address) &&
-           (profile.listen.empty() || std::ranges::any_of(profile.listen, listens)) &&
+    return !is_link_local(own.address) && listens_at(profile, own.address) &&
            (profile.peers_from.empty() || std::ranges::any_of(profile.peers_from, admits));
 }
 
 }  // namespace
+
+bool listens_at(const SessionProfile& profile, const IpAddress& own) {
+    return profile.listen.empty() || std::ranges::any_of(profile.listen, [&](const Endpoint& at) {
+               return at.address.is_unspecified() ? at.address.is_v6() == own.is_v6() : at.address == own;
+           });
+}
 
 std::vector<Card> network_cards(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,
                                 const std::filesystem::path& interfaces) {

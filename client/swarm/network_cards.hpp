@@ -20,6 +20,9 @@ struct Card : InterfaceAddress {
     bool selected = true;   ///< --listen and --peers-from let peers use it
 };
 
+/// Whether --listen includes this address of the machine.
+bool listens_at(const SessionProfile& profile, const IpAddress& own);
+
 /// Leaves out loopback and link-local addresses, and container bridges.
 /// @param interfaces  a directory like /sys/class/net
 std::vector<Card> network_cards(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,

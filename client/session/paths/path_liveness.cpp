@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include "client/session/internals/connection_state.hpp"
+#include "common/net/tcp_health.hpp"
 
 namespace shoal::client {
 
@@ -22,11 +23,7 @@ void start_keepalive(const libtorrent::peer_connection_handle& connection) {
 
 bool loses_all_packets(const libtorrent::peer_connection_handle& connection) {
     libtorrent::tcp::socket* const socket = internals::tcp_socket(connection);
-    tcp_info info{};
-    socklen_t size = sizeof info;
-    return socket != nullptr &&
-           ::getsockopt(socket->native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
-           info.tcpi_retransmits >= 2;
+    return socket != nullptr && tcp_health(socket->native_handle()).value_or(TcpHealth{}).timeouts >= 2;
 }
 
 }  // namespace shoal::client
