@@ -106,6 +106,12 @@ void LocalDiscovery::abort() {
 std::vector<LocalDiscovery::Link> LocalDiscovery::wanted_links() const {
     constexpr std::size_t kMaxLinks = 32;  // each has two descriptors
     const std::vector<InterfaceAddress> addresses = interface_addresses();
+    // Peers would otherwise send content through a public network although they share a private one.
+    const bool has_private = std::ranges::any_of(addresses, [&](const InterfaceAddress& own) {
+        const bool listens = listening_.contains(own.address) || listening_.contains(IpAddress::v4({}));
+        return listens && own.has_carrier && !is_public(own.address) && !own.address.is_loopback() &&
+               !is_link_local(own.address) && !is_container_bridge(own.interface);
+    });
     std::vector<Link> wanted;
     for (const InterfaceAddress& own : addresses) {
         // libtorrent does not connect to link-local IPv6 addresses.
@@ -113,7 +119,7 @@ std::vector<LocalDiscovery::Link> LocalDiscovery::wanted_links() const {
         for (const auto& [address, port] : listening_) {
             if (address.is_v6() != own.address.is_v6()) continue;
             if (address.is_unspecified() || address == own.address)
-                wanted.push_back({own, port});
+                wanted.push_back({own, port, !has_private || !is_public(own.address)});
             else if (address.is_loopback() && own.address.is_loopback())  // such as 127.0.0.2
                 wanted.push_back({{own.interface, address, own.prefix_bits}, port});
         }
@@ -131,8 +137,9 @@ void LocalDiscovery::update_links() {
     std::vector<Link> old = std::exchange(links_, {});
     std::vector<Link> opened;
     for (Link& link : wanted_links()) {
-        const auto same = std::ranges::find_if(
-            old, [&](const Link& other) { return other.own == link.own && other.port == link.port; });
+        const auto same = std::ranges::find_if(old, [&](const Link& other) {
+            return other.own == link.own && other.port == link.port && other.announces == link.announces;
+        });
         if (same != old.end()) {
             links_.push_back(*same);
             old.erase(same);
@@ -163,7 +170,7 @@ void LocalDiscovery::send(const lt::torrent_handle& torrent, const std::vector<L
             std::copy(hash.begin(), hash.end(), message.info_hashes.emplace_back().begin());
             for (const Link& link : links) {
                 message.port = link.port;
-                link.sockets->send(message);
+                if (link.announces) link.sockets->send(message);
             }
         });
     });

@@ -45,6 +45,7 @@ class LocalDiscovery : public libtorrent::plugin, public std::enable_shared_from
     struct Link {
         InterfaceAddress own;
         std::uint16_t port = 0;
+        bool announces = true;  ///< otherwise it only receives
         std::shared_ptr<LsdLink> sockets{};
     };
 
