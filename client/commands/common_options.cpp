@@ -15,23 +15,8 @@ namespace {
 
 void add_trust_options(CLI::App& command, CommonOptions& options) {
     const char* const trust = "Trust";
-    command
-        .add_option_function<std::vector<std::string>>(
-            "--peers-from",
-            [&profile = options.profile](const std::vector<std::string>& texts) {
-                profile.peers_from.clear();
-                for (const std::string& text : texts) {
-                    const auto network = IpNetwork::parse(text);
-                    if (!network)
-                        throw CLI::ValidationError(
-                            "--peers-from",
-                            "'" + text + "' is not understood, write it like 10.0.0.0/8 or fd00::/8");
-                    profile.peers_from.push_back(*network);
-                }
-            },
-            "Allow only peers in this network; repeatable, and also applies to named peers")
-        ->type_name("CIDR")
-        ->allow_extra_args(false)
+    add_peers_from(command, options.profile.peers_from,
+                   "Allow only peers in this network; repeatable, and also applies to named peers")
         ->group(trust);
     command
         .add_option_function<std::string>(
@@ -189,6 +174,22 @@ SessionProfile session_profile(const CommonOptions& options, bool origin) {
 
 webseed::Rules web_seed_rules(const SessionProfile& profile) {
     return {profile.peers_from, !network_profile(profile.network).trusts_manifests};
+}
+
+CLI::Option* add_peers_from(CLI::App& command, std::vector<IpNetwork>& networks, const std::string& help) {
+    const auto parse = [&networks](const std::vector<std::string>& texts) {
+        networks.clear();
+        for (const std::string& text : texts) {
+            const auto network = IpNetwork::parse(text);
+            if (!network)
+                throw CLI::ValidationError(
+                    "--peers-from", "'" + text + "' is not understood, write it like 10.0.0.0/8 or fd00::/8");
+            networks.push_back(*network);
+        }
+    };
+    return command.add_option_function<std::vector<std::string>>("--peers-from", parse, help)
+        ->type_name("CIDR")
+        ->allow_extra_args(false);
 }
 
 }  // namespace shoal::client

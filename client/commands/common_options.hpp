@@ -45,4 +45,6 @@ SessionProfile session_profile(const CommonOptions& options, bool origin);
 /// Where the profile lets web seeds be asked.
 webseed::Rules web_seed_rules(const SessionProfile& profile);
 
+CLI::Option* add_peers_from(CLI::App& command, std::vector<IpNetwork>& networks, const std::string& help);
+
 }  // namespace shoal::client

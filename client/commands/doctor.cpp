@@ -14,12 +14,6 @@ struct DoctorCommand : doctor::DoctorOptions {
     bool json = false;
 };
 
-IpNetwork parse_peers_from(const std::string& text) {
-    if (const auto network = IpNetwork::parse(text)) return *network;
-    throw CLI::ValidationError("--peers-from",
-                               "'" + text + "' is not understood, write it like 10.0.0.0/8 or fd00::/8");
-}
-
 void run_doctor(const DoctorCommand& options) {
     doctor::DoctorOptions complete = options;
     complete.rpc = with_service_credentials(options.rpc);
@@ -61,15 +55,7 @@ void setup_doctor(CLI::App& app) {
     add_endpoints(
         command, "--listen", options.listen,
         "Peer address and port to check and to announce from; repeatable; default: all addresses, port 6881");
-    command
-        .add_option_function<std::vector<std::string>>(
-            "--peers-from",
-            [&networks = options.peers_from](const std::vector<std::string>& texts) {
-                for (const std::string& text : texts) networks.push_back(parse_peers_from(text));
-            },
-            "Network to which the download limits its peers; repeatable")
-        ->type_name("CIDR")
-        ->allow_extra_args(false);
+    add_peers_from(command, options.peers_from, "Network to which the download limits its peers; repeatable");
     add_value(command, "--to", options.target, "DIR",
               "Download directory to check; the local daemon's if the default is mounted read-only")
         ->check(not_empty())

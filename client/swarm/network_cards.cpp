@@ -6,8 +6,6 @@
 #include <fstream>
 #include <system_error>
 
-#include "client/swarm/card_use.hpp"
-
 namespace shoal::client {
 namespace {
 
@@ -92,10 +90,6 @@ const Card* card_towards(const std::vector<Card>& cards, const IpAddress& remote
 bool has_several_interfaces(const std::vector<Card>& cards) {
     return std::ranges::any_of(cards,
                                [&](const Card& card) { return card.interface != cards.front().interface; });
-}
-
-std::string describe(const Card& card) {
-    return describe(CardUse{card.interface, card.subnet().to_string(), card.mbit});
 }
 
 std::int64_t link_speed(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,

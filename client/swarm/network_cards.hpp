@@ -35,9 +35,6 @@ const Card* card_towards(const std::vector<Card>& cards, const IpAddress& remote
 /// Whether the addresses belong to more than one interface.
 bool has_several_interfaces(const std::vector<Card>& cards);
 
-/// "eth1 (10.99.0.0/24, 100 Gbit/s)"
-std::string describe(const Card& card);
-
 /// Returns the speed of the fastest physical card that the profile lets peers use, or 10 Gbit/s on a machine
 /// without any.
 std::int64_t link_speed(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,

@@ -22,7 +22,7 @@ class NetworkCards : public testing::Test {
     [[nodiscard]] std::vector<std::string> described() const {
         std::vector<std::string> all;
         for (const Card& card : network_cards({}, addresses, interfaces.path()))
-            all.push_back(describe(card));
+            all.push_back(describe(CardUse{card.interface, card.subnet().to_string(), card.mbit}));
         return all;
     }
 
