@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -42,6 +43,8 @@ struct SessionView {
     bool map_ports = false;                ///< config: UPnP and NAT-PMP
     std::string encryption = "preferred";  ///< config
     std::string done_hook;                 ///< config
+    /// config: the values of "listen", "peers-from" and "profile", for `shoal doctor`
+    std::map<std::string, std::vector<std::string>> network_options;
 };
 
 /// What `session-set` changes: only what is set.

@@ -90,6 +90,7 @@ json fixed_json(const SessionView& session) {
                 {"dht-enabled", session.dht},
                 {"encryption", session.encryption},
                 {"lpd-enabled", session.lsd},
+                {"network-options", session.network_options},
                 {"peer-port", session.peer_port},
                 {"pex-enabled", session.pex},
                 {"rename-partial-files", false},

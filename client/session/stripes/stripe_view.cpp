@@ -30,6 +30,8 @@ void StripeView::add_to(TorrentStatus& status) const {
                                               stripe.fan_out->origins_at_work(stripe.torrent.info_hashes()));
             status.bytes_to_write += one.bytes_to_write;
             bytes_have += one.bytes_have;
+            if (one.silent_peer) status.silent_peer = one.silent_peer;
+            if (one.lossy_connection) status.lossy_connection = one.lossy_connection;
             if (std::pair(one.peers, one.leechers) > std::pair(busiest.peers, busiest.leechers))
                 busiest = one;
         });

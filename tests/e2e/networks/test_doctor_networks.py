@@ -5,7 +5,7 @@ import unittest
 
 from diagnosis_support import OnNetwork
 from shoal_testing.processes import run, wait_until
-from shoal_testing.programs import Tracker
+from shoal_testing.programs import NO_DISCOVERY, Daemon, Tracker
 from shoal_testing.tools import program
 
 SLOW, FAST = "10.1.0.2", "10.2.0.2"
@@ -71,6 +71,11 @@ class Doctor(OnNetwork):
         self.network.unplug(self.host.cards[1])
         wait_until(lambda: self.cards() == [slow + "used", f"{FAST}/24: not used, because its link is down"], "the link to be down")
         self.assertEqual(self.doctor()["card eth1"]["state"], "warn")
+
+    def test_uses_the_options_of_the_daemon(self):
+        daemon = self.enterContext(Daemon(self.folder / "state", self.folder, "--listen", f"{SLOW}:6881", *NO_DISCOVERY, host=self.host))
+        self.assertIn("because --listen", self.cards("--rpc", daemon.rpc_address)[1])
+        self.assertNotIn("because --listen", self.cards("--rpc", daemon.rpc_address, "--profile", "wan")[1])
 
 
 if __name__ == "__main__":
