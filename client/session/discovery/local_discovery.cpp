@@ -31,7 +31,7 @@ class LsdTrigger : public lt::torrent_plugin {
 
     void on_files_checked() override { discovery_->announce(torrent_); }
     bool on_resume() override {
-        discovery_->announce(torrent_);
+        if (!DialNow::is_dialling()) discovery_->announce(torrent_);
         return false;
     }
 
@@ -185,10 +185,8 @@ void LocalDiscovery::add_peer(const IpAddress& sender, const LsdMessage& message
         const lt::torrent_status before = torrent.status({});
         torrent.connect_peer(to_libtorrent({sender, message.port}), lt::peer_info::lsd,
                              hash == torrent.info_hashes().v1 ? lt::pex_flags_t{} : lt::pex_lt_v2);
-        // Only for a download's first peer: it restarts the count of the seeding time, and announces again.
-        const bool is_first = before.list_peers == 0 && torrent.status({}).list_peers > 0;
-        if (is_first && !before.is_finished && is_ready_for_peers(before) && torrent.trackers().empty())
-            DialNow::dial(torrent);
+        const bool is_new = torrent.status({}).list_peers > before.list_peers;
+        if (is_new && !before.is_finished && is_ready_for_peers(before)) DialNow::dial(torrent);
     }
 }
 

@@ -10,18 +10,18 @@
 namespace shoal::client {
 
 void DialNow::dial(const lt::torrent_handle& torrent) {
-    dialling_ = true;
-    torrent.pause();
-    dialling_ = false;
-    // Only a real pause renews this allowance. libtorrent uses all of it up if one peer must wait before it
-    // is dialled again, as every peer must whose connection was handed over to stripes.
     const auto native = torrent.native_handle();
     if (native == nullptr) return;
+    dialling_ = true;
+    torrent.pause();
+    // Only a real pause renews this allowance. libtorrent uses all of it up if one peer must wait before it
+    // is dialled again, as every peer must whose connection was handed over to stripes.
     native->m_connect_boost_counter = static_cast<std::uint8_t>(
         native->session().settings().get_int(lt::settings_pack::torrent_connect_boost));
     // Resuming restarts these clocks, and only a real pause adds their time to the totals.
     const std::tuple since(native->m_started, native->m_became_seed, native->m_became_finished);
     torrent.resume();
+    dialling_ = false;
     std::tie(native->m_started, native->m_became_seed, native->m_became_finished) = since;
 }
 

@@ -18,6 +18,9 @@ class DialNow : public libtorrent::torrent_plugin {
     /// Adds a peer and dials it, unless the torrent has been removed.
     static void connect(const libtorrent::torrent_handle& torrent, const libtorrent::tcp::endpoint& peer);
 
+    /// Whether the pause or resume that a plugin sees at this moment is only that of dial().
+    static bool is_dialling() { return dialling_; }
+
     bool on_pause() override { return dialling_; }
 
   private:
