@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 
 namespace shoal::client {
 

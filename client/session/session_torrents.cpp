@@ -10,7 +10,7 @@
 #include <random>
 #include <utility>
 
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {

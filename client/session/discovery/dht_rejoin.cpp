@@ -5,8 +5,8 @@
 #include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_info.hpp>
 
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/torrent/torrent_params.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/net/host_and_port.hpp"
 
 namespace shoal::client {

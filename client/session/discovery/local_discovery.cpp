@@ -14,8 +14,8 @@
 
 #include "client/session/discovery/lsd_link.hpp"
 #include "client/session/internals/dial_now.hpp"
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/wire/endpoint.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {

@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;

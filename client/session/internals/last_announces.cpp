@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 
 namespace shoal::client::internals {
 namespace lt = libtorrent;

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/session/internals/tls_connection.hpp"
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "client/session/internals/unbound_address.hpp"
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/wire/endpoint.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {

@@ -12,9 +12,9 @@
 
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/stripes/striped_torrent.hpp"
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/torrent/start_session.hpp"
 #include "client/session/torrent/torrent_control.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "common/posix/parallel_for.hpp"
 #include "common/posix/usable_cores.hpp"
 

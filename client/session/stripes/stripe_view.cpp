@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <libtorrent/torrent_status.hpp>
 
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/torrent/torrent_control.hpp"
+#include "client/session/wire/network_thread.hpp"
 
 namespace shoal::client {
 

@@ -8,8 +8,8 @@
 #include <libtorrent/extensions.hpp>
 
 #include "client/session/internals/send_hold.hpp"
-#include "client/session/torrent/network_thread.hpp"
 #include "client/session/wire/connection.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "tests/client/session/loopback_swarm.hpp"
 #include "tests/client/session/wire_peer.hpp"
 

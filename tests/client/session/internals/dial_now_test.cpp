@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 #include "tests/client/session/loopback_swarm.hpp"
 
 namespace shoal::client {

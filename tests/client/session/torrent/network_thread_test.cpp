@@ -1,4 +1,4 @@
-#include "client/session/torrent/network_thread.hpp"
+#include "client/session/wire/network_thread.hpp"
 
 #include <gtest/gtest.h>
 
