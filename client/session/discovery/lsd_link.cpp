@@ -20,7 +20,8 @@ LsdLink::LsdLink(boost::asio::io_context& context, const InterfaceAddress& own)
     receiver_.set_option(Udp::socket::reuse_address(true));
     receiver_.bind(group_);
     sender_.open(group_.protocol());
-    sender_.bind({address, 0});
+    sender_.set_option(Udp::socket::reuse_address(true));
+    sender_.bind({address, group_.port()});  // so that no further port is open
     sender_.non_blocking(true);
     sender_.set_option(multicast::hops(kHops));
     if (address.is_v6()) {
