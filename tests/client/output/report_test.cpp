@@ -22,7 +22,7 @@ TEST(Report, PrintsAFinishedDownloadAsTextAsJsonOrNotAtAll) {
     EXPECT_EQ(printed_by(false, false, done), "/srv/a: 3.91 KiB verified, in 2.0s (1.5 kB/s)\n");
     EXPECT_EQ(printed_by(true, false, done),
               R"({"event":"done","name":"a","info_hash":"ff","path":"/srv/a","bytes":4000,)"
-              R"("downloaded":3000,"elapsed":2.0,"rate":1500,"already_complete":false})"
+              R"("downloaded":3000,"elapsed":2.0,"rate":1500,"already_complete":false,"networks":[]})"
               "\n");
     EXPECT_EQ(printed_by(false, true, done), "");
 }

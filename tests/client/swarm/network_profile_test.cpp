@@ -30,13 +30,13 @@ pack settings(Network network) {
 }
 
 /// Every setting that is not libtorrent's own, "name=value". Who we are changes with the version, and how a
-/// check hashes with the machine's cores.
+/// check hashes with the machine's cores. The tests of set_listening() cover the interfaces.
 std::vector<std::string> changed_settings(const pack& s) {
     const pack defaults = lt::default_settings();
     std::vector<std::string> lines;
     const auto add = [&](int setting, const std::string& value) {
         const std::vector<int> others{pack::user_agent, pack::peer_fingerprint, pack::hashing_threads,
-                                      pack::checking_mem_usage};
+                                      pack::checking_mem_usage, pack::listen_interfaces};
         if (std::find(others.begin(), others.end(), setting) != others.end()) return;
         lines.push_back(std::string(lt::name_for_setting(setting)) + "=" + value);
     };
@@ -82,7 +82,6 @@ const std::vector<std::string> kFleetSettings{
     "min_announce_interval=5",
     "auto_manage_startup=2",
     "seeding_piece_quota=4",
-    "local_service_announce_interval=60",
     "dht_announce_interval=30",
     "unchoke_slots_limit=6",
     "connections_limit=3000",
@@ -109,7 +108,9 @@ const std::vector<std::string> kFleetSettings{
     "apply_ip_filter_to_trackers=0",
     "enable_upnp=0",
     "enable_natpmp=0",
+    "enable_lsd=0",
     "auto_sequential=0",
+    "enable_ip_notifier=0",
     "dht_prefer_verified_node_ids=0",
     "dht_restrict_routing_ips=0",
     "dht_restrict_search_ips=0",

@@ -72,7 +72,7 @@ class FleetTls(FleetCase):
                 self.wait_for_release(self.member, number)
             self.assertGreater(len(capture.data), MIB)
             self.assertEqual(capture.shows(content), option == "--no-tls")
-            self.assertIn(self.peer, run([tool("ss"), "-Hltn"], self.origin).stdout.replace("%eth0", ""))
+            self.assertIn("0.0.0.0:6881", run([tool("ss"), "-Hltn"], self.origin).stdout)
 
     def test_one_secret_in_common_is_enough(self) -> None:
         seed = self.seed()
@@ -107,11 +107,11 @@ class FleetTls(FleetCase):
 
     def test_the_ports_survive_a_new_address_and_the_end_of_tls(self) -> None:
         def listens_on(*addresses: str) -> bool:
-            ports = run([tool("ss"), "-Hltn"], self.origin).stdout.replace("%eth0", "")
-            return all(f"{address}:6881" in ports for address in addresses)
+            return all(run([tool("bash"), "-c", f": </dev/tcp/{address}/6881"], self.member).returncode == 0 for address in addresses)
         daemon = self.start_daemon(self.origin, self.fleet)
         run([tool("ip"), "address", "add", "10.77.9.9/16", "dev", "eth0"], self.origin).check_returncode()
-        wait_until(lambda: listens_on(self.origin.address, "10.77.9.9"), "the daemon listens on both addresses")
+        daemon.wait_for("listening for peers address=10.77.9.9:6881")
+        self.assertTrue(listens_on(self.origin.address, "10.77.9.9"))
         self.change("--no-tls", daemon)
         wait_until(lambda: daemon.output().count("listening for peers address=10.77.9.9:6881") == 2, "it has opened its plain ports")
         self.assertTrue(listens_on(self.origin.address, "10.77.9.9"))
