@@ -34,10 +34,10 @@ ROUTES = ["push", "get"]
 
 
 def parse(arguments: list[str]) -> argparse.Namespace:
-    parser = options.parser(__file__, __doc__, rounds=3, size=128_000_000, dir=True)
+    parser = options.parser(__file__, __doc__, rounds=3, size=640_000_000, dir=True)
     parser.add_argument("--routes", type=options.names("route", ROUTES), default=ROUTES, metavar="NAMES", help="(push,get)")
-    parser.add_argument("--hosts", type=options.checked(options.whole), default=8, metavar="N", help="(8)")
-    parser.add_argument("--rate", type=options.checked(units.rate), default=100_000_000, help="of the data card (100mbit)")
+    parser.add_argument("--hosts", type=options.checked(options.whole), default=4, metavar="N", help="(4)")
+    parser.add_argument("--rate", type=options.checked(units.rate), default=250_000_000, help="of the data card (250mbit)")
     asked: argparse.Namespace = options.parse(parser, arguments)
     return asked
 
