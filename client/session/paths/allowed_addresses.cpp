@@ -71,13 +71,13 @@ class AllowedAddresses : public lt::plugin, public std::enable_shared_from_this<
     void added(const lt::session_handle& session) override { session_ = session; }
     std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle& torrent,
                                                     lt::client_data_t) override {
-        return std::make_shared<RefusedPeers>(torrent, shared_from_this());
+        return std::make_shared<TorrentWatcher>(torrent, shared_from_this());
     }
 
   private:
-    class RefusedPeers : public lt::torrent_plugin {
+    class TorrentWatcher : public lt::torrent_plugin {
       public:
-        RefusedPeers(lt::torrent_handle torrent, std::shared_ptr<AllowedAddresses> session)
+        TorrentWatcher(lt::torrent_handle torrent, std::shared_ptr<AllowedAddresses> session)
             : torrent_(std::move(torrent)), session_(std::move(session)) {}
 
         void on_add_peer(const lt::tcp::endpoint& peer, lt::peer_source_flags_t,
