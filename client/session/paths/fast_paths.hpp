@@ -12,7 +12,8 @@
 /// that dialled sees a faster path, it probes that path while the connection works as usual. It then closes
 /// the connection and dials the faster address, and does so at once for later connections to that peer. The
 /// handshake there has "shoal_moved", and must list the address by which the peer was known. If the path
-/// fails, the known address is dialled again, and the path is probed again later. Either way, "shoal_replaces" tells the peer which connection to close first.
+/// fails, the known address is dialled again, and the path is probed again later. Either way,
+/// "shoal_replaces" tells the peer which connection to close first.
 namespace shoal::client {
 
 /// For the main session, after the plugin that checks membership and after DialNow.
