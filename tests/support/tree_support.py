@@ -113,5 +113,7 @@ class TreeCase(ChannelCase):
                 return False
         try:
             wait_until(arrived, f"the expected tree at {path}")
-        finally:
+        except AssertionError:
+            # Only to show the difference. After a match, the update may still be deleting the copy that a second walk would read.
             self.assertEqual(describe(path), expected)
+            raise
