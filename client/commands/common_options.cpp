@@ -87,11 +87,11 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
         ->default_str("fleet")
         ->group(network);
     command
-        .add_option("--rack", options.profile.rack,
-                    "Name of this host's rack; hosts with the same name serve each other first, which spares "
-                    "the rack's uplink")
+        .add_option("--zone,--rack", options.profile.zone,
+                    "Name of this host's rack, availability zone or site, which each piece enters only once; "
+                    "by default Slurm's switch or the subnet")
         ->type_name("NAME")
-        ->check(at_most(kLongestRack))
+        ->check(at_most(kMaxZoneLength))
         ->group(network);
     add_endpoints(command, "--listen", options.profile.listen,
                   "Address and port to accept peers on; repeatable. Port 0 is any free port. The default is "

@@ -20,6 +20,7 @@ void choose_network(const PushCommand& command, push::PushOptions& options) {
     options.network = {profile.network,          profile.encryption,      profile.limit_up,
                        profile.limit_down,       profile.network_threads, port,
                        profile.first_extra_port, profile.peers_from};
+    options.network.zone = profile.zone;
     options.network.tls = command.tls.value_or(false);
     options.network.automatic_tls = !command.tls && profile.encryption != Encryption::kOff;
 }
@@ -28,7 +29,8 @@ void choose_network(const PushCommand& command, push::PushOptions& options) {
 void add_push_network_options(CLI::App& command, PushCommand& options) {
     const std::set<std::string> kept{
         "--profile",     "--listen",     "--limit-up",   "--limit-down", "--network-threads",
-        "--extra-ports", "--peers-from", "--encryption", "--json",       "--quiet"};
+        "--extra-ports", "--peers-from", "--encryption", "--zone",       "--json",
+        "--quiet"};
     const std::size_t before = command.get_options().size();
     add_common_options(command, options.common);
     const std::vector<CLI::Option*> all = command.get_options();
@@ -37,6 +39,8 @@ void add_push_network_options(CLI::App& command, PushCommand& options) {
     command.get_option("--listen")
         ->description(
             "Address and port on which this machine accepts hosts that it cannot connect to; repeatable");
+    command.get_option("--zone")->description(
+        "Name of this machine's zone; those of the hosts are in the host file's second column");
     command.get_option("--peers-from")
         ->description(
             "Transfer only between addresses in this network; repeatable. This chooses one of several "

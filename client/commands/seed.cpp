@@ -61,7 +61,7 @@ void setup_seed(CLI::App& app) {
     add_duration(command, "--seed-for", options.seed_for,
                  "Stop seeding after this long; by default it seeds until it is interrupted");
     add_common_options(command, options.common);
-    show_in_help(command, {"--seed-for", "--listen", "--peer", "--limit-up", "--rack", "--json", "--quiet"});
+    show_in_help(command, {"--seed-for", "--listen", "--peer", "--limit-up", "--zone", "--json", "--quiet"});
     command.footer(
         "Examples:\n  shoal seed model.torrent /srv/models/model.bin --listen :6881\n"
         "  shoal seed model.torrent /srv/models --limit-up 100MB/s --seed-for 2h");

@@ -110,6 +110,10 @@ void write_session(const SessionStats& stats, Page& page) {
     page.gauge("shoal_download_bytes_per_second", "Current download rate, in bytes per second.",
                stats.rate_down);
     page.gauge("shoal_upload_bytes_per_second", "Current upload rate, in bytes per second.", stats.rate_up);
+    page.metric("shoal_cross_zone_bytes_total", "counter",
+                "Bytes of content exchanged with shoal peers of other zones; zone is this daemon's own.");
+    page.sample({{"zone", stats.zone.zone}, {"direction", "received"}}, stats.zone.received);
+    page.sample({{"zone", stats.zone.zone}, {"direction", "sent"}}, stats.zone.sent);
 }
 
 void write_census(const Census& census, Page& page) {

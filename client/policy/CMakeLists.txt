@@ -5,8 +5,6 @@ add_library(shoal_policy STATIC
   origin_set.cpp
   piece_book.cpp
   places.cpp
-  rack.cpp
-  rack_imports.cpp
   ration.cpp
   ration_state.cpp
   request_depth.cpp
@@ -15,5 +13,9 @@ add_library(shoal_policy STATIC
   standard_share.cpp
   suppliers.cpp
   wanted_pieces.cpp
-  window.cpp)
+  window.cpp
+  zones/election.cpp
+  zones/import_grants.cpp
+  zones/piece_imports.cpp
+  zones/zone_member.cpp)
 target_link_libraries(shoal_policy PRIVATE shoal_warnings)

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <memory>
 #include <unordered_map>
-#include <unordered_set>
 #include <utility>
 
 #include "client/policy/types.hpp"
@@ -27,11 +26,22 @@ class FirstCopies {
     FirstCopies& operator=(const FirstCopies&) = delete;
     ~FirstCopies() { link_->erase(this); }
 
-    void added(PieceIndex piece) { unsent_.insert(piece); }
+    void added(PieceIndex piece, TimePoint now) {
+        unsent_.emplace(piece, now);
+        last_added_ = now;
+    }
     /// A peer has got the piece.
     void seen(PieceIndex piece, TimePoint now) {
         unsent_.erase(piece);
         if (const auto found = first_.find(piece); found != first_.end()) found->second.time = now;
+    }
+
+    /// Returns whether new pieces keep coming, and leave this host without a delay. Other zones should then
+    /// get them from its peers.
+    [[nodiscard]] bool keeps_up(TimePoint now) const {
+        return now - last_added_ < kHeadStart && std::ranges::all_of(unsent_, [now](const auto& piece) {
+                   return now - piece.second < kHeadStart;
+               });
     }
 
     /// Returns whether the request is to be served.
@@ -62,7 +72,8 @@ class FirstCopies {
     };
 
     std::shared_ptr<Link> link_;
-    std::unordered_set<PieceIndex> unsent_;
+    std::unordered_map<PieceIndex, TimePoint> unsent_;  ///< with the time of their arrival
+    TimePoint last_added_{};
     std::unordered_map<PieceIndex, Receiver> first_;
 };
 

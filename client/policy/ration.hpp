@@ -38,8 +38,8 @@ struct RationOptions {
 /// rationing origin shows each piece to one leecher only, who passes it on, and becomes a plain seed when the
 /// swarm has every piece. This is super-seeding (BEP 16) with a window, a memory and no trust.
 ///
-/// - A piece goes to the least loaded peer, of those to the one that waited longest, and of racks to the
-/// least loaded.
+/// - A piece goes to the least loaded peer, of those to the one that waited longest, and of zones to the
+/// least loaded. Other zones get only what the origin's own cannot take.
 /// - It leaves its place free when it is sent, and a HAVE from that peer says that it arrived. What does not
 /// progress is taken back (lt_donthave, BEP 54) and its peer rests.
 /// - A HAVE is a claim. A piece is safe when the peer that was sent all of it claims it, or two peers do; one
@@ -94,7 +94,7 @@ class Ration {
     Ration& operator=(const Ration&) = delete;
     ~Ration();
 
-    /// @param group  peers that share an uplink; 0 for all where racks are not known
+    /// @param group  peers that share an uplink: kOwnGroup in the origin's zone, and 0 in an unknown one
     void peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host = 0);
     void peer_left(PeerId peer, TimePoint now);
     void peer_has(PeerId peer, PieceIndex piece, TimePoint now);

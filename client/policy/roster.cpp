@@ -69,7 +69,8 @@ Roster::Peer* Roster::next(std::uint32_t most) {
 }
 
 Roster::Peer* Roster::next(std::uint32_t most, const std::set<PeerId>& refused) {
-    using Rank = std::tuple<std::uint32_t, std::uint32_t, std::uint64_t>;  // load, group's load, turn
+    using Rank =
+        std::tuple<bool, std::uint32_t, std::uint32_t, std::uint64_t>;  // remote, load, group's, turn
     Peer* best = nullptr;
     Rank best_rank{};
     for (auto& [id, group] : groups_) {
@@ -79,7 +80,7 @@ Roster::Peer* Roster::next(std::uint32_t most, const std::set<PeerId>& refused) 
             Peer& peer = peers_.at(peer_id);
             const std::uint32_t its_most = peer.finished == 0 ? 1 : most;
             if (peer.hand_outs.size() >= its_most) continue;
-            const Rank rank{load, group.handed_out, turn};
+            const Rank rank{id != kOwnGroup || peer.slow, load, group.handed_out, turn};
             if (best == nullptr || rank < best_rank) {
                 best = &peer;
                 best_rank = rank;

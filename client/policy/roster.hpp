@@ -56,8 +56,8 @@ class Roster {
     void reorder(Peer& peer);
     /// It was handed a piece, or is done with one: it goes behind its equals.
     void served(Peer& peer);
-    /// Who is next: least loaded (a slow peer counts one more), then of the least loaded group, then longest
-    /// unserved.
+    /// Who is next: a peer of kOwnGroup that is not slow, then least loaded (a slow peer counts one more),
+    /// then of the least loaded group, then longest unserved.
     /// @param most  hand-outs a peer may have; one that has never finished a piece may have one
     [[nodiscard]] Peer* next(std::uint32_t most);
     /// Like next(), skipping peers that `refused` holds.

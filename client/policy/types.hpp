@@ -19,6 +19,9 @@ using PieceIndex = std::uint32_t;
 /// A random number that an origin draws when it starts.
 using OriginId = std::uint64_t;
 
+/// The group of an origin's peers that are in its own zone.
+inline constexpr std::uint32_t kOwnGroup = UINT32_MAX;
+
 /// The part of a manifest that the policy needs.
 struct Layout {
     std::uint32_t pieces = 0;

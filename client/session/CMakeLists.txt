@@ -2,6 +2,7 @@ add_subdirectory(disk)
 
 # These use private members of libtorrent and Asio, among them a bit field, to which no pointer can be formed.
 add_library(shoal_session_private STATIC
+  internals/announced_id.cpp
   internals/dial_now.cpp
   internals/last_announces.cpp
   internals/payload_totals.cpp
@@ -25,13 +26,13 @@ add_library(shoal_session_plugins STATIC
   fanout/have_batches.cpp
   fanout/leecher_peer.cpp
   fanout/origin_peer.cpp
-  fanout/rack_dialling.cpp
-  fanout/rack_key.cpp
   fanout/receive_window.cpp
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
   fanout/streamed_origin.cpp
   fanout/torrent_policy.cpp
+  fanout/torrent_zone.cpp
+  fanout/zone_peer.cpp
   internals/connection_state.cpp
   internals/handshake.cpp
   internals/peer_list.cpp

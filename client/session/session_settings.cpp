@@ -129,8 +129,7 @@ void set_announcing(pack& s, const NetworkProfile& network) {
 }
 
 void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile& network) {
-    s.set_int(pack::num_want,
-              profile.rack.empty() ? network.num_want : std::max(network.num_want, kRackSearch));
+    s.set_int(pack::num_want, network.num_want);
     s.set_bool(pack::enable_dht, profile.dht);
     s.set_bool(pack::enable_lsd, false);  // see LocalDiscovery
     s.set_int(pack::dht_announce_interval, network.dht_announce_interval);

@@ -47,16 +47,17 @@ InfoHash bytes_of(const lt::sha1_hash& hash) {
 
 SessionTorrents::SessionTorrents(const lt::session_handle& session, const NetworkProfile& network,
                                  std::chrono::milliseconds dormant_after,
-                                 std::shared_ptr<std::atomic<bool>> refused)
+                                 std::shared_ptr<std::atomic<bool>> refused, const std::string& zone_tag)
     : session_(session),
       refused_(std::move(refused)),
       dht_interval_(network.dht_announce_interval),
       idle_(dormant_after),
       dormant_(session),
       http_(kConnections),
-      announcer_(http_, {network.trusts_manifests, std::chrono::seconds(network.min_announce_interval)},
-                 random_peer_id(session.get_settings().get_str(lt::settings_pack::peer_fingerprint)),
-                 std::random_device{}()),
+      announcer_(
+          http_, {network.trusts_manifests, std::chrono::seconds(network.min_announce_interval)},
+          random_peer_id(session.get_settings().get_str(lt::settings_pack::peer_fingerprint) + zone_tag),
+          std::random_device{}()),
       goodbye_(network.stop_tracker_timeout) {
     if (dormant_after.count() > 0) dormant_.answer_peers();
 }

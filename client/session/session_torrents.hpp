@@ -34,7 +34,8 @@ class SessionTorrents {
     /// @param dormant_after  see SessionProfile
     /// @param refused  set for each peer that was refused and has to be dialled, see UtpRefusal
     SessionTorrents(const lt::session_handle& session, const NetworkProfile& network,
-                    std::chrono::milliseconds dormant_after, std::shared_ptr<std::atomic<bool>> refused);
+                    std::chrono::milliseconds dormant_after, std::shared_ptr<std::atomic<bool>> refused,
+                    const std::string& zone_tag);
     SessionTorrents(const SessionTorrents&) = delete;
     SessionTorrents& operator=(const SessionTorrents&) = delete;
     /// Tells the trackers of dormant torrents that they stop; seconds at most.

@@ -23,7 +23,8 @@
 namespace shoal::client {
 namespace {
 
-FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfile& network) {
+FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfile& network,
+                              std::shared_ptr<OwnZone> zone) {
     FanOutOptions options;
     options.ration = network.ration;
     options.short_trips = network.short_trips;
@@ -32,12 +33,15 @@ FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfil
     // longer round trip.
     if (network.short_trips && profile.shares_link_with_source) options.rationing.open_bytes = 4 << 20;
     options.slots = {network.fewest_slots, network.most_slots, network.short_trips};
-    options.rack = profile.rack;
-    options.neighbours.connections = static_cast<std::uint32_t>(network.connections);
-    // Hosts that do not divide the pieces (see RackImports) take any piece over each of these connections.
-    if (!network.short_trips) options.neighbours.outside = 3;
+    options.zone = std::move(zone);
+    options.connections = network.connections;
     if (network.peer_turnover == 0) options.max_failcount = network.max_failcount;
     return options;
+}
+
+std::shared_ptr<OwnZone> own_zone_of(const SessionProfile& profile) {
+    ZoneName zone = find_zone(profile);
+    return zone.name.empty() ? nullptr : std::make_shared<OwnZone>(std::move(zone));
 }
 
 }  // namespace
@@ -45,8 +49,9 @@ FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfil
 Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::atomic<bool>>& refused)
     : profile_(profile),
       network_(network_profile(profile.network)),
+      zone_(own_zone_of(profile)),
       members_(profile.membership ? std::make_shared<MemberKeys>(profile.membership) : nullptr),
-      fan_out_(fan_out_options(profile, network_)),
+      fan_out_(fan_out_options(profile, network_, zone_)),
       stripes_(start_stripe_sessions()),
       main_(start_main(refused)) {
     fan_out_.attach(main_);
@@ -108,7 +113,8 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
     context.certify = [profile = profile_](const lt::torrent_handle& torrent, const lt::torrent_info& info) {
         show_certificate(torrent, info, profile);
     };
-    auto sessions = std::make_unique<StripeSessions>(std::move(context), fan_out_options(profile_, network_));
+    auto sessions =
+        std::make_unique<StripeSessions>(std::move(context), fan_out_options(profile_, network_, zone_));
     const CertificateLookup none(false);
     std::vector<lt::session_params> all;
     for (int index = 0; index < count; ++index) {
@@ -146,6 +152,10 @@ TorrentStatus Sessions::status(const lt::torrent_handle& torrent) const {
     TorrentStatus status = status_of(torrent);
     refused_peers_->add_to(status, torrent);
     return status;
+}
+
+ZoneTraffic Sessions::zone_traffic() const {
+    return zone_ ? ZoneTraffic{zone_->name(), zone_->received, zone_->sent} : ZoneTraffic();
 }
 
 void Sessions::announce_locally(const lt::torrent_handle& torrent) const {

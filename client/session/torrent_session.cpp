@@ -54,7 +54,7 @@ class TorrentSession final : public Swarm {
         : profile_(profile),
           network_(network_profile(profile.network)),
           sessions_(profile, refused_),
-          torrents_(session_, network_, profile.idle_patience(), refused_) {
+          torrents_(session_, network_, profile.idle_patience(), refused_, sessions_.zone_tag()) {
         session_.set_alert_notify([this] { wake_up_.signal(); });
     }
     ~TorrentSession() override {
@@ -159,7 +159,7 @@ class TorrentSession final : public Swarm {
         const lt::torrent_handle& handle = torrents_.at(torrent);
         TorrentStatus status = on_network_thread(session_, [&] { return sessions_.status(handle); });
         status.rationing_origins = sessions_.fan_out().rationing_origins(handle.info_hashes());
-        status.seeds += status.rationing_origins;
+        status.seeds += status.rationing_origins + sessions_.fan_out().hidden_seeds(handle.info_hashes());
         if (status.rationing_origins > 0)
             status.origins_at_work = sessions_.fan_out().origins_at_work(handle.info_hashes());
         status.limits_down.session = profile_.limit_down;
@@ -295,6 +295,7 @@ class TorrentSession final : public Swarm {
     }
 
     std::vector<CardUse> card_use() const override { return sessions_.card_use(); }
+    ZoneTraffic zone_traffic() const override { return sessions_.zone_traffic(); }
 
     std::vector<PeerDetail> peer_details(TorrentId torrent) const override {
         if (torrents_.dormant(torrent)) return {};

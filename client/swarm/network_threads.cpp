@@ -14,8 +14,7 @@ int choose_network_threads(const SessionProfile& profile, int cores, std::int64_
     constexpr std::int64_t kMaxByDefault = 8;
 
     if (profile.network_threads > 0) return profile.network_threads;
-    // With racks, the uplink is the limit.
-    if (profile.network != Network::kFleet || !profile.rack.empty()) return 1;
+    if (profile.network != Network::kFleet) return 1;
     const std::int64_t for_link = (link_mbit + kThreadMbit - 1) / kThreadMbit;
     return static_cast<int>(std::clamp<std::int64_t>(
         std::min<std::int64_t>(for_link, cores / kCoresPerThread), 1, kMaxByDefault));

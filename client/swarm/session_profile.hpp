@@ -17,10 +17,8 @@ namespace shoal::client {
 /// Port that BitTorrent clients try first; taken ports make us take the next free one.
 inline constexpr std::uint16_t kDefaultPort = 6881;
 
-/// Bytes of a rack's name: it is in every handshake.
-inline constexpr std::size_t kLongestRack = 64;
-/// Peers that a host with a rack asks its tracker for and dials, to find the others of its rack.
-inline constexpr int kRackSearch = 100;
+/// Bytes of a zone's name, which is in every handshake.
+inline constexpr std::size_t kMaxZoneLength = 64;
 
 /// Of the connections between peers (message stream encryption). It hides what is sent from who looks in
 /// between, and does not tell who the peer is.
@@ -54,9 +52,8 @@ struct SessionProfile {
     /// PEM. With them every listening port takes only TLS connections of SSL torrents.
     std::string certificate;
     std::string private_key;
-    /// What this host's rack is called, the same on all of its hosts; empty: not known. At most kLongestRack
-    /// bytes.
-    std::string rack;
+    /// At most kMaxZoneLength bytes. Empty: see find_zone().
+    std::string zone;
     bool origin = false;  ///< starts with all the content and dials those that need it
     /// The content arrives through this host's link while it is sent, which delays the requests of peers.
     bool shares_link_with_source = false;

@@ -14,6 +14,7 @@
 #include "client/swarm/torrent_activity.hpp"
 #include "client/swarm/torrent_spec.hpp"
 #include "client/swarm/torrent_status.hpp"
+#include "client/swarm/zone_traffic.hpp"
 #include "common/metrics/histogram.hpp"
 
 namespace shoal::client {
@@ -110,6 +111,7 @@ class Swarm {
     [[nodiscard]] virtual DiskCounts disk_counts() const = 0;
     /// Since the session's start, the busiest card first. It is empty on a machine with only one card.
     [[nodiscard]] virtual std::vector<CardUse> card_use() const = 0;
+    [[nodiscard]] virtual ZoneTraffic zone_traffic() const = 0;
     [[nodiscard]] virtual std::vector<TrackerDetail> tracker_details(TorrentId torrent) const = 0;
     /// Bytes of each file that are there, padding left out.
     [[nodiscard]] virtual std::vector<std::uint64_t> file_progress(TorrentId torrent) const = 0;

@@ -101,6 +101,7 @@ struct AnnounceAnswer {
     std::vector<PeerContact> peers;
     std::optional<IpAddress> external_ip;  ///< BEP 24
     std::string_view tracker_id;           ///< empty: none. The client says it again, as `trackerid`
+    std::string_view site;                 ///< for a host that has no zone but its subnet; empty: none
 };
 
 inline void PeerContact::set(const IpAddress& address, std::uint16_t port) {

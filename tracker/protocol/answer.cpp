@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/net/zone_tag.hpp"
 #include "tracker/protocol/compact_peers.hpp"
 
 namespace shoal::tracker {
@@ -87,6 +88,10 @@ void write_announce(const AnnounceAnswer& answer, const AnnounceRequest& request
     if (!answer.tracker_id.empty()) {
         out += "10:tracker id";
         add_string(out, answer.tracker_id);
+    }
+    if (!answer.site.empty()) {
+        out += "15:warning message";
+        add_string(out, std::string(zone_tag::kSiteMessage).append(answer.site));
     }
     out += 'e';
 }

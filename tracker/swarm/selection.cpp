@@ -1,6 +1,10 @@
 #include "tracker/swarm/selection.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "common/net/zone_tag.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -148,6 +152,14 @@ void Selection::choose_from(PeerState state, std::uint32_t count) {
     if (count == 0) return;
     const Peer& announcer = pool_[announcer_];
     Candidates candidates;
+    // A name that the host was given counts more than its site, and the site more than its subnet.
+    const std::string_view tag = zone_tag::of_peer_id(announcer.contact.peer_id.view());
+    if (tag.starts_with(zone_tag::kNamed) || (!tag.empty() && announcer.site == 0)) {
+        for (std::size_t site = 0; site < swarm_.sites.size(); ++site)
+            candidates.add(swarm_.sites[site][index_of(state)]);
+        candidates.leave_out(announcer_, announcer.position);
+        return sample_with_zone(candidates, count, tag);
+    }
     std::uint32_t local = 0;
     std::uint32_t remote = count;
     if (announcer.site != 0) {
@@ -201,6 +213,32 @@ inline bool Selection::add(const Peer& peer) {
     if (!over4) shown.port4 = 0;
     if (!over6) shown.port6 = 0;
     return true;
+}
+
+/// Visits the peers in a random order until it has found the share of the zone. Zones need no lists of their
+/// own that way, however many names the hosts announce.
+void Selection::sample_with_zone(const Candidates& candidates, std::uint32_t count, std::string_view tag) {
+    constexpr std::uint32_t kMaxVisits = 4096;
+    const std::uint32_t size = candidates.size();
+    count = std::min({count, size, kMostPeers});
+    if (count == 0) return;
+    std::uint32_t step = 1 + random_->below(size);
+    while (std::gcd(step, size) != 1) ++step;
+    // Rounded up, so that the only seed of the zone is among few seeds.
+    const auto wish = static_cast<std::uint32_t>(std::ceil(count * site_share_));
+    std::uint32_t added = 0;
+    std::vector<const ListedPeer*> others;
+    std::uint32_t at = random_->below(size);
+    for (std::uint32_t visit = 0; visit < std::min(size, kMaxVisits); ++visit, at = (at + step) % size) {
+        if (added == wish && others.size() >= count) break;
+        const ListedPeer& listed = candidates[at];
+        if (added < wish && zone_tag::of_peer_id(pool_[listed.place].contact.peer_id.view()) == tag)
+            added += add(listed) ? 1U : 0U;
+        else
+            others.push_back(&listed);
+    }
+    for (auto next = others.begin(); next != others.end() && added < count; ++next)
+        added += add(**next) ? 1U : 0U;
 }
 
 /// One peer at random from each of `count` equal parts, from a random start: no peer twice, each as likely as

@@ -17,7 +17,8 @@ namespace shoal::tracker {
 /// A seed has no use for other seeds: it gets leechers. A leecher, or whoever may be one, gets some seeds,
 /// which have every piece, and some of the others, which keep the swarm's graph connected, in proportion to
 /// the swarm but at least a quarter of each. Where there are sites, a share of each comes from the
-/// announcer's own, and the rest never does: a site whose peers all lack the same pieces would starve.
+/// announcer's own, and the rest never does: a site whose peers all lack the same pieces would starve. The
+/// same holds for the zone that a peer id names (see zone_tag.hpp).
 ///
 /// A loopback address is handed out to peers that have one too: they are on the tracker's machine. A
 /// link-local IPv4 address is handed out to those, and to peers that have one too.
@@ -57,6 +58,7 @@ class Selection {
 
     void choose_from(PeerState state, std::uint32_t count);
     void sample(const Candidates& candidates, std::uint32_t count);
+    void sample_with_zone(const Candidates& candidates, std::uint32_t count, std::string_view tag);
     /// Adds the peer where the announcer can dial it, without an address where it can not.
     bool add(const ListedPeer& listed);
     bool add(const Peer& peer);

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "common/net/zone_tag.hpp"
 #include "tracker/model/release_name.hpp"
 #include "tracker/swarm/selection.hpp"
 
@@ -60,6 +61,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
                                        UnixSeconds now, Random random, AnnounceAnswer& answer) {
     answer.peers.clear();
     answer.counts = {};
+    answer.site = {};
     const auto* const known = find_and_prefetch(request.info_hash, contact);
     const bool is_known = known != nullptr;
     answer.interval = jittered(
@@ -96,6 +98,8 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
     }
     update(place, request, contact, now, answer.interval);
     answer.counts = swarm.counts();
+    if (zone_tag::of_peer_id(request.peer_id.view()).starts_with(zone_tag::kSubnet))
+        answer.site = context_.sites.name(pool_[place].site);
     const std::uint32_t wanted = std::min(request.numwant.value_or(options_.numwant), options_.max_peers);
     if (wanted > 0) {
         Selection(pool_, swarm, options_.site_share)

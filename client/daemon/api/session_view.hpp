@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/swarm/card_use.hpp"
+#include "client/swarm/zone_traffic.hpp"
 
 namespace shoal::daemon {
 
@@ -79,6 +80,7 @@ struct SessionStats {
     SessionTotals current;
     SessionTotals cumulative;  ///< over all runs of this state folder
     std::vector<client::CardUse> cards;
+    client::ZoneTraffic zone;
 };
 
 }  // namespace shoal::daemon

@@ -350,6 +350,7 @@ SessionStats SwarmEngine::stats() const {
     stats.current = parts_.session_state.current();
     stats.cumulative = parts_.session_state.cumulative();
     stats.cards = parts_.swarm.card_use();
+    stats.zone = parts_.swarm.zone_traffic();
     return stats;
 }
 

@@ -20,6 +20,7 @@
 #include "client/push/protocol/addresses.hpp"
 #include "client/receive/download/download.hpp"
 #include "client/receive/replacement/destination_checks.hpp"
+#include "client/swarm/host_zone.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/text.hpp"
@@ -276,6 +277,7 @@ class Agent final : public DownloadListener {
     void send_done(Done done) {
         done.path = path_;
         done.filled = place_.fill;
+        if (swarm_) done.from_other_zones = swarm_->zone_traffic().received;
         if (destination_ != path_) done.link_target = destination_;
         link_.send(done);
     }
@@ -352,7 +354,7 @@ class Agent final : public DownloadListener {
         Ready ready{
             rank_addresses(listening_, interface_addresses(),
                            {ssh_address(kServer), setup_.origin_addresses, setup_.network.peers_from}),
-            ssh_address(kClient)};
+            ssh_address(kClient), swarm_->zone_traffic().zone};
         if (!listen_failure_.empty() &&
             (listening_.empty() || (setup_.network.port != 0 && ready.addresses.empty())))
             throw Error(ExitCode::kFailed, "cannot listen", listen_failure_, "choose another --port");
@@ -394,8 +396,10 @@ class Agent final : public DownloadListener {
 bool serve_one_push() {
     StopSignal stop;
     AgentLink link(stop);
-    link.send(Hello{
-        .revision = kAgentRevision, .supports_tls = true, .is_public = has_public_address(ssh_address(0))});
+    link.send(Hello{.revision = kAgentRevision,
+                    .supports_tls = true,
+                    .is_public = has_public_address(ssh_address(0)),
+                    .zone = find_zone({}).name});
     try {
         std::optional<Setup> setup = link.await<Setup>();
         if (!setup) return link.restarts();

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <set>
 #include "client/push/launch/inventory.hpp"
+#include "client/swarm/session_profile.hpp"
 #include "common/base/error.hpp"
 #include "common/net/host_list.hpp"
 #include "common/posix/text_file.hpp"
@@ -89,18 +90,24 @@ std::vector<Host> plain_hosts(std::string_view text, const WarnAboutHosts& warn)
     constexpr int kSshPort = 22;
     constexpr int kMostProcesses = 1024;
     std::vector<Host> hosts;
-    std::set<std::string> ignored;
+    std::set<std::string> zones;
     for (const ListedHost& listed : parse_hosts(text, SecondColumn::kSiteIfShared)) {
         Host& host = hosts.emplace_back(split_host(listed.name));
         const int port = parse_number<int>(host.port).value_or(kSshPort);
         host.port_may_be_count = host.user.empty() && port != kSshPort && port <= kMostProcesses;
-        if (!listed.site.empty()) ignored.insert(listed.site);
+        host.zone = listed.site;
+        if (host.zone.size() > kMaxZoneLength)
+            throw Error(ExitCode::kUsage, fmt::format("the zone '{}'", printable(host.zone)),
+                        fmt::format("is longer than {} bytes", kMaxZoneLength),
+                        "use a shorter name, and separate hosts with commas");
+        if (!host.zone.empty()) zones.insert(host.zone);
     }
-    if (!ignored.empty())
+    // A second column of user names, as pssh once had, would also look like this.
+    if (zones.size() == 1 && std::ranges::count(hosts, "", &Host::zone) == 0)
         warn(
-            printable(fmt::format("the host file's second column is taken for sites and ignored: '{}': "
+            printable(fmt::format("the host file's second column puts all hosts in the zone '{}': "
                                   "separate hosts with commas, and write a user as USER@HOST",
-                                  fmt::join(ignored, "', '"))));
+                                  *zones.begin())));
     return hosts;
 }
 

@@ -13,6 +13,7 @@ struct Host {
     std::string user{};  ///< this and the next two may be empty
     std::string port{};
     std::string identity_file{};
+    std::string zone{};              ///< empty: the host finds its own
     bool port_may_be_count = false;  ///< MPICH's "HOST:PROCESSES" looks like pssh's "HOST:PORT"
 };
 

@@ -32,7 +32,10 @@ void HostAnswers::send_setup(std::size_t host, HostStatus& status) {
     if (status.old_agent)
         return connections_[host]->send(
             shared_bytes(encode_request(status.old_agent->start(without_tunnels(origin_.setup())))));
-    connections_[host]->send(origin_.setup_message());
+    Setup setup = origin_.setup();
+    setup.network.zone = zone_names_.for_host(options_.hosts[host].zone, status.zone);
+    connections_[host]->send(setup.network.zone.empty() ? origin_.setup_message()
+                                                        : shared_bytes(encode_request(setup)));
     status.awaited.push_back(Awaited::kHashes);
 }
 

@@ -5,6 +5,7 @@
 
 #include "client/push/origin/host_status.hpp"
 #include "client/push/origin/launches.hpp"
+#include "client/push/peers/zone_names.hpp"
 #include "client/push/relay/installer.hpp"
 #include "client/push/source/origin.hpp"
 
@@ -39,6 +40,7 @@ class HostAnswers {
     Broadcasts& broadcasts_;
     const Launches& launches_;
     Installer installer_;
+    ZoneNames zone_names_{origin_.zone()};
 };
 
 }  // namespace shoal::client::push

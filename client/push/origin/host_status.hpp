@@ -51,6 +51,7 @@ struct HostStatus {
     Clock::time_point progressed{};     ///< the last change of its state or of its bytes
     std::string address{};              ///< how the launcher's messages name it
     std::uint16_t port = kDefaultPort;  ///< on which it accepts peers
+    std::string zone{};                 ///< that it has found itself, and then that of its session
     Clock::time_point ready{};          ///< since when it accepts them
     bool in_second_round = false;       ///< it waits for that round; see TlsChoice
     bool had_time_to_share = false;     ///< it has downloaded for long enough to meet other hosts

@@ -10,7 +10,7 @@ void PeerConnector::join(std::size_t host, const HostStatus& status, const Ready
     ssh_addresses_.erase(host);
     if (!status.old_agent) tunnels_.join(host, status.port);
     introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready),
-                                        status.finished(), now));
+                                        status.finished(), now, ready.zone));
 }
 
 bool PeerConnector::help(std::size_t host, const HostStatus& status, const Progress& progress,

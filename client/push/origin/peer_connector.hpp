@@ -46,7 +46,7 @@ class PeerConnector {
     Origin& origin_;
     const HostConnections& connections_;
     const WakeEvent& wake_;
-    Introductions introductions_{std::random_device()()};
+    Introductions introductions_{std::random_device()(), origin_.zone()};
     Tunnels tunnels_;
     bool has_tunnel_ = false;
     std::map<std::size_t, BackgroundTask<std::vector<IpAddress>>> ssh_addresses_;

@@ -79,7 +79,7 @@ class Push {
             report_.warning(warning);
         if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
         const std::uint64_t uploaded = origin_.server().uploaded();
-        report_.summary(hosts_, uploaded, origin_.server().card_use(), Clock::now());
+        report_.summary(hosts_, uploaded, origin_.server().card_use(), origin_.zone(), Clock::now());
         throw_failures(hosts_);
     }
 
@@ -232,6 +232,7 @@ class Push {
 
     void handle(std::size_t host, const Hello& hello) {
         hosts_[host].connected(hello, Clock::now());
+        hosts_[host].zone = hello.zone;
         connections_[host]->forget_errors();  // those of the login do not explain a later failure
         if (refuse(host, tls_.add(host, hello.supports_tls, hello.is_public))) return;
         hosts_[host].in_second_round = tls_.waits(host);
@@ -273,6 +274,7 @@ class Push {
         if (ready.addresses.empty()) return;
         HostStatus& status = hosts_[host];
         const auto now = Clock::now();
+        status.zone = ready.zone;
         status.accepts_peers(ready.addresses.front().port, now);
         peers_.join(host, status, ready, now);
         packet_loss_.add_addresses(host, ready);

@@ -309,10 +309,18 @@ void PushReport::partial_summary(const std::vector<HostStatus>& hosts) {
 }
 
 void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
-                         const std::vector<CardUse>& cards, Clock::time_point now) {
+                         const std::vector<CardUse>& cards, const std::string& origin_zone,
+                         Clock::time_point now) {
     flush();
     warn_about_isolation(hosts, uploaded);
     const Totals totals = add_up(hosts, content_.bytes);
+    std::set<std::string> zones{origin_zone};
+    std::uint64_t crossed = 0;
+    for (const HostStatus& host : hosts) {
+        zones.insert(host.zone);
+        crossed += host.done.from_other_zones;
+    }
+    zones.erase("");
     if (style_.json)
         return print_event("done", content_,
                            {{"bytes", content_.bytes},
@@ -322,6 +330,8 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t upl
                             {"downloaded", totals.downloaded},
                             {"elapsed", seconds_at(now)},
                             {"uploaded", uploaded},
+                            {"zones", zones.size()},
+                            {"between_zones", crossed},
                             {"networks", cards},
                             {"hashed_after", seconds_at(hashed_.value_or(now))},
                             {"dry_run", style_.dry_run}});
@@ -329,6 +339,10 @@ void PushReport::summary(const std::vector<HostStatus>& hosts, std::uint64_t upl
         print_line(fmt::format("the origin sent {:.2f} copies ({})",
                                static_cast<double>(uploaded) / static_cast<double>(content_.bytes),
                                format_size(uploaded)));
+    if (!style_.quiet && uploaded > 0 && hosts.size() > 1 && zones.size() > 1)
+        print_line(fmt::format("{:.2f} copies crossed between {} zones ({})",
+                               static_cast<double>(crossed) / static_cast<double>(content_.bytes),
+                               zones.size(), format_size(crossed)));
     if (!style_.quiet && !cards.empty()) print_line("the origin used " + describe(cards));
     const std::string tunnelled = names_of(hosts, [](const HostStatus& host) { return host.tunnelled; });
     if (!style_.quiet && !tunnelled.empty())

@@ -38,7 +38,7 @@ class PushReport {
     void warning(const std::string& message);
     /// @param uploaded, cards  of the origin
     void summary(const std::vector<HostStatus>& hosts, std::uint64_t uploaded,
-                 const std::vector<CardUse>& cards, Clock::time_point now);
+                 const std::vector<CardUse>& cards, const std::string& origin_zone, Clock::time_point now);
     /// For a push that has ended early: says which hosts have finished, and what happened there.
     void partial_summary(const std::vector<HostStatus>& hosts);
     /// Erases the progress display, and prints the failures that wait.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/net/zone_tag.hpp"
+
 namespace shoal::client::push {
 namespace {
 
@@ -14,9 +16,11 @@ const Endpoint& address_for(const std::vector<Endpoint>& addresses, std::size_t 
 }  // namespace
 
 std::vector<Endpoint> Introductions::join(std::size_t host, std::vector<Endpoint> addresses,
-                                          std::vector<Endpoint> origin, bool complete,
-                                          Clock::time_point now) {
-    members_[host] = {std::move(addresses), std::move(origin), now + std::chrono::milliseconds(500)};
+                                          std::vector<Endpoint> origin, bool complete, Clock::time_point now,
+                                          const std::string& zone) {
+    members_[host] = {std::move(addresses), std::move(origin), now + std::chrono::milliseconds(500),
+                      zone == origin_zone_};
+    graph_.set_zone(host, zone_tag::hash(zone));
     if (!complete) without_origin_.insert(host);
     std::vector<Endpoint> peers;
     append_addresses(graph_.link(host, complete ? 0 : PeerGraph::kFirstPeers), 0, peers);
@@ -57,9 +61,15 @@ void Introductions::origin_restarted() {
 
 std::vector<Endpoint> Introductions::next_for_origin() {
     std::vector<Endpoint> peers;
-    while (with_origin_.size() < kOriginNeighbours && !without_origin_.empty()) {
-        const auto host = with_origin_.insert(without_origin_.extract(without_origin_.begin())).position;
-        peers.push_back(members_.at(*host).addresses.front());
+    const auto is_local = [this](std::size_t host) { return members_.at(host).in_origin_zone; };
+    while (!without_origin_.empty()) {
+        auto next = without_origin_.end();
+        if (std::cmp_less(std::ranges::count_if(with_origin_, is_local), kOriginLocalNeighbours))
+            next = std::ranges::find_if(without_origin_, is_local);
+        if (next == without_origin_.end() && with_origin_.size() >= kOriginNeighbours) break;
+        if (next == without_origin_.end()) next = without_origin_.begin();
+        peers.push_back(members_.at(*next).addresses.front());
+        with_origin_.insert(without_origin_.extract(next));
     }
     return peers;
 }

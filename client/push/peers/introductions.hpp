@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "client/push/peers/peer_graph.hpp"
@@ -26,14 +27,19 @@ class Introductions {
         std::vector<Endpoint> for_origin;
     };
 
-    explicit Introductions(std::uint64_t seed) : graph_(seed) {}
+    /// The origin also connects to so many hosts of its own zone, if the others were ready first.
+    static constexpr std::size_t kOriginLocalNeighbours = 8;
+
+    explicit Introductions(std::uint64_t seed, std::string origin_zone = {})
+        : graph_(seed), origin_zone_(std::move(origin_zone)) {}
 
     /// Returns the peers to which the host connects.
     /// @param addresses  of the host, best first; at least one
     /// @param origin     the origin's addresses, best first for this host
     /// @param complete   it only serves
     std::vector<Endpoint> join(std::size_t host, std::vector<Endpoint> addresses,
-                               std::vector<Endpoint> origin, bool complete, Clock::time_point now);
+                               std::vector<Endpoint> origin, bool complete, Clock::time_point now,
+                               const std::string& zone = {});
     /// Adds addresses that the host did not report itself, and returns the new endpoints.
     std::vector<Endpoint> add_addresses(std::size_t host, const std::vector<IpAddress>& addresses);
     /// The host has the content, and still serves it.
@@ -59,12 +65,14 @@ class Introductions {
         std::vector<Endpoint> addresses;
         std::vector<Endpoint> origin;
         Clock::time_point next_help;
+        bool in_origin_zone = false;
         std::size_t attempts = 0;
     };
     void append_addresses(const std::vector<std::size_t>& hosts, std::size_t attempt,
                           std::vector<Endpoint>& to) const;
 
     PeerGraph graph_;
+    std::string origin_zone_;
     std::map<std::size_t, Member> members_;
     // Both hold only hosts that need the content.
     std::set<std::size_t> with_origin_;

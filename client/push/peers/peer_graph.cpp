@@ -9,12 +9,15 @@ std::vector<std::size_t> PeerGraph::link(std::size_t host, std::size_t count) {
     std::set<std::size_t>& own = neighbours_[host];
     // Choosing the hosts with the fewest neighbours would link each to the latest ones, and form a long
     // chain.
-    std::vector<std::size_t> candidates;
+    std::vector<std::size_t> local;
+    std::vector<std::size_t> remote;
+    const std::uint32_t zone = zones_[host];
     for (const auto& [other, theirs] : neighbours_)
         if (other != host && theirs.size() < kMaxNeighbours && !own.contains(other))
-            candidates.push_back(other);
-    const std::vector<std::size_t> chosen =
-        sample(std::move(candidates), std::min(count, kMaxNeighbours - own.size()));
+            (zones_[other] == zone ? local : remote).push_back(other);
+    count = std::min(count, kMaxNeighbours - own.size());
+    std::vector<std::size_t> chosen = sample(std::move(local), count - std::min(count / 4, remote.size()));
+    for (const std::size_t other : sample(std::move(remote), count - chosen.size())) chosen.push_back(other);
     for (const std::size_t other : chosen) {
         own.insert(other);
         neighbours_[other].insert(host);

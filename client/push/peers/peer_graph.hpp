@@ -19,7 +19,10 @@ class PeerGraph {
 
     explicit PeerGraph(std::uint64_t seed) : random_(seed) {}
 
-    /// Adds the host if it is new, and links it with up to `count` more hosts, which it returns.
+    /// Must precede link(), unless the host has no zone.
+    void set_zone(std::size_t host, std::uint32_t zone) { zones_[host] = zone; }
+    /// Adds the host if it is new, and links it with up to `count` more hosts, which it returns. Three in
+    /// four are of its own zone, if there are that many.
     std::vector<std::size_t> link(std::size_t host, std::size_t count);
     void remove(std::size_t host);
     /// Returns up to `count` of its neighbours at random.
@@ -31,6 +34,7 @@ class PeerGraph {
 
     std::mt19937_64 random_;
     std::map<std::size_t, std::set<std::size_t>> neighbours_;
+    std::map<std::size_t, std::uint32_t> zones_;
 };
 
 }  // namespace shoal::client::push

@@ -70,8 +70,9 @@ struct Done {
     std::uint64_t downloaded = 0;
     std::string difference;  ///< in a dry run: why it would be replaced
     TreeChanges changes{};
-    std::string link_target{};  ///< if `path` is a symbolic link
-    bool filled = false;        ///< `path` is DIR, of which only entries were replaced
+    std::string link_target{};           ///< if `path` is a symbolic link
+    bool filled = false;                 ///< `path` is DIR, of which only entries were replaced
+    std::uint64_t from_other_zones = 0;  ///< of the downloaded bytes
 };
 
 template <typename Field>
@@ -179,6 +180,7 @@ void for_each_field(Done& m, const Field& field) {
     field("changes", m.changes, Presence::kAdded);
     field("link_target", m.link_target, Presence::kAdded);
     field("filled", m.filled, Presence::kAdded);
+    field("from_other_zones", m.from_other_zones, Presence::kAdded);
 }
 
 }  // namespace shoal::client::push

@@ -31,6 +31,7 @@ SessionProfile closed_profile(const NetworkSettings& settings, const std::string
     profile.limit_down = settings.limit_down;
     profile.network_threads = settings.network_threads;
     profile.first_extra_port = settings.first_extra_port;
+    profile.zone = settings.zone;
     profile.peers_from = settings.peers_from;
     if (settings.port != 0)
         profile.listen = {{IpAddress::v4({}), settings.port}, {IpAddress::v6({}), settings.port}};

@@ -17,6 +17,7 @@ struct NetworkSettings {
     std::vector<IpNetwork> peers_from;
     bool tls = false;            ///< in the options: every host must use it; in a Setup: this host uses it
     bool automatic_tls = false;  ///< for TlsChoice, and not sent
+    std::string zone{};  ///< in the options: the origin's; in a Setup: this host's; empty: see find_zone()
 };
 
 /// 32 random bytes. Throws Error.
@@ -39,6 +40,7 @@ void for_each_field(NetworkSettings& m, const Field& field) {
     field("first_extra_port", m.first_extra_port);
     field("peers_from", m.peers_from);
     field("tls", m.tls, Presence::kAdded);
+    field("zone", Binary{m.zone}, Presence::kAdded);
 }
 
 }  // namespace shoal::client::push

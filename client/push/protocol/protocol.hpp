@@ -89,11 +89,13 @@ struct Hello {
     int revision = 1;
     bool supports_tls = false;
     bool is_public = false;  ///< the host, or the other end of its ssh connection, has a public address
+    std::string zone{};      ///< that it finds itself
 };
 /// The host accepts peers.
 struct Ready {
     std::vector<Endpoint> addresses;    ///< best first; at least one
     std::vector<IpAddress> ssh_client;  ///< where its ssh connection comes from, if it has one
+    std::string zone{};
 };
 
 struct Progress {
@@ -170,6 +172,7 @@ void for_each_field(Hello& m, const Field& field) {
     field("revision", m.revision, Presence::kAdded);
     field("supports_tls", m.supports_tls, Presence::kAdded);
     field("is_public", m.is_public, Presence::kAdded);
+    field("zone", Binary{m.zone}, Presence::kAdded);
 }
 
 template <typename Field>
@@ -181,6 +184,7 @@ template <typename Field>
 void for_each_field(Ready& m, const Field& field) {
     field("addresses", m.addresses);
     field("ssh_client", m.ssh_client);
+    field("zone", Binary{m.zone}, Presence::kAdded);
 }
 
 template <typename Field>

@@ -7,6 +7,7 @@
 
 #include "client/push/source/source_tree.hpp"
 #include "client/push/source/stall_guard.hpp"
+#include "client/swarm/host_zone.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -60,9 +61,11 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
              true,
              true},
       tls_(options.network.tls),
+      zone_(find_zone(origin_profile(options, setup_.key, tls_, !exempt_.empty())).name),
       server_(options.create.content, origin_profile(options, setup_.key, tls_, !exempt_.empty()),
               !options.listen.empty(), wake),
       content_(options, job.facts, wake) {
+    setup_.network.zone.clear();
     for (const InterfaceAddress& own : interfaces_) setup_.origin_addresses.push_back(own.address);
     setup_.network.peers_from.insert(setup_.network.peers_from.end(), exempt_.begin(), exempt_.end());
     if (!exempt_.empty())

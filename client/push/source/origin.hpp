@@ -27,6 +27,8 @@ class Origin {
     /// What every agent is told first.
     [[nodiscard]] const Setup& setup() const { return setup_; }
     [[nodiscard]] const SharedBytes& setup_message() const { return setup_message_; }
+    /// The name of the origin's zone; may be empty.
+    [[nodiscard]] const std::string& zone() const { return zone_; }
     /// Changes the setup and the session.
     void use_tls(bool tls);
     SourceContent& content() { return content_; }
@@ -57,6 +59,7 @@ class Origin {
     const std::vector<IpNetwork> exempt_;
     Setup setup_;
     std::atomic<bool> tls_;  ///< for the server's thread
+    const std::string zone_;
     SharedBytes setup_message_;
     /// If nothing has changed, or a draft is served, the hosts may never need it.
     std::optional<Seed> unserved_;

@@ -15,11 +15,9 @@
 namespace shoal::client {
 namespace lt = libtorrent;
 
-EqualSlots::EqualSlots(std::uint64_t self, std::uint64_t seed)
+EqualSlots::EqualSlots(std::uint64_t seed)
     : served_(seed, std::bind_front(&EqualSlots::pieces_of, this)),
-      suppliers_(std::bind_front(&EqualSlots::has, this)),
-      imports_(self, suppliers_.wanted(),
-               {std::bind_front(&EqualSlots::has, this), std::bind_front(&EqualSlots::pieces_of, this)}) {}
+      suppliers_(std::bind_front(&EqualSlots::has, this)) {}
 
 bool EqualSlots::has(policy::PeerId id, policy::PieceIndex piece) const {
     const Peer& peer = peers_.at(id);
@@ -27,8 +25,11 @@ bool EqualSlots::has(policy::PeerId id, policy::PieceIndex piece) const {
     return peer.announcing == piece || peer.connection.has_piece(to_libtorrent(piece));
 }
 
-std::uint32_t EqualSlots::pieces_of(policy::PeerId peer) const {
-    return static_cast<std::uint32_t>(internals::piece_count(peers_.at(peer).connection));
+std::uint32_t EqualSlots::pieces_of(policy::PeerId id) const {
+    const Peer& peer = peers_.at(id);
+    const auto visible = static_cast<std::uint32_t>(internals::piece_count(peer.connection));
+    return peer.role && peer.role->hidden ? std::min(peer.role->pieces, suppliers_.wanted().count())
+                                          : visible;
 }
 
 std::uint32_t EqualSlots::median_pieces() const {
@@ -43,7 +44,9 @@ std::uint32_t EqualSlots::median_pieces() const {
 
 bool EqualSlots::is_idle(policy::PeerId id) const {
     const Peer& peer = peers_.at(id);
-    if (peer.import_id != 0 || served_.serves(id) || suppliers_.serves(id)) return false;
+    // Imports are decided by who has which piece at this moment.
+    if (peer.role && (peer.role->hidden || peer.role->imports || peer.role->leads)) return false;
+    if (served_.serves(id) || suppliers_.serves(id)) return false;
     // An origin waits for the HAVE of each piece that it has shown.
     if (peer.rations) return peer.connection.native_handle() != nullptr && !peer.connection.is_interesting();
     // A peer without a piece may be waiting for the metadata.
@@ -69,16 +72,20 @@ policy::PeerId EqualSlots::add(const Connection& connection, std::uint8_t messag
 void EqualSlots::remove(policy::PeerId peer) {
     served_.left(peer);
     suppliers_.left(peer);
-    imports_.left(peer);
     batches_.remove(peer);
     peers_.erase(peer);
     act();
 }
 
-void EqualSlots::mark_outsider(policy::PeerId peer, std::uint8_t import_id) {
-    peers_.at(peer).import_id = import_id;
-    imports_.outsider_joined(peer);
-    suppliers_.bar(peer, outsiders_barred_);
+void EqualSlots::set_role(policy::PeerId peer, std::shared_ptr<const ZoneRole> role) {
+    suppliers_.bar(peer, role->hidden);
+    peers_.at(peer).role = std::move(role);
+    answer();
+}
+
+bool EqualSlots::needs_slot(policy::PeerId id) const {
+    const Peer& peer = peers_.at(id);
+    return !peer.rations && !(peer.role && peer.role->hidden);
 }
 
 void EqualSlots::serve(policy::PeerId peer) {
@@ -118,7 +125,6 @@ void EqualSlots::announced(policy::PeerId id, policy::PieceIndex piece) {
     peer.announcing = piece;
     served_.announced(id);
     suppliers_.announced(id, piece);
-    imports_.announced(id, piece);
     answer();
     peer.announcing.reset();
 }
@@ -131,8 +137,10 @@ void EqualSlots::set_depth(policy::PeerId id) {
     // An origin at a loopback address may be behind a tunnel, whose round trip is far longer than that to the
     // neighbours. Nobody else has the pieces that it offers.
     constexpr std::uint32_t kTunnelBlocks = 128;
-    if (rations(id) && peer.connection.remote().address().is_loopback())
+    if (peer.rations && peer.connection.remote().address().is_loopback())
         blocks = std::max(blocks, kTunnelBlocks);
+    // The leader's window limits the imports, and their round trip may be far longer too.
+    if (peer.role && peer.role->hidden && !peer.rations) blocks = UINT16_MAX;
     internals::set_request_depth(peer.connection, static_cast<int>(blocks));
 }
 
@@ -158,7 +166,6 @@ void EqualSlots::limit_window(Peer& peer) {
 
 void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
     suppliers_.received(peer, piece, start);
-    imports_.received(peer);
     batches_.turns().got_block();
     depth_.received({piece, start}, policy::TimePoint::clock::now());
     set_depth(peer);
@@ -171,7 +178,6 @@ void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::ui
 void EqualSlots::verified(policy::PieceIndex piece) {
     suppliers_.verified(piece);
     suppliers_.compare_with(median_pieces());
-    imports_.verified(piece);
     served_.got_piece();
     // libtorrent asks them for more now, and its tick may have put its own depth back.
     for (const policy::PeerId supplier : suppliers_.serving()) set_depth(supplier);
@@ -183,7 +189,6 @@ void EqualSlots::verified(policy::PieceIndex piece) {
 void EqualSlots::tick() {
     served_.tick();
     suppliers_.tick();
-    imports_.tick();
     act();
     batches_.turns().tick();
     send_haves();
@@ -195,18 +200,6 @@ void EqualSlots::send_haves() {
     batches_.release_due();
 }
 
-void EqualSlots::ask_for_imports() {
-    if (const bool bar = imports_.divides(); std::exchange(outsiders_barred_, bar) != bar) {
-        for (const auto& [id, peer] : peers_) {
-            if (peer.import_id != 0) suppliers_.bar(id, bar);
-        }
-    }
-    for (const auto& [from, piece] : imports_.take_imports()) {
-        const Peer& peer = peers_.at(from);
-        send(peer.connection, wire::import_request(peer.import_id, piece));
-    }
-}
-
 void EqualSlots::act() {
     for (const auto& change : served_.take_changes())
         tell(change.peer, change.serve ? Message::kOffer : Message::kRevoke);
@@ -214,7 +207,6 @@ void EqualSlots::act() {
 }
 
 void EqualSlots::answer() {
-    ask_for_imports();
     for (const auto& [peer, need] : suppliers_.take_answers()) {
         switch (need) {
             case policy::Suppliers::Need::kNone:

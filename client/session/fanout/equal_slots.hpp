@@ -2,20 +2,21 @@
 
 #include <cstdint>
 #include <libtorrent/peer_connection_handle.hpp>
+#include <memory>
 #include <optional>
 #include <unordered_map>
 
-#include "client/policy/rack_imports.hpp"
 #include "client/policy/request_depth.hpp"
 #include "client/policy/served_peers.hpp"
 #include "client/policy/suppliers.hpp"
 #include "client/session/fanout/have_batches.hpp"
 #include "client/session/fanout/receive_window.hpp"
+#include "client/session/fanout/zone_role.hpp"
 
 namespace shoal::client {
 
-/// Who serves whom among the hosts of a torrent, at this host: tells its neighbours what ServedPeers,
-/// Suppliers and RackImports decide. On libtorrent's network thread alone.
+/// Who serves whom among the hosts of a torrent, at this host: tells its neighbours what ServedPeers
+/// and Suppliers decide. On libtorrent's network thread alone.
 ///
 /// To libtorrent nobody is choked here. A host asks a neighbour for blocks only after it was offered a slot
 /// and took it: until then it hides the neighbour's UNCHOKE from its own libtorrent.
@@ -31,19 +32,18 @@ class EqualSlots {
         kStarve = 4    ///< the same, and nobody has offered me a free one
     };
 
-    /// @param self  the number by which the hosts of its rack know this one
-    EqualSlots(std::uint64_t self, std::uint64_t seed);
+    explicit EqualSlots(std::uint64_t seed);
 
     /// Once the manifest is here.
     void begin(const policy::Layout& layout);
     /// @param message_id  what its handshake calls the message; 0: it does not know it
     policy::PeerId add(const Connection& connection, std::uint8_t message_id);
     void remove(policy::PeerId peer);
-    /// The peer is in another rack. @param import_id  what its handshake calls "shoal_import"
-    void mark_outsider(policy::PeerId peer, std::uint8_t import_id);
+    void set_role(policy::PeerId peer, std::shared_ptr<const ZoneRole> role);
     /// The peer is an origin that rations: it serves without slots until it speaks of them.
     void mark_rationing(policy::PeerId peer) { peers_.at(peer).rations = true; }
-    [[nodiscard]] bool rations(policy::PeerId peer) const { return peers_.at(peer).rations; }
+    /// Whether this host may request blocks from the peer only while it has a slot there.
+    [[nodiscard]] bool needs_slot(policy::PeerId peer) const;
     /// From now on it needs a slot here.
     void serve(policy::PeerId peer);
     /// It was served without one until now.
@@ -66,7 +66,6 @@ class EqualSlots {
 
     [[nodiscard]] policy::ServedPeers& served() { return served_; }
     [[nodiscard]] policy::Suppliers& suppliers() { return suppliers_; }
-    [[nodiscard]] policy::RackImports& imports() { return imports_; }
     [[nodiscard]] HaveBatches& batches() { return batches_; }
     [[nodiscard]] bool in_use() const { return !peers_.empty(); }
 
@@ -74,7 +73,7 @@ class EqualSlots {
     struct Peer {
         Connection connection;
         std::uint8_t message_id;
-        std::uint8_t import_id = 0;  ///< not 0: it is in another rack
+        std::shared_ptr<const ZoneRole> role = nullptr;  ///< null: its zone is not known
         bool rations = false;
         std::optional<policy::PieceIndex> announcing = std::nullopt;  ///< during announced()
         ReceiveWindow window{};
@@ -88,15 +87,12 @@ class EqualSlots {
     void limit_window(Peer& peer);
     /// Less work than act(), for each block.
     void answer();
-    void ask_for_imports();
     void tell(policy::PeerId peer, Message message);
 
     std::unordered_map<policy::PeerId, Peer> peers_;
     policy::PeerId next_ = 1;
     policy::ServedPeers served_;
     policy::Suppliers suppliers_;
-    policy::RackImports imports_;
-    bool outsiders_barred_ = false;
     policy::RequestDepth depth_;
     HaveBatches batches_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <libtorrent/alert_types.hpp>
 #include <libtorrent/extensions.hpp>
 #include <libtorrent/info_hash.hpp>
 #include <libtorrent/session.hpp>
@@ -14,6 +15,7 @@
 #include "client/policy/turnover_pause.hpp"
 #include "client/session/fanout/streamed_origin.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/internals/announced_id.hpp"
 #include "common/base/mutex.hpp"
 #include "common/base/thread_name.hpp"
 
@@ -28,10 +30,13 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
           slots_(options.slots),
           queue_slots_({options.slots.fewest, options.slots.most, false}) {}
 
-    lt::feature_flags_t implemented_features() override { return tick_feature; }
+    lt::feature_flags_t implemented_features() override { return tick_feature | alert_feature; }
     void added(const lt::session_handle& session) override {
         name_this_thread("network");  // libtorrent's, which has no name
         session_ = session;
+        if (options_->zone)
+            uplink_->zone =
+                std::make_shared<SessionZone>(SessionZone{options_->zone, &session_.get_context()});
         // An origin's first peers must not wait for the next tick.
         uplink_->on_choice = [session = weak_from_this()] {
             const auto here = session.lock();
@@ -48,6 +53,7 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
                 delete ended;
                 if (const auto here = session.lock()) here->forget_view(hashes);
             });
+        if (options_->zone) internals::change_announced_id(torrent, zone_tag::kOffset, options_->zone->tag());
         // Never 0 and never negative: it travels as a bencoded integer.
         const policy::OriginId self = 1 + random_() % (std::uint64_t{1} << 62);
         auto policy = std::make_shared<TorrentPolicy>(torrent, options_, self, random_(), view, uplink_);
@@ -65,6 +71,13 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
     }
 
     void on_tick() override;
+    /// libtorrent calls this before it dials the peers of the same answer.
+    void on_alert(const lt::alert* alert) override {
+        const auto* const warning = lt::alert_cast<lt::tracker_warning_alert>(alert);
+        const std::string_view text = warning == nullptr ? "" : warning->warning_message();
+        if (options_->zone && text.starts_with(zone_tag::kSiteMessage))
+            options_->zone->use_site(text.substr(zone_tag::kSiteMessage.size()));
+    }
 
     std::shared_ptr<FanOutView> view(const lt::info_hash_t& torrent) const {
         const Lock lock(mutex_);
@@ -158,6 +171,13 @@ int FanOut::rationing_origins(const lt::info_hash_t& torrent) const {
     if (view == nullptr) return 0;
     const Lock lock(view->mutex);
     return view->rationing_origins;
+}
+
+int FanOut::hidden_seeds(const lt::info_hash_t& torrent) const {
+    const auto view = session_->view(torrent);
+    if (view == nullptr) return 0;
+    const Lock lock(view->mutex);
+    return view->hidden_seeds;
 }
 
 policy::TimePoint FanOut::origins_at_work(const lt::info_hash_t& torrent) const {

@@ -7,20 +7,19 @@
 #include <string>
 
 #include "client/policy/leecher.hpp"
-#include "client/policy/rack.hpp"
 #include "client/policy/ration.hpp"
+#include "client/session/fanout/own_zone.hpp"
 
 /// Inside client/session only: the swarm policy at work in a libtorrent session.
 ///
 /// On the wire it is plain BitTorrent. A shoal peer says so in its extended handshake (BEP 10), under
-/// "shoal", a dictionary that others ignore: "ration" holds the id of an origin that rations, "rack" the name
-/// of a leecher's rack, "host" its number there. Pieces are shown with HAVE, taken back with lt_donthave (BEP
+/// "shoal", a dictionary that others ignore: "ration" holds the id of an origin that rations.
+/// Pieces are shown with HAVE, taken back with lt_donthave (BEP
 /// 54), requests refused with REJECT (BEP 6), and the release is HAVE_ALL (BEP 6). One message of our own,
 /// "shoal_origins" in the handshake's "m", goes from a leecher to a rationing origin only: 8 bytes,
 /// big-endian, for the id of each other rationing origin that the leecher is connected with. Another one,
 /// "shoal_slots", goes between any two of them, and says who has an unchoke slot or wants one (see
-/// EqualSlots). With "shoal_import", 4 bytes for the index of a piece, a host asks one of another rack for an
-/// ALLOWED_FAST (BEP 6).
+/// EqualSlots). ZonePeer has "shoal_zone".
 namespace shoal::client {
 
 struct FanOutOptions {
@@ -32,9 +31,9 @@ struct FanOutOptions {
     /// piece is here looks for more.
     bool short_trips = false;
     policy::UnchokeSlots::Options slots;
-    /// Of this host, where it has one: hosts of a rack are neighbours of each other first.
-    std::string rack;
-    policy::RackNeighbours::Options neighbours;
+    /// Null: the host has none, and treats all peers alike.
+    std::shared_ptr<OwnZone> zone;
+    int connections = 14;  ///< that a torrent dials, unless the user has chosen a limit
     /// Until a host hangs up on a neighbour that says nothing while others go on (see Pulse), at least. On a
     /// slow link with a full queue a lost segment is repeated after 2, 4, 8 and 16 seconds.
     policy::Duration neighbour_silence = std::chrono::seconds(30);
@@ -58,6 +57,8 @@ class FanOut {
     /// Connected origins that decide what this torrent gets next. To libtorrent they seem to lack what they
     /// hide. From any thread.
     [[nodiscard]] int rationing_origins(const libtorrent::info_hash_t& torrent) const;
+    /// Connected seeds of other zones, which libtorrent does not count. From any thread.
+    [[nodiscard]] int hidden_seeds(const libtorrent::info_hash_t& torrent) const;
     /// When a piece last came of any torrent that one of these origins rations. While that goes on, this
     /// torrent only waits for its turn (see policy::LinkWindow). Up to a second behind; from any thread.
     [[nodiscard]] policy::TimePoint origins_at_work(const libtorrent::info_hash_t& torrent) const;

@@ -6,7 +6,6 @@
 #include <libtorrent/error_code.hpp>
 #include <utility>
 
-#include "client/session/fanout/rack_key.hpp"
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "client/session/internals/connection_state.hpp"
@@ -20,9 +19,7 @@ void LeecherPeer::add_handshake(lt::entry& handshake) {
     const auto torrent = torrent_.lock();
     offered_ = torrent != nullptr && torrent->wants_everything();
     if (!offered_) return;
-    lt::entry& ours = handshake[std::string(wire::kHandshakeKey)];
-    ours = lt::entry(lt::entry::dictionary_type{});
-    rack_key::add(ours, torrent->racks().rack(), torrent->self());
+    handshake[std::string(wire::kHandshakeKey)] = lt::entry(lt::entry::dictionary_type{});
 }
 
 bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
@@ -35,13 +32,7 @@ bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     torrent->neighbours().met();
     grace_.give();
     const auto ration = theirs.dict_find_int(std::string(wire::kRationKey));
-    if (!ration) {
-        const std::string_view rack = rack_key::of(theirs);
-        if (!rack.empty() && !torrent->racks().rack().empty())
-            neighbour_ =
-                torrent->racks().joined(connection_, rack, rack_key::host_of(theirs), TorrentPolicy::now());
-        return true;
-    }
+    if (!ration) return true;
     link_.emplace(true, TorrentPolicy::now());
     const std::uint8_t message = message_id(handshake, wire::kOriginsMessage);
     torrent->origin_is(connection_, message, static_cast<policy::OriginId>(ration.int_value()));
@@ -51,11 +42,9 @@ bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
 void LeecherPeer::on_disconnect(const lt::error_code&) {
     const auto torrent = torrent_.lock();
     if (torrent != nullptr && link_ && link_->rationed()) torrent->origin_is(connection_, 0, std::nullopt);
-    if (torrent != nullptr && neighbour_) torrent->racks().left(*neighbour_);
     want(false);
     if (torrent != nullptr && met_) torrent->neighbours().parted();
     met_ = false;
-    neighbour_.reset();
     link_.reset();
 }
 
@@ -179,10 +168,6 @@ bool LeecherPeer::can_disconnect(const lt::error_code& why) {
 void LeecherPeer::tick() {
     const auto torrent = torrent_.lock();
     if (torrent == nullptr) return;
-    if (neighbour_ && torrent->racks().is_too_many(*neighbour_)) {
-        hang_up(connection_, lt::errors::too_many_connections);
-        return;
-    }
     if (silent(torrent->neighbours())) {
         hang_up(connection_, lt::errors::timed_out_inactivity);
         return;

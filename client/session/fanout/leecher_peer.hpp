@@ -59,7 +59,6 @@ class LeecherPeer : public libtorrent::peer_plugin {
     bool met_ = false;      ///< its extended handshake was one of ours
     bool offered_ = false;  ///< that this origin may ration us
     std::optional<policy::OriginLink> link_;
-    std::optional<policy::PeerId> neighbour_;  ///< where both of us are in racks that have names
 };
 
 }  // namespace shoal::client

@@ -7,8 +7,9 @@
 #include <libtorrent/peer_request.hpp>
 #include <vector>
 
-#include "client/session/fanout/rack_key.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
+#include "client/session/fanout/zone_peer.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -38,19 +39,35 @@ bool OriginPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     if (shoal_) grace_.give();
     // It holds everything and hides it, as we do: nothing to ration between us. Leechers tell us about it.
     another_origin_ = shoal_ && theirs.dict_find_int(std::string(wire::kRationKey));
-    if (another_origin_ || id_) return true;
-    const std::uint8_t dont_have = message_id(handshake, "lt_donthave");
-    id_ = torrent->add_peer(connection_, shoal_ ? Kind::kShoal : Kind::kStandard, told_, dont_have,
-                            rack_key::of(theirs));
+    if (another_origin_ || id_ || supplied_) return true;
+    dont_have_id_ = message_id(handshake, "lt_donthave");
+    group_ = torrent->group_of(ZonePeer::zone_in(handshake));
+    id_ =
+        torrent->add_peer(connection_, shoal_ ? Kind::kShoal : Kind::kStandard, told_, dont_have_id_, group_);
     return true;
+}
+
+void OriginPeer::set_supplied(const lt::peer_connection_handle& connection, bool supplied) {
+    auto* const peer = plugin_of<OriginPeer>(connection, kType);
+    const auto torrent = peer == nullptr ? nullptr : peer->torrent_.lock();
+    if (torrent == nullptr || !peer->shoal_ || peer->another_origin_) return;
+    if (std::exchange(peer->supplied_, supplied) == supplied) return;
+    if (supplied) {
+        if (peer->id_) torrent->remove_peer(*std::exchange(peer->id_, std::nullopt));
+        return;
+    }
+    const policy::PeerId id =
+        torrent->add_peer(connection, Kind::kShoal, peer->told_, peer->dont_have_id_, peer->group_);
+    peer->id_ = id;
+    peer->on_bitfield(internals::pieces_of(connection));
 }
 
 std::shared_ptr<TorrentPolicy> OriginPeer::joined() {
     auto torrent = torrent_.lock();
-    if (torrent == nullptr || another_origin_) return nullptr;
+    if (torrent == nullptr || another_origin_ || supplied_) return nullptr;
     // A peer without the extension protocol, or one that speaks before its extended handshake: not one of
     // ours.
-    if (!id_) id_ = torrent->add_peer(connection_, Kind::kStandard, false, 0, {});
+    if (!id_) id_ = torrent->add_peer(connection_, Kind::kStandard, false, 0, 0);
     return torrent;
 }
 

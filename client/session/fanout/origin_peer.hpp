@@ -19,7 +19,11 @@ class OriginPeer : public libtorrent::peer_plugin {
     OriginPeer(libtorrent::peer_connection_handle connection, std::weak_ptr<TorrentPolicy> torrent)
         : connection_(std::move(connection)), torrent_(std::move(torrent)) {}
 
-    libtorrent::string_view type() const override { return "shoal_origin"; }
+    /// A peer whose zone has another seed is not rationed: it needs no offers, and its pieces are of no use
+    /// to this origin's zone.
+    static void set_supplied(const libtorrent::peer_connection_handle& connection, bool supplied);
+
+    libtorrent::string_view type() const override { return kType; }
     void add_handshake(libtorrent::entry& handshake) override;
     bool on_extension_handshake(const libtorrent::bdecode_node& handshake) override;
     void on_disconnect(const libtorrent::error_code& why) override;
@@ -36,6 +40,8 @@ class OriginPeer : public libtorrent::peer_plugin {
     bool on_extended(int length, int message, libtorrent::span<const char> body) override;
 
   private:
+    static constexpr const char* kType = "shoal_origin";
+
     /// The torrent, after the peer was made known to the ration; nothing while the torrent goes away.
     std::shared_ptr<TorrentPolicy> joined();
 
@@ -43,6 +49,9 @@ class OriginPeer : public libtorrent::peer_plugin {
     std::weak_ptr<TorrentPolicy> torrent_;
     std::optional<policy::PeerId> id_;
     policy::ChokeGrace grace_;
+    std::uint32_t group_ = 0;
+    std::uint8_t dont_have_id_ = 0;
+    bool supplied_ = false;
     bool told_ = false;
     bool shoal_ = false;
     bool another_origin_ = false;

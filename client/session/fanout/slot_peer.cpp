@@ -6,9 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "client/session/fanout/rack_key.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
-#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -17,23 +15,45 @@ namespace shoal::client {
 namespace lt = libtorrent;
 
 SlotPeer* SlotPeer::of(const lt::peer_connection_handle& connection) {
-    if (connection.native_handle() == nullptr) return nullptr;
-    // Found by its name, so it is one. The handle has no other way to it.
-    return const_cast<SlotPeer*>(static_cast<const SlotPeer*>(connection.find_plugin(kType)));
+    return plugin_of<SlotPeer>(connection, kType);
 }
 
 bool SlotPeer::may_ask(const lt::peer_connection_handle& connection) {
     const SlotPeer* peer = of(connection);
     EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
-    return slots == nullptr || !peer->equal_ || peer->rations_ || slots->served().serves(*peer->id_);
+    return slots == nullptr || !peer->equal_ || peer->rations_ || peer->imports_ ||
+           slots->served().serves(*peer->id_);
 }
 
 void SlotPeer::release(const lt::peer_connection_handle& connection) {
     SlotPeer* peer = of(connection);
     EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
-    if (slots == nullptr || !peer->equal_ || !std::exchange(peer->rations_, false)) return;
+    if (slots == nullptr || !peer->equal_ || !std::exchange(peer->rations_, false) || peer->imports_) return;
     slots->revoke(*peer->id_);
     slots->serve(*peer->id_);
+}
+
+void SlotPeer::apply_role(const lt::peer_connection_handle& connection,
+                          std::shared_ptr<const ZoneRole> role) {
+    SlotPeer* peer = of(connection);
+    EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
+    if (slots == nullptr || !peer->equal_) return;
+    const bool changed = std::exchange(peer->imports_, role->imports) != role->imports;
+    slots->set_role(*peer->id_, std::move(role));
+    if (!changed || peer->rations_) return;
+    if (peer->imports_) {
+        slots->served().left(*peer->id_);
+        slots->act();
+    } else {
+        slots->revoke(*peer->id_);
+        slots->serve(*peer->id_);
+    }
+}
+
+void SlotPeer::flush(const lt::peer_connection_handle& connection) {
+    const SlotPeer* peer = of(connection);
+    EqualSlots* slots = peer == nullptr ? nullptr : peer->slots();
+    if (slots != nullptr && peer->equal_) slots->batches().release(*peer->id_);
 }
 
 void SlotPeer::become_origin(const lt::peer_connection_handle& connection) {
@@ -55,7 +75,6 @@ void SlotPeer::add_handshake(lt::entry& handshake) {
     const auto torrent = torrent_.lock();
     if (torrent == nullptr || !torrent->wants_everything()) return;
     handshake["m"][std::string(wire::kSlotsMessage)] = std::int64_t{wire::kSlotsId};
-    handshake["m"][std::string(wire::kImportMessage)] = std::int64_t{wire::kImportId};
     rations_ = torrent->ration() != nullptr && !torrent->ration()->released();
 }
 
@@ -70,14 +89,6 @@ bool SlotPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     id_ = slots->add(connection_, message);
     const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
     if (theirs && theirs.dict_find_int(std::string(wire::kRationKey))) slots->mark_rationing(*id_);
-    const std::string_view rack = rack_key::of(theirs);
-    const std::uint8_t import_id = message_id(handshake, wire::kImportMessage);
-    if (import_id != 0 && !rack.empty() && !torrent->racks().rack().empty()) {
-        if (rack == torrent->racks().rack())
-            slots->imports().mate_joined(*id_, rack_key::host_of(theirs));
-        else
-            slots->mark_outsider(*id_, import_id);
-    }
     torrent->chooses();
     if (!rations_) slots->serve(*id_);
     return true;
@@ -94,7 +105,7 @@ bool SlotPeer::on_unchoke() {
     EqualSlots* slots = this->slots();
     if (slots == nullptr || !equal_) return false;
     slots->set_depth(*id_);
-    return !slots->rations(*id_) && !slots->suppliers().serves(*id_);
+    return slots->needs_slot(*id_) && !slots->suppliers().serves(*id_);
 }
 
 bool SlotPeer::interested(bool now) {
@@ -116,13 +127,7 @@ bool SlotPeer::announced_many() {
     EqualSlots* slots = this->slots();
     if (slots == nullptr || !equal_) return false;
     slots->suppliers().announced_many(*id_);
-    slots->imports().announced_many();
     return false;
-}
-
-bool SlotPeer::on_allowed_fast(lt::piece_index_t piece) {
-    EqualSlots* slots = this->slots();
-    return equal_ && (slots == nullptr || !slots->imports().awaits({*id_, from_libtorrent(piece)}));
 }
 
 bool SlotPeer::on_request(const lt::peer_request&) {
@@ -155,18 +160,7 @@ void SlotPeer::sent_request(const lt::peer_request& block) {
         slots->asked(id(*slots), from_libtorrent(block.piece), static_cast<std::uint32_t>(block.start));
 }
 
-void SlotPeer::allow(policy::PieceIndex piece) {
-    // A peer that asks and never reads must not fill this host's memory with answers.
-    constexpr int kLongestBacklog = 1 << 20;
-    if (internals::unsent_bytes(connection_) < kLongestBacklog) send(connection_, wire::allowed_fast(piece));
-}
-
 bool SlotPeer::on_extended(int length, int message, lt::span<const char> body) {
-    if (message == wire::kImportId) {
-        const auto piece = wire::parse_import_request({body.data(), static_cast<std::size_t>(body.size())});
-        if (equal_ && piece && body.size() == length) allow(*piece);
-        return true;
-    }
     if (message != wire::kSlotsId) return false;
     EqualSlots* slots = this->slots();
     if (slots == nullptr || !equal_ || length != 1 || body.size() != 1) return true;

@@ -23,6 +23,11 @@ class SlotPeer : public libtorrent::peer_plugin {
     static bool may_ask(const libtorrent::peer_connection_handle& connection);
     /// A rationing origin became a plain seed: its leechers need slots now.
     static void release(const libtorrent::peer_connection_handle& connection);
+    /// The connection's ZoneRole is new, or its `hidden` or `imports` has changed.
+    static void apply_role(const libtorrent::peer_connection_handle& connection,
+                           std::shared_ptr<const ZoneRole> role);
+    /// Sends the messages that wait in the connection's batch of HAVEs.
+    static void flush(const libtorrent::peer_connection_handle& connection);
     /// Calls ServedPeers::become_origin() for the connection's torrent.
     static void become_origin(const libtorrent::peer_connection_handle& connection);
 
@@ -36,7 +41,7 @@ class SlotPeer : public libtorrent::peer_plugin {
     bool on_have(libtorrent::piece_index_t piece) override;
     bool on_bitfield(const libtorrent::bitfield&) override { return announced_many(); }
     bool on_have_all() override { return announced_many(); }
-    bool on_allowed_fast(libtorrent::piece_index_t piece) override;
+    bool on_allowed_fast(libtorrent::piece_index_t) override { return equal_; }
     bool on_request(const libtorrent::peer_request& block) override;
     bool on_piece(const libtorrent::peer_request& block, libtorrent::span<const char> bytes) override;
     bool on_reject(const libtorrent::peer_request& block) override;
@@ -53,14 +58,13 @@ class SlotPeer : public libtorrent::peer_plugin {
     /// @return false: libtorrent is to see it too
     bool interested(bool now);
     bool announced_many();
-    /// Lets the peer fetch one piece without a slot.
-    void allow(policy::PieceIndex piece);
 
     libtorrent::peer_connection_handle connection_;
     std::weak_ptr<TorrentPolicy> torrent_;
     std::optional<policy::PeerId> id_;
     bool equal_ = false;    ///< both ends know the message
     bool rations_ = false;  ///< this host is an origin that rations, and serves whom it likes
+    bool imports_ = false;  ///< see ZoneRole
 };
 
 }  // namespace shoal::client

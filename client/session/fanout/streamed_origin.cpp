@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/session/fanout/slot_peer.hpp"
+#include "client/session/fanout/zone_peer.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/streamed.hpp"
@@ -68,9 +69,18 @@ class StreamedPeer final : public lt::peer_plugin {
         pieces_->copies.sent(id_, from_libtorrent(block.piece), policy::TimePoint::clock::now());
     }
 
-    void tick() override { offer_again(); }
+    void sent_have(lt::piece_index_t) override { update_reservation(); }
+
+    void tick() override {
+        offer_again();
+        update_reservation();
+    }
 
   private:
+    void update_reservation() const {
+        ZonePeer::reserve(connection_, pieces_->copies.keeps_up(policy::TimePoint::clock::now()));
+    }
+
     void offer_again() {
         std::erase_if(withdrawn_, [this](policy::PieceIndex piece) {
             if (pieces_->copies.is_reserved(piece, policy::TimePoint::clock::now())) return false;
@@ -101,7 +111,8 @@ class StreamedOrigin final : public lt::torrent_plugin {
 
     void on_piece_pass(lt::piece_index_t index) override {
         const policy::PieceIndex piece = from_libtorrent(index);
-        if (downloads_ && !pieces_->in_swarm.at(piece)) pieces_->copies.added(piece);
+        if (downloads_ && !pieces_->in_swarm.at(piece))
+            pieces_->copies.added(piece, policy::TimePoint::clock::now());
     }
 
   private:

@@ -11,6 +11,7 @@
 #include "client/session/fanout/origin_peer.hpp"
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/standard_peer.hpp"
+#include "client/session/fanout/zone_peer.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -46,14 +47,15 @@ TorrentPolicy::TorrentPolicy(lt::torrent_handle torrent, std::shared_ptr<const F
       self_(self),
       seed_(seed),
       neighbours_(options_->neighbour_silence),
-      racks_(torrent_, options_->rack, self, options_->neighbours, now()),
       view_(std::move(view)),
       uplink_(std::move(uplink)),
       idle_since_(now()) {}
 
 void TorrentPolicy::on_files_checked() {
     // libtorrent 2.0.11 also calls this when it adds the plugin, before it knows which pieces are there.
-    if (!checking_) begin();
+    if (checking_) return;
+    begin();
+    if (zone_ != nullptr) zone_->begin();
 }
 
 void TorrentPolicy::begin() {
@@ -69,7 +71,6 @@ void TorrentPolicy::begin() {
                                      : torrent_.status(lt::status_flags_t{}).is_seeding;
     if (!options_->ration || info == nullptr) return;
     rations_ = complete_from_start_ && info->num_pieces() > 1;
-    if (!complete_from_start_ && options_->short_trips && info->num_pieces() >= kManyPieces) racks_.search();
     if (info->num_pieces() == 1) {
         one_piece_ = std::make_shared<OnePieceSwarm>();
         one_piece_->queue = uplink_->queue;
@@ -81,6 +82,21 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     connections_.push_back(connection);
     if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
     use_equal_slots(connection);
+    const auto role = role_for(connection);
+    if (uplink_->zone == nullptr) return role;
+    if (role != nullptr) Connection(connection).add_extension(role);
+    if (zone_ == nullptr) {
+        zone_ = std::make_shared<TorrentZone>(torrent_, self_, uplink_->zone);
+        if (checked_) zone_->begin();
+    }
+    zone_->set_rationing(ration_ != nullptr && !ration_->released());
+    // A distrusted origin is to see a standard peer.
+    const bool takes_part = !distrusted_.contains(connection.remote().address());
+    return std::make_shared<ZonePeer>(connection, zone_,
+                                      takes_part && (complete_from_start_ || wants_everything()));
+}
+
+std::shared_ptr<lt::peer_plugin> TorrentPolicy::role_for(const Connection& connection) {
     if (rations_) {
         if (ration_ == nullptr) {
             const auto info = torrent_.torrent_file();
@@ -119,7 +135,7 @@ void TorrentPolicy::use_equal_slots(const Connection& connection) {
     const bool distrusted = distrusted_.count(connection.remote().address()) != 0;
     if (!options_->short_trips || one_piece_ != nullptr || seeds || distrusted) return;
     if (slots_ == nullptr) {
-        slots_ = std::make_unique<EqualSlots>(self_, seed_);
+        slots_ = std::make_unique<EqualSlots>(seed_);
         begin_slots();
     }
     Connection(connection).add_extension(std::make_shared<SlotPeer>(connection, weak_from_this()));
@@ -139,18 +155,17 @@ void TorrentPolicy::on_piece_failed(lt::piece_index_t piece) {
 }
 
 policy::PeerId TorrentPolicy::add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
-                                       std::uint8_t dont_have_id, std::string_view rack) {
+                                       std::uint8_t dont_have_id, std::uint32_t group) {
     const policy::PeerId id = next_peer_++;
     peers_.emplace(id, Peer{connection, told, dont_have_id});
-    ration_->peer_joined(id, kind, group_of(rack), now(), host_of(connection));
+    ration_->peer_joined(id, kind, group, now(), host_of(connection));
     act();
     return id;
 }
 
-std::uint32_t TorrentPolicy::group_of(std::string_view rack) {
-    if (rack.empty()) return 0;
-    const auto next = static_cast<std::uint32_t>(groups_.size() + 1);
-    return groups_.try_emplace(std::string(rack), next).first->second;
+std::uint32_t TorrentPolicy::group_of(std::string_view zone) const {
+    if (zone.empty()) return 0;
+    return uplink_->zone && zone == uplink_->zone->own->name() ? policy::kOwnGroup : zone_tag::hash(zone);
 }
 
 void TorrentPolicy::remove_peer(policy::PeerId peer) {
@@ -162,6 +177,7 @@ void TorrentPolicy::remove_peer(policy::PeerId peer) {
 
 void TorrentPolicy::act() {
     send_decisions();
+    if (zone_ != nullptr) zone_->set_rationing(!ration_->released());
     uplink_->window->tell();
 }
 
@@ -198,6 +214,7 @@ void TorrentPolicy::send_decisions() {
 void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
     idle_since_ = now();
     for (const Origin& origin : origins_) uplink_->origins_at_work[origin.address] = idle_since_;
+    if (zone_ != nullptr) zone_->verified(from_libtorrent(piece));
     if (slots_ != nullptr) slots_->verified(from_libtorrent(piece));
     const auto info = torrent_.torrent_file();
     if (!first_block_ || !on_first_piece_ || info == nullptr || one_piece_ != nullptr) return;
@@ -209,10 +226,10 @@ void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
 }
 
 void TorrentPolicy::find_more_neighbours() {
-    if (!options_->short_trips || !options_->rack.empty()) return;
+    if (!options_->short_trips) return;
     if (torrent_.torrent_file()->num_pieces() < kManyPieces) return;
     // The limit is the owner's where it is not what hosts begin with.
-    if (torrent_.max_connections() != static_cast<int>(options_->neighbours.connections)) return;
+    if (torrent_.max_connections() != options_->connections) return;
     if (torrent_.status(lt::status_flags_t{}).num_connections >= kEnoughNeighbours) return;
     // Who announces last is in nobody's list, and who announces first has a list of almost nobody.
     torrent_.set_max_connections(kEnoughNeighbours);
@@ -229,6 +246,7 @@ void TorrentPolicy::on_state(lt::torrent_status::state_t state) {
     using Status = lt::torrent_status;
     checking_ = state == Status::checking_resume_data || state == Status::checking_files;
     downloads_ = state == Status::downloading || state == Status::downloading_metadata;
+    if (zone_ != nullptr) zone_->set_complete(state == Status::seeding);
 }
 
 bool TorrentPolicy::idles() {
@@ -246,12 +264,12 @@ void TorrentPolicy::tick() {
         ration_->tick(now());
         act();
     }
+    if (zone_ != nullptr) zone_->tick();
     if (slots_ != nullptr && slots_->in_use()) {
         slots_->tick();
         uplink_->choose();
     }
     const lt::torrent_status status = torrent_.status(lt::status_flags_t{});
-    if (!complete_from_start_) racks_.limit(status.num_connections, now());
     publish(pieces_sent(status.total_payload_upload));
 }
 
@@ -310,6 +328,7 @@ void TorrentPolicy::publish(double pieces_sent) {
         if (!view_->ration->released && torrent_.torrent_file()->num_pieces() > 1)
             uplink_->large_rationed = now();
     }
+    view_->hidden_seeds = zone_ == nullptr ? 0 : zone_->hidden_seeds();
     view_->rationing_origins = static_cast<int>(origins_.size());
     for (const Origin& origin : origins_)
         view_->origins_at_work = std::max(view_->origins_at_work, idle_since(origin.address));

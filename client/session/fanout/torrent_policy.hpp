@@ -19,7 +19,7 @@
 #include "client/session/fanout/equal_slots.hpp"
 #include "client/session/fanout/fan_out.hpp"
 #include "client/session/fanout/neighbours.hpp"
-#include "client/session/fanout/rack_dialling.hpp"
+#include "client/session/fanout/torrent_zone.hpp"
 #include "client/session/small_torrents/one_piece_peer.hpp"
 #include "client/session/small_torrents/upload_queue.hpp"
 #include "common/base/mutex.hpp"
@@ -31,6 +31,7 @@ struct FanOutView {
     Mutex mutex;
     std::optional<policy::Ration::Status> ration SHOAL_GUARDED_BY(mutex);
     int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;            ///< connected; they hide what they have
+    int hidden_seeds SHOAL_GUARDED_BY(mutex) = 0;                 ///< see TorrentZone
     policy::TimePoint origins_at_work SHOAL_GUARDED_BY(mutex){};  ///< see FanOut::origins_at_work
 };
 
@@ -39,6 +40,7 @@ struct FanOutView {
 struct Uplink {
     std::shared_ptr<UploadQueue> queue = std::make_shared<UploadQueue>();
     std::shared_ptr<policy::LinkWindow> window = std::make_shared<policy::LinkWindow>();
+    std::shared_ptr<SessionZone> zone;  ///< null: the host has none
     /// When a piece last came of any torrent that the origin at this address rations.
     std::map<libtorrent::address, policy::TimePoint> origins_at_work;
     /// When a torrent of several pieces was last seen to ration; at most a tick ago while one does.
@@ -85,7 +87,9 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     [[nodiscard]] policy::Ration* ration() { return ration_.get(); }
     [[nodiscard]] policy::OriginId self() const { return self_; }
     policy::PeerId add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
-                            std::uint8_t dont_have_id, std::string_view rack);
+                            std::uint8_t dont_have_id, std::uint32_t group);
+    /// Returns the group of Ration::peer_joined() for a peer's zone, which may be empty.
+    [[nodiscard]] std::uint32_t group_of(std::string_view zone) const;
     void remove_peer(policy::PeerId peer);
     /// Sends what the ration decided, and what others did in its event. Not from within libtorrent's sending
     /// of a block: a choke there would change the queue that it walks.
@@ -111,7 +115,6 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     /// It chooses itself whom it serves: libtorrent chokes nobody.
     void chooses() { uplink_->choose(); }
     [[nodiscard]] Neighbours& neighbours() { return neighbours_; }
-    [[nodiscard]] RackDialling& racks() { return racks_; }
     /// Who downloads keeps its uplink for its own neighbours while they wait (see StandardPeer); who is
     /// complete serves everybody.
     [[nodiscard]] bool own_neighbours_wait() const { return downloads_ && neighbours_.any_wants(); }
@@ -135,13 +138,14 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     [[nodiscard]] bool idles();
     /// Before the first connection of a torrent of one piece.
     void ration_beside_large_ones();
+    /// Returns the connection's OriginPeer or LeecherPeer, or null.
+    std::shared_ptr<libtorrent::peer_plugin> role_for(const Connection& connection);
     void send_decisions();
     void use_equal_slots(const Connection& connection);
     /// Once the manifest is here, and what of the content.
     void begin_slots();
     void find_more_neighbours();
     void tell_origins();
-    [[nodiscard]] std::uint32_t group_of(std::string_view rack);
     void publish(double pieces_sent = 0);
     /// Since the last call. @param uploaded  bytes of content, ever
     [[nodiscard]] double pieces_sent(std::int64_t uploaded);
@@ -151,7 +155,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     policy::OriginId self_;
     std::uint64_t seed_;
     Neighbours neighbours_;
-    RackDialling racks_;
+    std::shared_ptr<TorrentZone> zone_;  ///< from the first connection on, if the host has a zone
     std::unique_ptr<EqualSlots> slots_;  ///< from the first connection on
     std::shared_ptr<FanOutView> view_;
     std::shared_ptr<Uplink> uplink_;
@@ -169,7 +173,6 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     std::unique_ptr<policy::Ration> ration_;
     std::unordered_map<policy::PeerId, Peer> peers_;
     policy::PeerId next_peer_ = 1;
-    std::map<std::string, std::uint32_t, std::less<>> groups_;  ///< racks, in the order they were heard of
     std::vector<Origin> origins_;
     std::vector<Connection> connections_;  ///< those that have ended until the next tick
     std::set<libtorrent::address> distrusted_;

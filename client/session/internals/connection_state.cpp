@@ -17,6 +17,10 @@ struct RequestQueue : lt::peer_connection {
     static constexpr auto kMax = &RequestQueue::m_max_out_request_queue;
 };
 
+struct PeerPieces : lt::peer_connection {
+    static constexpr auto kPieces = &PeerPieces::m_have_piece;
+};
+
 }  // namespace
 
 lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
@@ -31,6 +35,18 @@ lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
 int piece_count(const lt::peer_connection_handle& connection) {
     const auto native = connection.native_handle();
     return native == nullptr ? 0 : native->num_have_pieces();
+}
+
+lt::bitfield pieces_of(const lt::peer_connection_handle& connection) {
+    const auto native = connection.native_handle();
+    return native == nullptr ? lt::bitfield() : lt::bitfield(*native.*PeerPieces::kPieces);
+}
+
+bool has_piece(const lt::peer_connection_handle& connection, int piece) {
+    const auto native = connection.native_handle();
+    if (native == nullptr) return false;
+    const lt::bitfield& pieces = *native.*PeerPieces::kPieces;
+    return piece < pieces.size() && pieces[piece];
 }
 
 int unsent_bytes(const lt::peer_connection_handle& connection) {

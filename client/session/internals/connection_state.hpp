@@ -1,5 +1,6 @@
 #pragma once
 
+#include <libtorrent/bitfield.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
 #include <libtorrent/socket.hpp>
 
@@ -12,6 +13,12 @@ libtorrent::tcp::socket* tcp_socket(const libtorrent::peer_connection_handle& co
 
 /// Returns how many pieces the peer has announced.
 int piece_count(const libtorrent::peer_connection_handle& connection);
+
+/// Returns the pieces that the peer has announced.
+libtorrent::bitfield pieces_of(const libtorrent::peer_connection_handle& connection);
+
+/// Returns whether the peer has announced the piece, which may be out of range.
+bool has_piece(const libtorrent::peer_connection_handle& connection, int piece);
 
 /// Returns the bytes that wait to be written to the socket.
 int unsent_bytes(const libtorrent::peer_connection_handle& connection);

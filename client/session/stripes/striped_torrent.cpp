@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "client/session/fanout/zone_peer.hpp"
 #include "client/session/paths/fast_paths.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/wire/connection.hpp"
@@ -52,6 +53,7 @@ class StripedTorrent::Peer : public lt::peer_plugin, public std::enable_shared_f
         host = {connection.remote().address(),
                 handshake.dict_find_int_value(std::string(wire::kStripeHostKey))};
         torrent->peers_.push_back(shared_from_this());
+        suspend_imports(torrent->set_ != nullptr);
         torrent->update_soon();
         return true;
     }
@@ -62,6 +64,13 @@ class StripedTorrent::Peer : public lt::peer_plugin, public std::enable_shared_f
         dialled.reset();
         if (const auto torrent = torrent_.lock()) torrent->update_soon();
         return true;
+    }
+
+    /// The stripes have their own imports, of which those of the whole torrent know nothing. So the latter
+    /// wait for as long as the stripes may need to replace this connection.
+    void suspend_imports(bool stripes_run) {
+        if (stripes_run && !suspended_) suspended_ = Clock::now();
+        ZonePeer::suspend(connection, stripes_run && Clock::now() - *suspended_ < kStripeConnectTimeout);
     }
 
     lt::peer_connection_handle connection;
@@ -75,6 +84,7 @@ class StripedTorrent::Peer : public lt::peer_plugin, public std::enable_shared_f
   private:
     const std::int64_t own_host_;
     const std::weak_ptr<StripedTorrent> torrent_;
+    std::optional<Clock::time_point> suspended_;
 };
 
 std::shared_ptr<lt::peer_plugin> StripedTorrent::new_connection(
@@ -147,9 +157,10 @@ void StripedTorrent::update() {
     std::erase_if(peers_, [](const auto& peer) {
         return peer->connection.native_handle() == nullptr || peer->connection.is_disconnecting();
     });
-    if (peers_.empty() || failed_) return;
+    if (peers_.empty()) return;
     const lt::torrent_status status = torrent_.status({});
-    if (!set_ && may_run(status)) start(status.is_seeding);
+    if (!set_ && !failed_ && may_run(status)) start(status.is_seeding);
+    for (const auto& peer : peers_) peer->suspend_imports(set_ != nullptr);
     if (!set_ || !set_->ready()) return;
     for (const auto& peer : peers_) negotiate(*peer, status.is_seeding);
 }

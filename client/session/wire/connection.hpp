@@ -22,4 +22,13 @@ void unchoke(const libtorrent::peer_connection_handle& peer);
 /// Returns whether blocks that the peer has requested are still being read from the disk.
 bool waits_for_reads(const libtorrent::peer_connection_handle& peer);
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
+
+/// Returns the connection's plugin whose type() is `type`, or null.
+template <class Plugin>
+Plugin* plugin_of(const libtorrent::peer_connection_handle& connection, const char* type) {
+    if (connection.native_handle() == nullptr) return nullptr;
+    // Found by its name, so it is one. The handle has no other way to it.
+    return const_cast<Plugin*>(static_cast<const Plugin*>(connection.find_plugin(type)));
+}
+
 }  // namespace shoal::client

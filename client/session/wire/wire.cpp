@@ -8,9 +8,10 @@ enum Message : std::uint8_t {
     kChoke = 0,
     kUnchoke = 1,
     kHave = 4,
+    kBitfield = 5,
     kHaveAll = 14,
+    kHaveNone = 15,
     kReject = 16,
-    kAllowedFast = 17,
     kExtended = 20
 };
 
@@ -35,8 +36,12 @@ std::string have(policy::PieceIndex piece) {
     return about_piece({kHave}, piece);
 }
 
-std::string allowed_fast(policy::PieceIndex piece) {
-    return about_piece({kAllowedFast}, piece);
+std::string have_none() {
+    return framed(std::string(1, kHaveNone));
+}
+
+std::string bitfield(std::string_view bits) {
+    return framed(std::string(1, kBitfield).append(bits));
 }
 
 std::string choke() {
@@ -63,13 +68,33 @@ std::string dont_have(std::uint8_t id, policy::PieceIndex piece) {
     return about_piece({kExtended, static_cast<char>(id)}, piece);
 }
 
-std::string import_request(std::uint8_t id, policy::PieceIndex piece) {
-    return about_piece({kExtended, static_cast<char>(id)}, piece);
+std::string zone(std::uint8_t id, const policy::ZoneMessage& message) {
+    const policy::Leadership& leader = message.leadership;
+    const bool is_leadership = message.kind == policy::ZoneMessage::Kind::kLeader;
+    std::string body{kExtended, static_cast<char>(id), static_cast<char>(message.kind)};
+    append_big_endian(body, is_leadership ? leader.term : message.piece);
+    append_big_endian(body, is_leadership ? leader.heartbeat : message.value);
+    if (!is_leadership) return framed(body);
+    append_big_endian(body, leader.host);
+    return framed(body + static_cast<char>((leader.complete ? 1 : 0) | (leader.busy ? 2 : 0)));
 }
 
-std::optional<policy::PieceIndex> parse_import_request(std::string_view body) {
-    if (body.size() != sizeof(policy::PieceIndex)) return std::nullopt;
-    return read_big_endian<policy::PieceIndex>(body);
+std::optional<policy::ZoneMessage> parse_zone(std::string_view body) {
+    using Kind = policy::ZoneMessage::Kind;
+    constexpr std::size_t kSize = 9;
+    constexpr std::size_t kLeadershipSize = kSize + 9;
+    if (body.size() < kSize ||
+        static_cast<std::uint8_t>(body[0]) > static_cast<std::uint8_t>(Kind::kReserved))
+        return std::nullopt;
+    const auto kind = static_cast<Kind>(body[0]);
+    const auto first = read_big_endian<std::uint32_t>(body.substr(1));
+    const auto second = read_big_endian<std::uint32_t>(body.substr(5));
+    if (kind != Kind::kLeader) return policy::ZoneMessage{kind, first, second};
+    if (body.size() < kLeadershipSize) return std::nullopt;
+    const auto flags = static_cast<std::uint8_t>(body[kLeadershipSize - 1]);
+    return policy::ZoneMessage{.leadership = {first, (flags & 1U) != 0,
+                                              read_big_endian<policy::HostId>(body.substr(kSize)), second,
+                                              (flags & 2U) != 0}};
 }
 
 std::string slots(std::uint8_t id, std::uint8_t kind) {

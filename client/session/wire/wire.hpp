@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "client/policy/types.hpp"
+#include "client/policy/zones/zone_message.hpp"
 
 /// The messages that the plugin writes itself, as bytes, length prefix included.
 namespace shoal::client::wire {
@@ -20,15 +21,15 @@ std::string unchoke();
 std::string have(policy::PieceIndex piece);
 std::string have_all();
 std::string reject(policy::PieceIndex piece, std::uint32_t start, std::uint32_t length);
-std::string allowed_fast(policy::PieceIndex piece);
+std::string have_none();
+std::string bitfield(std::string_view bits);
 /// @param id  what the receiver's handshake calls the message
 std::string dont_have(std::uint8_t id, policy::PieceIndex piece);
 /// @param kind  an EqualSlots::Message
 std::string slots(std::uint8_t id, std::uint8_t kind);
-/// Asks for an ALLOWED_FAST of the piece.
-std::string import_request(std::uint8_t id, policy::PieceIndex piece);
-/// The body of import_request(); nothing where it is not one index.
-std::optional<policy::PieceIndex> parse_import_request(std::string_view body);
+std::string zone(std::uint8_t id, const policy::ZoneMessage& message);
+/// The body of zone(); nothing for an unknown kind or a short message. Further bytes are ignored.
+std::optional<policy::ZoneMessage> parse_zone(std::string_view body);
 /// @param item  at most 1,200 bytes
 std::string item(std::uint8_t id, std::string_view item);
 std::string origins(std::uint8_t id, const std::vector<policy::OriginId>& ids);
@@ -46,15 +47,15 @@ std::optional<StripeOffer> parse_stripes(std::string_view body);
 
 inline constexpr std::string_view kHandshakeKey = "shoal";
 inline constexpr std::string_view kRationKey = "ration";
-inline constexpr std::string_view kRackKey = "rack";
-inline constexpr std::string_view kHostKey = "host";
 inline constexpr std::string_view kOriginsMessage = "shoal_origins";
 /// What we call it. libtorrent and its own plugins use 1 to 8.
 inline constexpr std::uint8_t kOriginsId = 27;
 inline constexpr std::string_view kSlotsMessage = "shoal_slots";
 inline constexpr std::uint8_t kSlotsId = 30;
-inline constexpr std::string_view kImportMessage = "shoal_import";
-inline constexpr std::uint8_t kImportId = 31;
+/// Also the key of the zone's name in the handshake.
+inline constexpr std::string_view kZoneMessage = "shoal_zone";
+inline constexpr std::uint8_t kZoneId = 31;
+inline constexpr std::string_view kZoneHostKey = "shoal_zone_host";
 inline constexpr std::string_view kItemMessage = "shoal_item";
 inline constexpr std::uint8_t kItemId = 29;
 inline constexpr std::string_view kStripesMessage = "shoal_stripes";

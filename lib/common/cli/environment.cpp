@@ -96,18 +96,30 @@ bool belongs_to_other_commands(std::string_view program, std::string_view comman
     return known && (old_command || !in_this_program);
 }
 
+/// Returns the variable from which an option of this name is read, or nothing.
+std::string variable_of(std::string_view program, std::string_view command, const std::string& name,
+                        bool hook) {
+    const std::string now = environment_name(program, command, name);
+    const std::string old = old_environment_name(name);
+    const bool fact =
+        hook && std::find(kOldHookVariables.begin(), kOldHookVariables.end(), old) != kOldHookVariables.end();
+    const bool use_old =
+        is_set(old) && !is_set(now) && !fact && !belongs_to_other_commands(program, command, name);
+    return use_old ? old : is_service_link(now) ? "" : now;
+}
+
 void bind_options(CLI::App& app, std::string_view program, std::string_view command) {
     const bool hook = in_a_hook();
     for (CLI::Option* option : app.get_options()) {
         if (option->get_lnames().empty() || !option->get_configurable()) continue;
-        const std::string& name = option->get_lnames().front();
-        const std::string now = environment_name(program, command, name);
-        const std::string old = old_environment_name(name);
-        const bool fact = hook && std::find(kOldHookVariables.begin(), kOldHookVariables.end(), old) !=
-                                      kOldHookVariables.end();
-        const bool use_old =
-            is_set(old) && !is_set(now) && !fact && !belongs_to_other_commands(program, command, name);
-        option->envname(use_old ? old : is_service_link(now) ? "" : now);
+        std::string variable = variable_of(program, command, option->get_lnames().front(), hook);
+        // The other names of a flag may negate it.
+        for (const std::string& alias : option->get_lnames()) {
+            if (is_set(variable) || option->get_expected_min() == 0) break;
+            if (const std::string other = variable_of(program, command, alias, hook); is_set(other))
+                variable = other;
+        }
+        option->envname(variable);
     }
     for (CLI::App* one : app.get_subcommands([](CLI::App*) { return true; }))
         bind_options(*one, program, one->get_name());

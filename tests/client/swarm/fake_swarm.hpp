@@ -97,6 +97,7 @@ class FakeSwarm : public Swarm {
     [[nodiscard]] std::vector<PeerDetail> peer_details(TorrentId) const override { return {}; }
     [[nodiscard]] DiskCounts disk_counts() const override { return {}; }
     [[nodiscard]] std::vector<CardUse> card_use() const override { return {}; }
+    [[nodiscard]] ZoneTraffic zone_traffic() const override { return {}; }
     [[nodiscard]] std::vector<TrackerDetail> tracker_details(TorrentId) const override { return {}; }
     [[nodiscard]] std::vector<std::uint64_t> file_progress(TorrentId id) const override {
         return torrents.at(id).files_done;

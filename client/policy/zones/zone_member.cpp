@@ -1,0 +1,135 @@
+#include "client/policy/zones/zone_member.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::policy {
+
+ZoneMember::ZoneMember(HostId self, HasPiece has)
+    : election_(self),
+      imports_(election_.responsive_peers(), has, outbox_),
+      grants_(election_.responsive_peers(), std::move(has), outbox_) {}
+
+void ZoneMember::begin(std::uint32_t pieces, ZoneId zone) {
+    begun_ = true;
+    imports_.begin(pieces, zone);
+    grants_.begin(pieces);
+}
+
+void ZoneMember::local_joined(PeerId peer, HostId host) {
+    had_local_peer_ = true;
+    locals_.insert(peer);
+    election_.joined(peer, host);
+}
+
+void ZoneMember::remote_joined(PeerId peer, ZoneId zone) {
+    imports_.joined(peer, zone);
+    election_.activate();
+}
+
+void ZoneMember::left(PeerId peer, TimePoint now) {
+    if (locals_.erase(peer) == 0) return imports_.left(peer, now);
+    followers_.erase(peer);
+    election_.left(peer);
+    if (leader_ == kThisHost) grants_.left(peer);
+}
+
+void ZoneMember::receive(PeerId peer, const ZoneMessage& message, TimePoint now) {
+    using Kind = ZoneMessage::Kind;
+    if (peer != kThisHost && !locals_.contains(peer)) return;
+    switch (message.kind) {
+        case Kind::kLeader:
+            election_.receive(peer, message.leadership);
+            if (leader_ == kThisHost && message.leadership.rank() == followed_.rank() &&
+                followers_.insert(peer).second)
+                grants_.greet(peer);
+            break;
+        case Kind::kAsk:
+        case Kind::kAskAsLast:
+        case Kind::kClaim:
+        case Kind::kReturn:
+            if (leader_ == kThisHost) grants_.receive(peer, message, now);
+            break;
+        case Kind::kGrant:
+        case Kind::kDeny:
+        case Kind::kInvite:
+            if (leader_ == peer) imports_.receive(message, now);
+            break;
+        default:
+            break;
+    }
+}
+
+void ZoneMember::announced(PeerId peer, PieceIndex piece, TimePoint now) {
+    if (!locals_.contains(peer)) return imports_.announced(peer, piece);
+    election_.saw_traffic(peer);
+    grants_.announced(peer, piece, now);
+}
+
+void ZoneMember::received_block(PeerId peer, TimePoint now) {
+    stalled_ticks_ = 0;
+    if (locals_.contains(peer))
+        election_.saw_traffic(peer);
+    else
+        imports_.received(peer, now);
+}
+
+void ZoneMember::verified(PieceIndex piece, TimePoint now) {
+    stalled_ticks_ = 0;
+    imports_.verified(piece);
+    grants_.announced(kThisHost, piece, now);
+}
+
+std::vector<PeerId> ZoneMember::tick(TimePoint now, bool transfers) {
+    election_.tick(transfers || grants_.awaits_imports());
+    if (leader_ == kThisHost) grants_.tick(now);
+    open_ticks_ = std::max(open_ticks_ - 1, 0);
+    if (complete_ || mode() == ZoneMode::kOpen) return {};
+    stalled_ticks_ = imports_.remotes_have_more() ? stalled_ticks_ + 1 : 0;
+    if (stalled_ticks_ >= (election_.leadership().busy ? kBusyStallTimeout : kStallTimeout)) {
+        constexpr int kMaxOpenTicks = 3600;
+        open_ticks_ = std::exchange(next_open_ticks_, std::min(2 * next_open_ticks_, kMaxOpenTicks));
+        stalled_ticks_ = 0;
+    }
+    return imports_.tick(now);
+}
+
+ZoneMode ZoneMember::mode() const {
+    if (open_ticks_ > 0 || (settled_ && !had_local_peer_)) return ZoneMode::kOpen;
+    return election_.leadership().complete ? ZoneMode::kSupplied : ZoneMode::kImporting;
+}
+
+void ZoneMember::follow_leader() {
+    election_.update(begun_ && settled_ && imports_.has_remotes(), complete_);
+    const std::optional<PeerId> leader = election_.leader();
+    if (leader == leader_ && election_.leadership().rank() == followed_.rank()) return;
+    leader_ = leader;
+    followed_ = election_.leadership();
+    followers_.clear();
+    imports_.follow(leader, followed_.complete);
+    if (leader == kThisHost) grants_.restart();
+}
+
+void ZoneMember::deliver_own_messages(TimePoint now) {
+    for (AddressedMessage& one : std::exchange(outbox_, {})) {
+        if (one.to == kThisHost)
+            receive(kThisHost, one.message, now);
+        else
+            outbox_.push_back(one);
+    }
+}
+
+ZoneOutbox ZoneMember::decide(TimePoint now) {
+    follow_leader();
+    // The claims precede this, so that a new leader knows all running imports once it is confirmed.
+    election_.send(outbox_);
+    for (;;) {
+        if (!complete_ && mode() != ZoneMode::kOpen) imports_.ask();
+        if (leader_ == kThisHost && election_.is_confirmed()) grants_.grant(now);
+        if (std::ranges::count(outbox_, kThisHost, &AddressedMessage::to) == 0) break;
+        deliver_own_messages(now);
+    }
+    return std::exchange(outbox_, {});
+}
+
+}  // namespace shoal::policy

@@ -1,0 +1,15 @@
+#pragma once
+
+#include <cstdint>
+
+namespace shoal::client {
+
+/// What ZonePeer tells EqualSlots about a connection.
+struct ZoneRole {
+    bool hidden = false;       ///< this host only imports from the peer, and so needs no slot there
+    bool imports = false;      ///< the same in the other direction
+    bool leads = false;        ///< the peer is this host's leader
+    std::uint32_t pieces = 0;  ///< that a remote peer has, of which libtorrent may know only some
+};
+
+}  // namespace shoal::client

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/swarm/network_cards.hpp"
+
+namespace shoal::client {
+
+/// The zone in which a host finds itself when it starts.
+struct ZoneName {
+    std::string name;    ///< empty: it has none, and treats all peers alike
+    bool named = false;  ///< it is not only the host's subnet
+};
+
+/// Returns the switches of Slurm's topology address, or nothing if it has none.
+/// @param address  as in SLURM_TOPOLOGY_ADDR: "spine.leaf.node"
+/// @param pattern  as in SLURM_TOPOLOGY_ADDR_PATTERN: "switch.switch.node"
+std::string slurm_zone(std::string_view address, std::string_view pattern);
+
+/// Returns the subnet of the fastest card that peers may use, or nothing without one.
+std::string subnet_zone(const std::vector<Card>& cards);
+
+/// The profile's zone, or else Slurm's, or else the subnet. The `internet` profile has only the first.
+ZoneName find_zone(const SessionProfile& profile);
+
+}  // namespace shoal::client
