@@ -1,5 +1,5 @@
 # Fan-out of one file in simulated time, driven by the client's own swarm policy.
-add_library(shoal_simulate STATIC links.cpp membership.cpp origins.cpp scenario.cpp transfers.cpp)
+add_library(shoal_simulate STATIC links.cpp membership.cpp origins.cpp scenario.cpp transfers.cpp zones.cpp)
 target_link_libraries(shoal_simulate PUBLIC shoal_policy PRIVATE shoal_common shoal_warnings)
 
 add_executable(shoal-simulate main.cpp)

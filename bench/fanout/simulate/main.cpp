@@ -2,6 +2,7 @@
 #include <sys/resource.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <nlohmann/json.hpp>
 
@@ -53,6 +54,7 @@ nlohmann::ordered_json as_json(const Scenario& s, const Outcome& outcome, double
     out["released_s"] = outcome.released_at;
     out["origin_sent_copies"] = outcome.copies;
     out["origin_sent_until_one_copy"] = outcome.copies_until_one;
+    if (!outcome.entered.empty()) out["most_copies_into_a_zone"] = std::ranges::max(outcome.entered);
     out["origin_window"] = outcome.largest_window;
     out["taken_back"] = outcome.taken_back;
     out["connections_a_host"] = outcome.connections;
@@ -81,6 +83,9 @@ void print(const nlohmann::ordered_json& row) {
         "origin            {:.3f} copies until the swarm had one, {:.2f} in all; window {}, {} taken back\n",
         number("origin_sent_until_one_copy"), number("origin_sent_copies"), number("origin_window"),
         number("taken_back"));
+    if (row.contains("most_copies_into_a_zone"))
+        fmt::print("zones             at most {:.3f} copies entered each\n",
+                   number("most_copies_into_a_zone"));
     fmt::print("tracker           {} announces, {} in the busiest second; the last host joined at {:.2f} s\n",
                number("announces"), number("announces_a_second"), number("last_joined_s"));
     fmt::print("a host            {:.1f} connections, {:.0f} HAVE messages sent, uplink {:.0f} % busy\n",
@@ -123,6 +128,9 @@ void set_up_links(CLI::App& app, Options& options) {
     Scenario& s = options.scenario;
     app.add_option("--hosts", s.hosts, "Leechers")->capture_default_str()->check(CLI::Range(1U, 1'000'000U));
     app.add_option("--origins", s.origins, "Origins")->capture_default_str()->check(CLI::Range(1U, 64U));
+    app.add_option("--zones", s.zones, "To which the hosts are dealt out; their uplinks have no limit")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 1'000'001U));
     shoal::add_size(app, "--size", s.size, "Of the content");
     shoal::add_size(app, "--piece-size", options.piece_size, "Of a piece");
     shoal::add_rate(app, "--rate", options.rate, "Of every link, each way");

@@ -1,11 +1,12 @@
 #include "bench/fanout/simulate/membership.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace shoal::simulate {
 
-Membership::Membership(Swarm& swarm, Transfers& transfers, Origins& origins)
-    : swarm_(swarm), transfers_(transfers), origins_(origins) {
+Membership::Membership(Swarm& swarm, Zones& zones, Transfers& transfers, Origins& origins)
+    : swarm_(swarm), zones_(zones), transfers_(transfers), origins_(origins) {
     const Scenario& scenario = swarm.scenario;
     const std::uint32_t first_late = scenario.origins + scenario.hosts - scenario.late;
     for (HostId id = scenario.origins; id < swarm_.hosts.size(); ++id) {
@@ -29,11 +30,12 @@ void Membership::launch(HostId id) {
 }
 
 void Membership::connect(HostId one, HostId other) {
+    zones_.connect(one, other);
     for (const auto& [mine, theirs] : {std::pair{one, other}, std::pair{other, one}}) {
         swarm_.hosts[mine].neighbours.push_back(theirs);
         swarm_.hosts[mine].sated = false;
         if (!swarm_.map.local() || swarm_.is_origin(mine) || swarm_.is_origin(theirs) ||
-            swarm_.hosts[theirs].has == 0)
+            swarm_.hosts[theirs].has == 0 || !zones_.is_open(theirs, mine))
             continue;
         for (std::uint32_t piece = 0; piece < swarm_.pieces; ++piece) {
             if (swarm_.map.has(theirs, piece)) swarm_.map.seen(mine, piece);
@@ -50,6 +52,15 @@ void Membership::dial(HostId id) {
     // Half of its connections: who takes all that it may for itself leaves no room for those that come later.
     const std::uint32_t wanted = std::min<std::uint32_t>((swarm_.links.connections + 1) / 2,
                                                          static_cast<std::uint32_t>(joined_.size()));
+    std::vector<HostId> local;
+    if (swarm_.scenario.zones > 1)
+        std::ranges::copy_if(joined_, std::back_inserter(local),
+                             [&](HostId other) { return zones_.is_local(id, other); });
+    while (!local.empty() && 10 * mine.size() < 6ULL * wanted) {
+        std::swap(local.back(), local[swarm_.random.below(static_cast<std::uint32_t>(local.size()))]);
+        if (swarm_.hosts[local.back()].alive) connect(id, local.back());
+        local.pop_back();
+    }
     for (std::uint32_t tries = 0; mine.size() < wanted && tries < 4 * wanted + 20; ++tries) {
         const HostId other = joined_[swarm_.random.below(static_cast<std::uint32_t>(joined_.size()))];
         if (!swarm_.hosts[other].alive ||
@@ -72,7 +83,8 @@ void Membership::meet_origins(HostId id) {
     for (const HostId origin : met) {
         if (swarm_.origins[origin].ration == nullptr) continue;
         policy::Ration& ration = *swarm_.origins[origin].ration;
-        ration.peer_joined(id, policy::Ration::Kind::kShoal, 0, swarm_.time_point());
+        ration.peer_joined(id, policy::Ration::Kind::kShoal, zones_.group_of(origin, id),
+                           swarm_.time_point());
         std::vector<policy::OriginId> others;
         for (const HostId other : met) {
             if (other != origin) others.push_back(other + 1);
@@ -90,6 +102,7 @@ void Membership::join(HostId id) {
     dial(id);
     meet_origins(id);
     joined_.push_back(id);
+    zones_.joined(id);
     transfers_.pull(id);
 }
 
@@ -99,6 +112,7 @@ void Membership::kill(HostId id) {
     if (!swarm_.complete(host)) --swarm_.waiting;
     host.alive = false;
     swarm_.wants[id] = kNothing;
+    zones_.killed(id);
     for (const HostId other : host.neighbours) {
         Uplink& up = swarm_.hosts[other].up;
         if (!up.serves(id)) continue;

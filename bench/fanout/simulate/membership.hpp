@@ -9,11 +9,12 @@
 namespace shoal::simulate {
 
 /// Who starts when, whom the tracker tells it of, and who dies. The tracker answers in the order of arrival
-/// at its rate, with peers that announced before, any of them equally likely. What PEX would add is left out.
+/// at its rate, with peers that announced before, any of them equally likely, except that it takes 60 % from
+/// the host's zone. What PEX would add is left out.
 class Membership {
   public:
     /// Schedules the start of every leecher, and the deaths.
-    Membership(Swarm& swarm, Transfers& transfers, Origins& origins);
+    Membership(Swarm& swarm, Zones& zones, Transfers& transfers, Origins& origins);
 
     /// Its first announce is on the way.
     void launch(HostId id);
@@ -27,6 +28,7 @@ class Membership {
     void connect(HostId one, HostId other);
 
     Swarm& swarm_;
+    Zones& zones_;
     Transfers& transfers_;
     Origins& origins_;
     std::vector<HostId> joined_;

@@ -4,7 +4,8 @@
 
 namespace shoal::simulate {
 
-Origins::Origins(Swarm& swarm, Transfers& transfers) : swarm_(swarm), transfers_(transfers) {
+Origins::Origins(Swarm& swarm, Zones& zones, Transfers& transfers)
+    : swarm_(swarm), zones_(zones), transfers_(transfers) {
     for (HostId origin = 0; origin < swarm_.scenario.origins; ++origin) {
         Host& host = swarm_.hosts[origin];
         host.alive = true;
@@ -43,6 +44,7 @@ void Origins::act(HostId origin) {
     if (swarm_.scenario.origin_leaves) {
         swarm_.origins[origin].gone = true;
     } else {
+        zones_.released(origin);
         transfers_.fill_slots(origin);
     }
 }

@@ -10,7 +10,7 @@ namespace shoal::simulate {
 /// Where the model meets the client's policy: what an origin's policy::Ration is told, and what it does then.
 class Origins {
   public:
-    Origins(Swarm& swarm, Transfers& transfers);
+    Origins(Swarm& swarm, Zones& zones, Transfers& transfers);
 
     /// Carries out what the policy has decided.
     void act(HostId origin);
@@ -23,6 +23,7 @@ class Origins {
     void withdraw(HostId origin, HostId from, std::uint32_t piece);
 
     Swarm& swarm_;
+    Zones& zones_;
     Transfers& transfers_;
 };
 

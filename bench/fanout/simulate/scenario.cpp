@@ -78,6 +78,10 @@ class Simulation {
                 return origins_.offered(event.a, event.b, event.c);
             case Event::Kind::kTick:
                 return tick();
+            case Event::Kind::kZoneMessage:
+                return zones_.deliver(event);
+            case Event::Kind::kImport:
+                return transfers_.import_piece(event.a, event.b, event.c);
         }
     }
 
@@ -86,15 +90,19 @@ class Simulation {
         for (HostId origin = 0; origin < swarm_.scenario.origins; ++origin) {
             if (swarm_.rations(origin)) origins_.report_progress(origin);
         }
-        if (++ticks_ % 4 == 0 && swarm_.scenario.slots == 0) transfers_.sample_slots();
+        if (++ticks_ % 4 == 0) {
+            zones_.tick();
+            if (swarm_.scenario.slots == 0) transfers_.sample_slots();
+        }
         swarm_.queue.push(swarm_.now + to_time(kSeconds), Event::Kind::kTick, 0);
     }
 
     Swarm swarm_;
+    Zones zones_{swarm_};
     Transfers transfers_{
-        swarm_, [this](HostId origin, const Transfer& transfer) { origins_.sent(origin, transfer); }};
-    Origins origins_{swarm_, transfers_};
-    Membership membership_{swarm_, transfers_, origins_};
+        swarm_, zones_, [this](HostId origin, const Transfer& transfer) { origins_.sent(origin, transfer); }};
+    Origins origins_{swarm_, zones_, transfers_};
+    Membership membership_{swarm_, zones_, transfers_, origins_};
     std::uint32_t ticks_ = 0;
 };
 
@@ -143,6 +151,8 @@ Outcome run(const Scenario& scenario) {
         keep_later(all.late_finished, one.late_finished);
         all.unfinished = std::max(all.unfinished, one.unfinished);
         all.released_at = std::max(all.released_at, one.released_at);
+        for (std::size_t zone = 0; zone < all.entered.size(); ++zone)
+            all.entered[zone] += (one.entered[zone] - all.entered[zone]) / (thread + 1);
         all.taken_back += one.taken_back;
         all.haves += one.haves;
         all.connections += one.connections;

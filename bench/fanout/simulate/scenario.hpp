@@ -12,6 +12,7 @@ namespace shoal::simulate {
 struct Scenario {
     std::uint32_t hosts = 20;
     std::uint32_t origins = 1;
+    std::uint32_t zones = 1;  ///< the hosts are dealt out to them in turn, the origins first
     std::uint64_t size = 64 << 20;
     std::uint32_t piece_size = 64 << 10;
     double rate = 2.5e6;      ///< of every leecher's link, each way
@@ -63,6 +64,7 @@ struct Outcome {
     double released_at = -1;            ///< -1: never, or a plain seed
     double copies_until_one = 0;        ///< sent by all origins until every piece was at some leecher
     double copies = 0;
+    std::vector<double> entered;  ///< copies, by zone; empty with one zone
     std::uint32_t largest_window = 0;
     std::uint32_t taken_back = 0;
     std::uint64_t haves = 0;  ///< messages sent by leechers

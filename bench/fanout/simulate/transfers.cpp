@@ -24,6 +24,12 @@ void Transfers::begin(HostId from, HostId to, std::uint32_t piece, Time slot_sin
     up.advance(swarm_.now);
     up.add({0, swarm_.now, slot_since, to, piece, swarm_.bytes_of(piece), 0});
     schedule(from);
+    zones_.began(from, to, piece);
+}
+
+void Transfers::import_piece(HostId from, HostId to, std::uint32_t piece) {
+    if (swarm_.hosts[from].alive && swarm_.hosts[to].alive && !swarm_.map.taken(to, piece))
+        begin(from, to, piece, swarm_.now);
 }
 
 void Transfers::schedule(HostId id) {
@@ -37,7 +43,7 @@ void Transfers::schedule(HostId id) {
 
 bool Transfers::serve(HostId from, HostId to, Time slot_since) {
     Host& other = swarm_.hosts[to];
-    if (swarm_.wants[to] == kNothing) return false;
+    if (swarm_.wants[to] == kNothing || !zones_.is_open(from, to)) return false;
     if (swarm_.hosts[from].up.serves(to)) return false;
     if (full(other)) {
         other.refused = true;
@@ -56,7 +62,7 @@ void Transfers::for_free_slots(HostId id, Serve serve_one) {
     needs_.clear();
     for (std::uint32_t n = 0; n < degree && host.up.count() < host.slots; ++n) {
         const HostId to = host.neighbours[first + n < degree ? first + n : first + n - degree];
-        if (swarm_.wants[to] == kNothing) continue;
+        if (swarm_.wants[to] == kNothing || !zones_.is_open(id, to)) continue;
         if (swarm_.scenario.neediest_first) {
             needs_.push_back({to, swarm_.wants[to]});
         } else {
@@ -150,6 +156,7 @@ void Transfers::sent(HostId from, const Transfer& transfer) {
     if (receiver.met_origin && swarm_.released_at < 0 && swarm_.scenario.ration)
         swarm_.queue.push(checked + message, Event::Kind::kHeard, transfer.to, transfer.piece);
     --receiver.incoming;
+    zones_.arrived(from, transfer);
     if (swarm_.is_origin(from)) {
         const double copy = transfer.bytes / static_cast<double>(swarm_.scenario.size);
         swarm_.result.copies += copy;
@@ -170,8 +177,10 @@ void Transfers::usable(HostId id, std::uint32_t piece) {
     }
     swarm_.result.haves += host.neighbours.size();
     for (const HostId other : host.neighbours) {
-        if (swarm_.map.local() && !swarm_.is_origin(other)) swarm_.map.seen(other, piece);
+        if (swarm_.map.local() && !swarm_.is_origin(other) && zones_.is_open(id, other))
+            swarm_.map.seen(other, piece);
     }
+    zones_.verified(id, piece);
     if (swarm_.complete(host)) {
         host.done = host.checked;
         swarm_.wants[id] = kNothing;

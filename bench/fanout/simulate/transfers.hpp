@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bench/fanout/simulate/swarm.hpp"
+#include "bench/fanout/simulate/zones.hpp"
 
 namespace shoal::simulate {
 
@@ -22,9 +23,11 @@ class Transfers {
   public:
     using OriginSent = std::function<void(HostId origin, const Transfer& transfer)>;
 
-    Transfers(Swarm& swarm, OriginSent origin_sent) : swarm_(swarm), origin_sent_(std::move(origin_sent)) {}
+    Transfers(Swarm& swarm, Zones& zones, OriginSent origin_sent)
+        : swarm_(swarm), zones_(zones), origin_sent_(std::move(origin_sent)) {}
 
     void begin(HostId from, HostId to, std::uint32_t piece, Time slot_since);
+    void import_piece(HostId from, HostId to, std::uint32_t piece);
     void fill_slots(HostId id);
     void pull(HostId id);
     void lost(HostId to, std::uint32_t piece);
@@ -51,6 +54,7 @@ class Transfers {
     void sent(HostId from, const Transfer& transfer);
 
     Swarm& swarm_;
+    Zones& zones_;
     OriginSent origin_sent_;
     std::vector<Need> needs_;
     std::vector<bool> seen_outside_ = std::vector<bool>(swarm_.pieces);  ///< pieces that some leecher has
