@@ -125,7 +125,7 @@ void Membership::kill(HostId id) {
     const std::vector<Transfer> broken = host.up.transfers();
     host.up.drop([](const Transfer&) { return true; });
     for (const Transfer& transfer : broken) {
-        transfers_.lost(transfer.to, transfer.piece);
+        transfers_.lost(transfer.to, transfer.piece, transfer.is_import);
     }
     for (HostId origin = 0; origin < swarm_.scenario.origins; ++origin) {
         if (swarm_.origins[origin].ration == nullptr) continue;

@@ -18,11 +18,12 @@ bool Transfers::full(const Host& host) const {
 
 void Transfers::begin(HostId from, HostId to, std::uint32_t piece, Time slot_since) {
     swarm_.map.take(to, piece);
-    ++swarm_.hosts[to].incoming;
+    const bool is_import = !zones_.is_open(from, to) && !swarm_.rations(from);
+    if (!is_import) ++swarm_.hosts[to].incoming;
     ++swarm_.wants[to];
     Uplink& up = swarm_.hosts[from].up;
     up.advance(swarm_.now);
-    up.add({0, swarm_.now, slot_since, to, piece, swarm_.bytes_of(piece), 0});
+    up.add({0, swarm_.now, slot_since, to, piece, swarm_.bytes_of(piece), 0, is_import});
     schedule(from);
     zones_.began(from, to, piece);
 }
@@ -60,7 +61,7 @@ void Transfers::for_free_slots(HostId id, Serve serve_one) {
     const auto degree = static_cast<std::uint32_t>(host.neighbours.size());
     const std::uint32_t first = swarm_.random.below(std::max(degree, 1U));
     needs_.clear();
-    for (std::uint32_t n = 0; n < degree && host.up.count() < host.slots; ++n) {
+    for (std::uint32_t n = 0; n < degree && host.up.used_slots() < host.slots; ++n) {
         const HostId to = host.neighbours[first + n < degree ? first + n : first + n - degree];
         if (swarm_.wants[to] == kNothing || !zones_.is_open(id, to)) continue;
         if (swarm_.scenario.neediest_first) {
@@ -70,7 +71,7 @@ void Transfers::for_free_slots(HostId id, Serve serve_one) {
         }
     }
     // A few at a time: mostly the first one takes what there is.
-    for (auto next = needs_.begin(); next != needs_.end() && host.up.count() < host.slots; ++next) {
+    for (auto next = needs_.begin(); next != needs_.end() && host.up.used_slots() < host.slots; ++next) {
         std::iter_swap(next, std::min_element(next, needs_.end(),
                                               [](const Need& a, const Need& b) { return a.has < b.has; }));
         serve_one(next->host);
@@ -79,9 +80,9 @@ void Transfers::for_free_slots(HostId id, Serve serve_one) {
 
 void Transfers::fill_slots(HostId id) {
     Host& host = swarm_.hosts[id];
-    if (host.sated || host.up.count() >= host.slots || !serves(id)) return;
+    if (host.sated || host.up.used_slots() >= host.slots || !serves(id)) return;
     for_free_slots(id, [&](HostId to) { serve(id, to, swarm_.now); });
-    host.sated = host.up.count() < host.slots;
+    host.sated = host.up.used_slots() < host.slots;
 }
 
 void Transfers::offer_new(HostId id, std::uint32_t piece) {
@@ -94,7 +95,7 @@ void Transfers::offer_new(HostId id, std::uint32_t piece) {
             begin(id, to, piece, swarm_.now);
         }
     });
-    if (host.up.count() >= host.slots) host.sated = false;
+    if (host.up.used_slots() >= host.slots) host.sated = false;
 }
 
 void Transfers::pull(HostId id) {
@@ -110,14 +111,14 @@ void Transfers::pull(HostId id) {
         }
         const std::uint32_t place = first + n < degree ? first + n : first + n - degree;
         const HostId from = host.neighbours[place];
-        if (swarm_.hosts[from].up.count() < swarm_.hosts[from].slots && serves(from))
+        if (swarm_.hosts[from].up.used_slots() < swarm_.hosts[from].slots && serves(from))
             serve(from, id, swarm_.now);
     }
 }
 
-void Transfers::lost(HostId to, std::uint32_t piece) {
+void Transfers::lost(HostId to, std::uint32_t piece, bool is_import) {
     Host& host = swarm_.hosts[to];
-    --host.incoming;
+    if (!is_import) --host.incoming;
     swarm_.map.give_up(to, piece);
     if (swarm_.wants[to] != kNothing) --swarm_.wants[to];
     for (const HostId other : host.neighbours) swarm_.hosts[other].sated = false;
@@ -135,9 +136,9 @@ void Transfers::uplink_ready(HostId id, Time at) {
         if (!serves(id)) continue;
         // libtorrent keeps a peer unchoked until the next round, whatever others would like.
         const bool keep = swarm_.now - done.slot_since < to_time(swarm_.scenario.unchoke_interval);
-        if (keep && host.up.count() < host.slots) serve(id, done.to, done.slot_since);
+        if (keep && host.up.used_slots() < host.slots) serve(id, done.to, done.slot_since);
         fill_slots(id);
-        if (!keep && host.up.count() < host.slots) serve(id, done.to, swarm_.now);
+        if (!keep && host.up.used_slots() < host.slots) serve(id, done.to, swarm_.now);
     }
     schedule(id);
 }
@@ -155,7 +156,7 @@ void Transfers::sent(HostId from, const Transfer& transfer) {
     swarm_.queue.push(checked + 2 * message, Event::Kind::kUsable, transfer.to, transfer.piece);
     if (receiver.met_origin && swarm_.released_at < 0 && swarm_.scenario.ration)
         swarm_.queue.push(checked + message, Event::Kind::kHeard, transfer.to, transfer.piece);
-    --receiver.incoming;
+    if (!transfer.is_import) --receiver.incoming;
     zones_.arrived(from, transfer);
     if (swarm_.is_origin(from)) {
         const double copy = transfer.bytes / static_cast<double>(swarm_.scenario.size);
@@ -189,7 +190,7 @@ void Transfers::usable(HostId id, std::uint32_t piece) {
     } else if (host.refused && !full(host)) {
         pull(id);
     }
-    if (host.up.count() >= host.slots) {
+    if (host.up.used_slots() >= host.slots) {
         host.sated = false;
     } else if (host.sated) {
         offer_new(id, piece);

@@ -30,7 +30,7 @@ class Transfers {
     void import_piece(HostId from, HostId to, std::uint32_t piece);
     void fill_slots(HostId id);
     void pull(HostId id);
-    void lost(HostId to, std::uint32_t piece);
+    void lost(HostId to, std::uint32_t piece, bool is_import = false);
     void schedule(HostId id);
     void uplink_ready(HostId id, Time at);
     void usable(HostId id, std::uint32_t piece);

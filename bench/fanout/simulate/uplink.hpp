@@ -19,6 +19,7 @@ struct Transfer {
     std::uint32_t piece = 0;
     std::uint32_t bytes = 0;
     std::uint32_t reported = 0;  ///< to the origin's policy, while it goes on
+    bool is_import = false;      ///< it needs no slot
 };
 
 /// A link that all its transfers share equally, as TCP's do when nothing else limits them (processor
@@ -36,6 +37,9 @@ class Uplink {
     }
     [[nodiscard]] const std::vector<Transfer>& transfers() const { return transfers_; }
     [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(transfers_.size()); }
+    [[nodiscard]] std::uint32_t used_slots() const {
+        return static_cast<std::uint32_t>(std::ranges::count(transfers_, false, &Transfer::is_import));
+    }
     [[nodiscard]] bool serves(std::uint32_t host) const {
         return std::any_of(transfers_.begin(), transfers_.end(),
                            [&](const Transfer& t) { return t.to == host; });

@@ -12,7 +12,7 @@ namespace shoal::simulate {
 /// Runs the client's policy::ZoneMember on each host. With one zone it does nothing.
 ///
 /// Uplinks have no limit. A host knows at once what its neighbours have, while the zone's own messages wait
-/// in full queues. An import takes one of the slots at both ends, although the client adds it to them.
+/// in full queues.
 class Zones {
   public:
     explicit Zones(Swarm& swarm);

@@ -65,7 +65,7 @@ void ImportGrants::take_ask(PeerId peer, const ZoneMessage& message, TimePoint n
     if (in_zone || grants_.contains(piece) || asks >= kMaxAsksOfAPeer)
         outbox_.push_back({peer, {ZoneMessage::Kind::kDeny, piece}});
     else
-        asks_.push_back({peer, piece, message.kind == ZoneMessage::Kind::kAskAsLast});
+        asks_.push_back({peer, piece, message.kind == ZoneMessage::Kind::kAskAsLast, now});
 }
 
 void ImportGrants::announced(PeerId peer, PieceIndex piece, TimePoint now) {
@@ -201,13 +201,18 @@ std::optional<ImportGrants::Ask> ImportGrants::next_ask(std::size_t window, Time
         const Importer& importer = importers_[ask.peer];
         if (importer.in_flight >= share || (now < importer.rests_until && active > 0)) continue;
         if (least_unshared && importer.unshared >= *least_unshared + kUnsharedLead) continue;
-        if (ask.as_last && 2 * in_flight_ >= window) continue;
+        if (ask.as_last && in_flight_ > 0 && now >= ignores_turns_until_) continue;
         if (!best || rank(ask) < rank(*best)) best = ask;
     }
     return best;
 }
 
 void ImportGrants::grant(TimePoint now) {
+    // The zone whose turn it is may be slow, or gone.
+    const Duration timeout = 8 * usual_;
+    if (timeout > Duration::zero() && !asks_.empty() && asks_.front().as_last &&
+        now - asks_.front().since > timeout)
+        ignores_turns_until_ = now + 2 * timeout;
     const std::size_t size = window(now);
     while (in_flight_ < size && !asks_.empty()) {
         const std::optional<Ask> ask = next_ask(size, now);

@@ -49,6 +49,7 @@ class ImportGrants {
         PeerId peer = 0;
         PieceIndex piece = 0;
         bool as_last = false;
+        TimePoint since;
     };
     struct Grant {
         PeerId peer = 0;
@@ -90,6 +91,7 @@ class ImportGrants {
     std::set<PieceIndex> invited_;    ///< these are granted even if a host of the zone has them
     Duration usual_{0};               ///< from a grant to the arrival, smoothed
     unsigned timeouts_in_a_row_ = 0;  ///< without any arrival between them
+    TimePoint ignores_turns_until_{};
     Duration latency_{0};             ///< the least that an importer has reported
     std::deque<TimePoint> arrivals_;  ///< the recent ones
 };

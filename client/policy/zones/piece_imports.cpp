@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "client/policy/rendezvous.hpp"
-
 namespace shoal::policy {
 namespace {
 
@@ -13,9 +11,8 @@ constexpr std::array<std::size_t, 2> kOpenAsks{4, 2};
 
 }  // namespace
 
-void PieceImports::begin(std::uint32_t pieces, ZoneId own_zone) {
+void PieceImports::begin(std::uint32_t pieces) {
     count_ = pieces;
-    own_zone_ = own_zone;
     rescan_ = true;
     for (const auto& [id, remote] : remotes_) announced_many(id);
 }
@@ -34,7 +31,10 @@ void PieceImports::announced(PeerId remote, PieceIndex piece) {
     pieces_.resize(count_);
     Piece& known = pieces_[piece];
     const ZoneId zone = remotes_.at(remote).zone;
-    if (known.first_zone == 0) known.first_zone = zone;
+    if (known.first_zone == 0) {
+        known.first_zone = zone;
+        turns_.count_first(zone);
+    }
     known.in_several_zones = known.in_several_zones || zone != known.first_zone;
     if (known.in_several_zones && asked_[1].erase(piece) > 0) send_ask(piece, false);
     enqueue(piece);
@@ -53,17 +53,9 @@ void PieceImports::enqueue(PieceIndex piece) {
     rescan_ = queue.size() > count_;
 }
 
-/// If all zones took a new piece from the only zone that has it, that zone's uplink would carry many copies.
-/// So each piece has one zone that takes it first, from which the others then take it.
 bool PieceImports::is_turn_of_another_zone(PieceIndex piece) const {
     const Piece& known = pieces_[piece];
-    if (known.in_several_zones) return false;
-    const std::uint64_t own = rendezvous_weight(own_zone_, piece);
-    return std::ranges::any_of(remotes_, [&](const auto& entry) {
-        const Remote& remote = entry.second;
-        return remote.usable && remote.zone != known.first_zone &&
-               rendezvous_weight(remote.zone, piece) > own;
-    });
+    return !known.in_several_zones && known.first_zone == turns_.source() && !turns_.is_own_turn(piece);
 }
 
 void PieceImports::lost(PeerId remote, PieceIndex piece, TimePoint now) {
@@ -122,11 +114,10 @@ void PieceImports::start(PieceIndex piece, TimePoint now) {
 }
 
 std::optional<PeerId> PieceImports::best_source(PieceIndex piece) const {
-    const ZoneId first_zone = pieces_.empty() ? 0 : pieces_[piece].first_zone;
     std::optional<std::tuple<bool, bool, std::size_t, std::uint64_t, PeerId>> best;
     for (const auto& [id, remote] : remotes_) {
         if (!remote.usable || !has_(id, piece)) continue;
-        const std::tuple rank(remote.silent_ticks >= kSourceTimeout, remote.zone == first_zone,
+        const std::tuple rank(remote.silent_ticks >= kSourceTimeout, remote.zone == turns_.source(),
                               imports_from(id).size(), remote.last_import, id);
         if (!best || rank < *best) best = rank;
     }

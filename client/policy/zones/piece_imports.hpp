@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "client/policy/zones/zone_message.hpp"
+#include "client/policy/zones/zone_turns.hpp"
 
 namespace shoal::policy {
 
@@ -20,12 +21,12 @@ class PieceImports {
     /// A source that sends nothing for so many ticks is replaced, if there is another one.
     static constexpr int kSourceTimeout = 3;
 
-    /// @param locals  the responsive local peers; this and `outbox` outlive this object
-    PieceImports(const std::vector<PeerId>& locals, HasPiece has, ZoneOutbox& outbox)
-        : locals_(locals), has_(std::move(has)), outbox_(outbox) {}
+    /// @param locals  the responsive local peers; this, `turns` and `outbox` outlive this object
+    PieceImports(const std::vector<PeerId>& locals, HasPiece has, ZoneTurns& turns, ZoneOutbox& outbox)
+        : locals_(locals), has_(std::move(has)), turns_(turns), outbox_(outbox) {}
 
     /// The manifest is known, or this host's pieces have been checked again.
-    void begin(std::uint32_t pieces, ZoneId own_zone);
+    void begin(std::uint32_t pieces);
     void joined(PeerId remote, ZoneId zone) { remotes_[remote].zone = zone; }
     void left(PeerId remote, TimePoint now);
     /// A peer that is not usable is given no new imports.
@@ -85,9 +86,9 @@ class PieceImports {
 
     const std::vector<PeerId>& locals_;
     HasPiece has_;
+    ZoneTurns& turns_;
     ZoneOutbox& outbox_;
     std::uint32_t count_ = 0;
-    ZoneId own_zone_ = 0;
     std::map<PeerId, Remote> remotes_;
     std::vector<Piece> pieces_;  ///< empty until a remote peer has a piece
     std::optional<PeerId> leader_;

@@ -7,12 +7,13 @@ namespace shoal::policy {
 
 ZoneMember::ZoneMember(HostId self, HasPiece has)
     : election_(self),
-      imports_(election_.responsive_peers(), has, outbox_),
+      imports_(election_.responsive_peers(), has, turns_, outbox_),
       grants_(election_.responsive_peers(), std::move(has), outbox_) {}
 
 void ZoneMember::begin(std::uint32_t pieces, ZoneId zone) {
     begun_ = true;
-    imports_.begin(pieces, zone);
+    turns_.set_own(zone);
+    imports_.begin(pieces);
     grants_.begin(pieces);
 }
 
@@ -25,6 +26,19 @@ void ZoneMember::local_joined(PeerId peer, HostId host) {
 void ZoneMember::remote_joined(PeerId peer, ZoneId zone) {
     imports_.joined(peer, zone);
     election_.activate();
+    learn_zone(zone);
+}
+
+void ZoneMember::learn_zone(ZoneId zone) {
+    if (!turns_.add(zone)) return;
+    const ZoneMessage message{.kind = ZoneMessage::Kind::kOtherZone, .value = zone};
+    if (leader_ && leader_ != kThisHost) outbox_.push_back({*leader_, message});
+    for (const PeerId follower : followers_) outbox_.push_back({follower, message});
+}
+
+void ZoneMember::send_zones(PeerId to) {
+    for (const ZoneId zone : turns_.zones())
+        outbox_.push_back({to, {.kind = ZoneMessage::Kind::kOtherZone, .value = zone}});
 }
 
 void ZoneMember::left(PeerId peer, TimePoint now) {
@@ -41,8 +55,13 @@ void ZoneMember::receive(PeerId peer, const ZoneMessage& message, TimePoint now)
         case Kind::kLeader:
             election_.receive(peer, message.leadership);
             if (leader_ == kThisHost && message.leadership.rank() == followed_.rank() &&
-                followers_.insert(peer).second)
+                followers_.insert(peer).second) {
                 grants_.greet(peer);
+                send_zones(peer);
+            }
+            break;
+        case Kind::kOtherZone:
+            learn_zone(message.value);
             break;
         case Kind::kAsk:
         case Kind::kAskAsLast:
@@ -107,7 +126,10 @@ void ZoneMember::follow_leader() {
     followed_ = election_.leadership();
     followers_.clear();
     imports_.follow(leader, followed_.complete);
-    if (leader == kThisHost) grants_.restart();
+    if (leader == kThisHost)
+        grants_.restart();
+    else if (leader)
+        send_zones(*leader);
 }
 
 void ZoneMember::deliver_own_messages(TimePoint now) {

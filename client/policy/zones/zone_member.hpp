@@ -59,9 +59,12 @@ class ZoneMember {
 
   private:
     void follow_leader();
+    void learn_zone(ZoneId zone);
+    void send_zones(PeerId to);
     void deliver_own_messages(TimePoint now);
 
     ZoneOutbox outbox_;
+    ZoneTurns turns_;
     Election election_;
     PieceImports imports_;
     ImportGrants grants_;

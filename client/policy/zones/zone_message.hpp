@@ -38,18 +38,19 @@ struct ZoneMessage {
         // Between local peers.
         kLeader = 0,
         kAsk = 1,        ///< to the leader: the sender could import the piece
-        kAskAsLast = 2,  ///< the same, but it is another zone's turn to take the piece from its only source
+        kAskAsLast = 2,  ///< the same, but it is another zone's turn to take the piece first; see ZoneTurns
         kGrant = 3,
         kDeny = 4,
-        kClaim = 5,   ///< to the leader: the sender is already downloading the piece from another zone
-        kReturn = 6,  ///< to the leader: the sender has no source for the piece any more
-        kInvite = 7,  ///< from the leader: ask for the piece even if a local peer has it
+        kClaim = 5,      ///< to the leader: the sender is already downloading the piece from another zone
+        kReturn = 6,     ///< to the leader: the sender has no source for the piece any more
+        kInvite = 7,     ///< from the leader: ask for the piece even if a local peer has it
+        kOtherZone = 8,  ///< to and from the leader: `value` is a ZoneId that takes part
         // Between remote peers.
-        kShowPiece = 8,  ///< asks for a HAVE
-        kShowAll = 9,    ///< asks for a bitfield
-        kShowNone = 10,  ///< asks for HAVE_NONE
-        kMode = 11,      ///< `value` is the sender's ZoneMode
-        kReserved = 12   ///< `value` is 1 while the sender needs its link for its own zone
+        kShowPiece = 9,  ///< asks for a HAVE
+        kShowAll = 10,   ///< asks for a bitfield
+        kShowNone = 11,  ///< asks for HAVE_NONE
+        kMode = 12,      ///< `value` is the sender's ZoneMode
+        kReserved = 13   ///< `value` is 1 while the sender needs its link for its own zone
     };
 
     Kind kind = Kind::kLeader;
