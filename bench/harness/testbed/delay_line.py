@@ -26,24 +26,25 @@ class DelayLine:
     """Context manager: a process that holds every IPv4 packet of every host for `seconds` before the switch sees it. Packets
     are neither lost nor reordered. One tap a bridge, so that a rack's own traffic does not leave the rack."""
 
-    def __init__(self, network, seconds):
+    def __init__(self, network, seconds, cards=None):
+        """Only what `cards` send is delayed, if they are given."""
         self._network = network
         self._seconds = seconds
+        self._cards = cards or [host.cards[0] for host in network.hosts]
 
     def __enter__(self):
         switch = self._network.switch
-        taps = {host.rack: f"tap{'' if host.rack is None else host.rack}" for host in self._network.hosts}
+        taps = {card.bridge: f"tap-{card.bridge}" for card in self._cards}
         with namespaces.inside(switch):
             files = [_open_tap(name) for name in taps.values()]
-        bridge = {rack: "bridge0" if rack is None else f"rack{rack}" for rack in taps}
-        lines = [line for rack, tap in taps.items() for line in (
-            f"link set {tap} txqueuelen 30000 master {bridge[rack]}",
+        lines = [line for bridge, tap in taps.items() for line in (
+            f"link set {tap} txqueuelen 30000 master {bridge}",
             f"link set {tap} type bridge_slave learning off flood off mcast_flood off bcast_flood off", f"link set {tap} up")]
         _batch(tool("ip"), switch, lines)
-        _batch(tool("tc"), switch, [line for host in self._network.hosts for line in (
-            f"qdisc add dev {host.port} clsact",
-            f"filter add dev {host.port} ingress protocol ip u32 match u32 0 0 action mirred egress redirect dev "
-            f"{taps[host.rack]}")])
+        _batch(tool("tc"), switch, [line for card in self._cards for line in (
+            f"qdisc add dev {card.port} clsact",
+            f"filter add dev {card.port} ingress protocol ip u32 match u32 0 0 action mirred egress redirect dev "
+            f"{taps[card.bridge]}")])
         parent = os.getpid()
         self._pid = os.fork()
         if self._pid == 0:

@@ -2,9 +2,9 @@
 
 import layouts
 from network_case import MIB, NetworkCase
-from routes import TIMEOUT, GetByDht, GetByTracker
 from shoal_testing import clients
 from shoal_testing.processes import run
+from shoal_testing.routes import TIMEOUT, GetByDht, GetByTracker
 from shoal_testing.tools import tool
 
 

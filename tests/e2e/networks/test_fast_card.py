@@ -4,8 +4,8 @@ import json
 
 from fleet_support import REFUSED_PEER
 from network_case import MIB, NetworkCase
-from routes import TIMEOUT, Channel, GetByTracker, GetInClosedFleet, Mirror, Push
 from shoal_testing.processes import Background, run
+from shoal_testing.routes import TIMEOUT, Channel, GetByTracker, GetInClosedFleet, Mirror, Push
 from shoal_testing.sshd import DISK
 from shoal_testing.tools import program, tool
 

@@ -1,8 +1,8 @@
 """The fast network is there, but does not work as it seems to, or stops working."""
 
 from network_case import MIB, NetworkCase
-from routes import TIMEOUT, Channel, GetInClosedFleet, Push
 from shoal_testing.processes import run
+from shoal_testing.routes import TIMEOUT, Channel, GetInClosedFleet, Push
 from shoal_testing.tools import tool
 from test_fast_card import SLOW, two_cards
 

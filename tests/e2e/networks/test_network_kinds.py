@@ -8,8 +8,8 @@ import time
 
 import layouts
 from network_case import Links, NetworkCase
-from routes import TIMEOUT, Aria2, Channel, GetByDht, GetByTracker, Mirror, Push
 from shoal_testing.processes import wait_until
+from shoal_testing.routes import TIMEOUT, Aria2, Channel, GetByDht, GetByTracker, Mirror, Push
 from shoal_testing.withholding import withheld_data
 
 ROUTES = [Aria2, Push, GetByTracker, GetByDht, Channel, Mirror]
