@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "client/policy/served_peers.hpp"
+
 namespace shoal::policy {
 
 HandOut* Roster::Peer::find(PieceIndex piece) {
@@ -74,11 +76,15 @@ Roster::Peer* Roster::next(std::uint32_t most, const std::set<PeerId>& refused) 
     Peer* best = nullptr;
     Rank best_rank{};
     for (auto& [id, group] : groups_) {
+        // So many peers of the origin's zone fill its link, and pass the pieces on to the other zones.
+        const bool takes_all = id == kOwnGroup && group.peers.size() >= kEqualSlots;
         for (const auto& [load, turn, peer_id] : group.peers) {
-            if (load >= most + 1) break;
+            if (load >= most + 1 && !takes_all) break;
             if (refused.count(peer_id) != 0) continue;
             Peer& peer = peers_.at(peer_id);
-            const std::uint32_t its_most = peer.finished == 0 ? 1 : most;
+            const std::uint32_t its_most = peer.finished == 0        ? 1
+                                           : takes_all && !peer.slow ? UINT32_MAX
+                                                                     : most;
             if (peer.hand_outs.size() >= its_most) continue;
             const Rank rank{id != kOwnGroup || peer.slow, load, group.handed_out, turn};
             if (best == nullptr || rank < best_rank) {

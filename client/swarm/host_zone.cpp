@@ -38,12 +38,15 @@ std::string subnet_zone(const std::vector<Card>& cards) {
 }
 
 ZoneName find_zone(const SessionProfile& profile) {
-    if (!profile.zone.empty()) return {profile.zone, true};
-    if (profile.network == Network::kInternet) return {};
-    const std::string switches = slurm_zone(variable_or_empty("SLURM_TOPOLOGY_ADDR"),
-                                            variable_or_empty("SLURM_TOPOLOGY_ADDR_PATTERN"));
-    if (!switches.empty()) return {switches, true};
-    return {subnet_zone(network_cards(profile, interface_addresses())), false};
+    if (profile.zone.empty() && profile.network == Network::kInternet) return {};
+    const std::vector<Card> cards = network_cards(profile, interface_addresses());
+    ZoneName zone{profile.zone, true};
+    if (zone.name.empty())
+        zone.name = slurm_zone(variable_or_empty("SLURM_TOPOLOGY_ADDR"),
+                               variable_or_empty("SLURM_TOPOLOGY_ADDR_PATTERN"));
+    if (zone.name.empty()) zone = {subnet_zone(cards), false};
+    for (const Card& card : cards) zone.subnets.push_back(card.subnet());
+    return zone;
 }
 
 }  // namespace shoal::client

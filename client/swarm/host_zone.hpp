@@ -11,8 +11,9 @@ namespace shoal::client {
 
 /// The zone in which a host finds itself when it starts.
 struct ZoneName {
-    std::string name;    ///< empty: it has none, and treats all peers alike
-    bool named = false;  ///< it is not only the host's subnet
+    std::string name;                  ///< empty: it has none, and treats all peers alike
+    bool named = false;                ///< it is not only the host's subnet
+    std::vector<IpNetwork> subnets{};  ///< of all its cards; their hosts are probably in the zone
 };
 
 /// Returns the switches of Slurm's topology address, or nothing if it has none.

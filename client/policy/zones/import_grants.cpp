@@ -72,10 +72,9 @@ void ImportGrants::announced(PeerId peer, PieceIndex piece, TimePoint now) {
     invited_.erase(piece);
     deny_asks_for(piece);
     const auto grant = grants_.find(piece);
-    if (grant == grants_.end()) return;
-    if (grant->second.peer == peer) return arrive(grant, now);
-    importers_[grant->second.peer].shared = now;
-    remove_grant(grant);
+    if (grant != grants_.end() && grant->second.peer == peer) return arrive(grant, now);
+    last_shared_ = now;
+    if (grant != grants_.end()) remove_grant(grant);
 }
 
 void ImportGrants::arrive(Grants::iterator found, TimePoint now) {
@@ -84,12 +83,13 @@ void ImportGrants::arrive(Grants::iterator found, TimePoint now) {
     Importer& importer = importers_[grant.peer];
     --in_flight_;
     --importer.in_flight;
-    if (importer.unshared++ == 0) importer.shared = now;
+    ++importer.unshared;
     importer.proven = true;
     const Duration took = now - grant.since;
     usual_ = usual_ == Duration::zero() ? took : usual_ + (took - usual_) / 4;
     timeouts_in_a_row_ = 0;
     arrivals_.push_back(now);
+    grant.since = now;
     const bool leader_has = grant.peer != kThisHost && has_(kThisHost, piece);
     if (leader_has || peers_.empty() || another_peer_has(piece, grant.peer)) remove_grant(found);
 }
@@ -151,8 +151,9 @@ bool ImportGrants::is_late(const Grant& grant, TimePoint now) const {
     const Duration timeout =
         std::max<Duration>(4 * usual_, std::chrono::seconds(1)) * doubled(timeouts_in_a_row_);
     if (!grant.arrived) return now - grant.since >= timeout;
-    // The fault may lie with the receivers, unless one of them imports well.
-    return now - importers_.at(grant.peer).shared >= 2 * timeout &&
+    // The receivers may be busy with other pieces. They may also be the slow ones, unless one of them imports
+    // well.
+    return now - std::max(grant.since, last_shared_) >= 2 * timeout &&
            std::ranges::any_of(importers_, [&](const auto& other) {
                return other.first != grant.peer && other.second.proven;
            });

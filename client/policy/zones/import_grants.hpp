@@ -53,13 +53,12 @@ class ImportGrants {
     };
     struct Grant {
         PeerId peer = 0;
-        TimePoint since;
+        TimePoint since;  ///< of the grant, and then of the arrival
         bool arrived = false;
     };
     struct Importer {
         std::size_t in_flight = 0;
         std::size_t unshared = 0;  ///< pieces that have arrived, and that no other host has yet
-        TimePoint shared{};        ///< when one of them last reached another host, or the first one arrived
         TimePoint asked{};
         TimePoint rests_until{};
         unsigned timeouts = 0;
@@ -91,6 +90,7 @@ class ImportGrants {
     std::set<PieceIndex> invited_;    ///< these are granted even if a host of the zone has them
     Duration usual_{0};               ///< from a grant to the arrival, smoothed
     unsigned timeouts_in_a_row_ = 0;  ///< without any arrival between them
+    TimePoint last_shared_{};         ///< when a host last got a piece from within the zone
     TimePoint ignores_turns_until_{};
     Duration latency_{0};             ///< the least that an importer has reported
     std::deque<TimePoint> arrivals_;  ///< the recent ones

@@ -5,9 +5,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "client/swarm/host_zone.hpp"
 #include "common/base/mutex.hpp"
+#include "common/net/ip_networks.hpp"
 #include "common/net/zone_tag.hpp"
 
 namespace shoal::client {
@@ -16,13 +18,19 @@ namespace shoal::client {
 class OwnZone {
   public:
     explicit OwnZone(ZoneName zone)
-        : tag_(zone_tag::of_zone(zone.name, zone.named)), named_(zone.named), name_(std::move(zone.name)) {}
+        : tag_(zone_tag::of_zone(zone.name, zone.named)),
+          named_(zone.named),
+          subnets_(std::move(zone.subnets)),
+          name_(std::move(zone.name)) {}
 
     /// See zone_tag.hpp.
     [[nodiscard]] const std::string& tag() const { return tag_; }
     [[nodiscard]] std::string name() const {
         const Lock lock(mutex_);
         return name_;
+    }
+    [[nodiscard]] bool is_probably_local(const IpAddress& address) const {
+        return any_contains(subnets_, address);
     }
     /// A tracker's site replaces the subnet, for new connections.
     void use_site(std::string_view site) {
@@ -37,6 +45,7 @@ class OwnZone {
   private:
     const std::string tag_;
     const bool named_;
+    const std::vector<IpNetwork> subnets_;
     mutable Mutex mutex_;
     std::string name_ SHOAL_GUARDED_BY(mutex_);
 };

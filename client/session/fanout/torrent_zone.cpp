@@ -9,6 +9,7 @@
 
 #include "client/session/fanout/zone_peer.hpp"
 #include "client/session/wire/connection.hpp"
+#include "common/base/log.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -17,6 +18,8 @@ namespace {
 
 /// How long a host waits for handshakes, and for a local peer, before it downloads from another zone.
 constexpr auto kSettleTimeout = std::chrono::milliseconds(250);
+/// A host whose link is full may drop a SYN, which is repeated after a second.
+constexpr int kMaxSettleWaits = 6;
 
 }  // namespace
 
@@ -62,26 +65,33 @@ void TorrentZone::tick() {
     act();
 }
 
-policy::PeerId TorrentZone::connecting() {
-    ++handshakes_;
+policy::PeerId TorrentZone::connecting(const IpAddress& address) {
+    handshakes_[next_peer_] = own().is_probably_local(address);
     return next_peer_++;
 }
 
 void TorrentZone::connected(policy::PeerId id, ZonePeer* peer) {
-    --handshakes_;
+    handshakes_.erase(id);
     if (peer != nullptr) peers_.emplace(id, peer);
-    if (!settled_ && !settle_timer_ && peer != nullptr && peer->is_remote()) {
-        settle_timer_.emplace(*session_->context, kSettleTimeout);
-        settle_timer_->async_wait([zone = weak_from_this()](const boost::system::error_code& cancelled) {
-            if (const auto self = zone.lock(); self && !cancelled) self->settle();
-        });
-    }
+    if (!settled_ && !settle_timer_ && peer != nullptr && peer->is_remote()) wait_to_settle();
     settle_if_ready();
+}
+
+void TorrentZone::wait_to_settle() {
+    settle_timer_.emplace(*session_->context, kSettleTimeout);
+    settle_timer_->async_wait([zone = weak_from_this()](const boost::system::error_code& cancelled) {
+        const auto self = zone.lock();
+        if (self == nullptr || cancelled || self->settled_) return;
+        const bool awaits_local =
+            !self->member_.has_local_peers() &&
+            std::ranges::any_of(self->handshakes_, [](const auto& one) { return one.second; });
+        awaits_local && ++self->settle_waits_ < kMaxSettleWaits ? self->wait_to_settle() : self->settle();
+    });
 }
 
 void TorrentZone::settle_if_ready() {
     const bool expects_local_peer = own().has_other_hosts && !member_.has_local_peers();
-    if (!settled_ && handshakes_ == 0 && !peers_.empty() && !expects_local_peer) settle();
+    if (!settled_ && handshakes_.empty() && !peers_.empty() && !expects_local_peer) settle();
 }
 
 void TorrentZone::settle() {
@@ -100,8 +110,12 @@ void TorrentZone::left(policy::PeerId id) {
 void TorrentZone::act() {
     const policy::ZoneOutbox messages = member_.decide(policy::TimePoint::clock::now());
     // A write that fails ends its connection later, so this map does not change meanwhile.
-    if (const policy::ZoneMode mode = member_.mode(); std::exchange(mode_, mode) != mode)
+    if (const policy::ZoneMode mode = member_.mode(); std::exchange(mode_, mode) != mode) {
         for (const auto& [id, peer] : peers_) peer->apply_mode();
+        if (mode == policy::ZoneMode::kOpen && member_.has_local_peers())
+            log::info("the peers of this zone supply nothing; downloading from other zones for a while",
+                      {{"zone", own().name()}});
+    }
     if (const auto leader = member_.leader(); std::exchange(leader_, leader) != leader)
         for (const auto& [id, peer] : peers_) peer->set_leader(id == leader);
     for (const auto& [to, message] : messages)

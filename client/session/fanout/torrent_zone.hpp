@@ -42,7 +42,7 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
 
     // The rest is for ZonePeer.
     /// A connection has begun. Returns its number.
-    policy::PeerId connecting();
+    policy::PeerId connecting(const IpAddress& address);
     /// Its handshake is over, or has failed.
     /// @param peer  null unless it has named its zone; it calls left() before it ends
     void connected(policy::PeerId id, ZonePeer* peer);
@@ -63,6 +63,7 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
     [[nodiscard]] int hidden_seeds() const;
 
   private:
+    void wait_to_settle();
     void settle_if_ready();
     void settle();
 
@@ -74,7 +75,9 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
     libtorrent::bitfield pieces_;
     std::map<policy::PeerId, ZonePeer*> peers_;
     policy::PeerId next_peer_ = policy::kThisHost + 1;
-    int handshakes_ = 0;  ///< that are not over yet
+    std::map<policy::PeerId, bool>
+        handshakes_;  ///< that are not over yet; whether the peer is probably local
+    int settle_waits_ = 0;
     std::optional<boost::asio::steady_timer> settle_timer_;
     policy::ZoneMode mode_ = policy::ZoneMode::kImporting;
     std::optional<policy::PeerId> leader_;

@@ -14,6 +14,7 @@
 #include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/client_id.hpp"
 #include "client/session/wire/connection.hpp"
+#include "client/session/wire/endpoint.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
 
@@ -24,7 +25,10 @@ using policy::ZoneMessage;
 using policy::ZoneMode;
 
 ZonePeer::ZonePeer(Connection connection, const std::shared_ptr<TorrentZone>& zone, bool takes_part)
-    : connection_(std::move(connection)), zone_(zone), id_(zone->connecting()), takes_part_(takes_part) {}
+    : connection_(std::move(connection)),
+      zone_(zone),
+      id_(zone->connecting(address())),
+      takes_part_(takes_part) {}
 
 ZonePeer::~ZonePeer() {
     leave();
@@ -33,6 +37,10 @@ ZonePeer::~ZonePeer() {
 std::string_view ZonePeer::zone_in(const lt::bdecode_node& handshake) {
     const auto name = handshake.dict_find_string_value(std::string(wire::kZoneMessage));
     return name.size() > kMaxZoneLength ? std::string_view() : std::string_view(name.data(), name.size());
+}
+
+IpAddress ZonePeer::address() const {
+    return from_libtorrent(connection_.remote().address(), 0).address;
 }
 
 void ZonePeer::suspend(const Connection& connection, bool suspended) {
@@ -114,7 +122,7 @@ bool ZonePeer::on_extension_handshake(const lt::bdecode_node& handshake) {
         end_handshake_without_zone();
         return false;
     }
-    if (side_ == Side::kUnknown) id_ = zone->connecting();
+    if (side_ == Side::kUnknown) id_ = zone->connecting(address());
     side_ = name == zone->own().name() ? Side::kLocal : Side::kRemote;
     if (is_remote()) {
         const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));

@@ -10,6 +10,7 @@
 
 #include "client/policy/zones/zone_message.hpp"
 #include "client/session/fanout/zone_role.hpp"
+#include "common/net/ip_address.hpp"
 
 namespace shoal::client {
 
@@ -67,6 +68,7 @@ class ZonePeer : public libtorrent::peer_plugin {
 
     /// Null unless the peer has named its zone and is still connected.
     [[nodiscard]] std::shared_ptr<TorrentZone> zone() const;
+    [[nodiscard]] IpAddress address() const;
     void end_handshake_without_zone();
     void leave();
     void record(policy::PieceIndex piece, bool has);
