@@ -37,4 +37,16 @@ bool LaunchQueue::retry(std::size_t host, Clock::time_point now) {
     return true;
 }
 
+bool LaunchQueue::retry_lookup(std::size_t host, Clock::time_point launched, Clock::duration timeout,
+                               Clock::time_point now) {
+    using namespace std::chrono_literals;
+    const Clock::time_point since = unresolved_since_.try_emplace(host, launched).first->second;
+    const Clock::time_point deadline = std::max(since, last_login_) + timeout;
+    if (now >= deadline) return false;
+    // The delay grows with the time that has passed, so that the retries do not keep the resolver overloaded.
+    const auto longest = std::clamp<Clock::duration>(now - since, 300ms, 5s);
+    add(host, std::min(deadline, now + longest * std::uniform_int_distribution(50, 100)(random_) / 100));
+    return true;
+}
+
 }  // namespace shoal::client::push

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <random>
 #include <set>
 #include <utility>
@@ -35,10 +36,17 @@ class LaunchQueue {
     void remove(std::size_t host) { due_.erase({{}, host}); }
     /// Queues a host whose login was dropped, after a growing delay. Returns false after kMaxRetries.
     bool retry(std::size_t host, Clock::time_point now);
+    /// Queues a host whose name could not be resolved for the moment. Returns false once `timeout` has passed
+    /// since both its first such launch and the last login of any host.
+    bool retry_lookup(std::size_t host, Clock::time_point launched, Clock::duration timeout,
+                      Clock::time_point now);
+    void note_login(Clock::time_point now) { last_login_ = now; }
 
   private:
     std::set<std::pair<Clock::time_point, std::size_t>> due_;
     std::vector<int> retries_;
+    std::map<std::size_t, Clock::time_point> unresolved_since_;
+    Clock::time_point last_login_{};
     LaunchLimits limits_;
     std::minstd_rand random_;
 };

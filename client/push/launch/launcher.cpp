@@ -149,6 +149,17 @@ bool Launcher::was_dropped(int exit_code, const std::string& errors) const {
            !mentions(errors, {"denied", "fail", "expired", "ssh: "});
 }
 
+bool Launcher::got_no_banner(int exit_code, const std::string& errors) const {
+    return program == "ssh" && exit_code == kSshFailed &&
+           mentions(errors, {"timed out during banner exchange"});
+}
+
+bool Launcher::lookup_failed_temporarily(int exit_code, const std::string& errors) const {
+    // The texts of EAI_AGAIN in glibc and in musl.
+    return program == "ssh" && exit_code == kSshFailed &&
+           mentions(errors, {"Temporary failure in name resolution", ": Try again"});
+}
+
 bool Launcher::lacks_program(int exit_code, const std::string& errors) const {
     constexpr int kNotFound = 127;
     // With sudo, that code means that sudo itself is missing.

@@ -34,6 +34,10 @@ struct Launcher {
 
     /// The server closed the connection without a reason, as sshd does beyond its MaxStartups.
     [[nodiscard]] bool was_dropped(int exit_code, const std::string& errors) const;
+    /// ssh's own timeout passed before the server had answered.
+    [[nodiscard]] bool got_no_banner(int exit_code, const std::string& errors) const;
+    /// The resolver did not answer, or was overloaded. The name may well exist.
+    [[nodiscard]] bool lookup_failed_temporarily(int exit_code, const std::string& errors) const;
     [[nodiscard]] bool lacks_program(int exit_code, const std::string& errors) const;
     /// @param started  the exit came after the Hello instead
     [[nodiscard]] Failed explain_exit(const Host& host, int exit_code, bool started,

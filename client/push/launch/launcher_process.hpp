@@ -13,13 +13,15 @@ namespace shoal::client::push {
 /// which then ends the agents in order. It is killed with this object.
 class LauncherProcess final : public HostConnection {
   public:
-    static constexpr std::size_t kDescriptors = 4;
+    /// Its pipes. It has one more for its exit until poll_for_exit().
+    static constexpr std::size_t kMinDescriptors = 3;
 
     /// The poller reports `owner` when exchange() has work. Throws Error if the program cannot be started.
     LauncherProcess(const std::vector<std::string>& command, Poller& poller, std::size_t owner,
                     std::optional<std::vector<std::string>> environment);
 
     [[nodiscard]] bool exit_wakes_poller() const override { return process_.exit_wakes_poller(); }
+    void poll_for_exit() { process_.close_exit_event(); }
 
   private:
     int input() override { return process_.input().get(); }

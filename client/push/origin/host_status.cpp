@@ -25,6 +25,14 @@ void HostStatus::enter(HostState next, Clock::time_point now) {
     lossy_connection.reset();
 }
 
+void HostStatus::note_login_of(const HostStatus& other, Clock::duration connect_timeout,
+                               Clock::time_point now) {
+    // Logins that begin together reach a shared step, such as the ssh agent, in any order. One that began
+    // much later has overtaken this host, and must not keep it from timing out.
+    if (state == HostState::kConnecting && other.progressed < progressed + connect_timeout / 4)
+        passed_over = now;
+}
+
 void HostStatus::connected(const Hello& hello, Clock::time_point now) {
     enter(HostState::kConnected, now);
     revision = hello.revision;
@@ -82,8 +90,9 @@ bool HostStatus::needs_tunnel(bool others_tunnelled, Clock::time_point now) cons
 std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::time_point any_progressed,
                                             Clock::time_point now) const {
     if (state == HostState::kQueued || finished()) return std::nullopt;
-    const auto limit = state == HostState::kConnecting ? timeouts.connect : timeouts.progress;
-    if (now - heard >= limit)
+    const bool connecting = state == HostState::kConnecting;
+    const auto limit = connecting ? timeouts.connect : timeouts.progress;
+    if (now - (connecting ? std::max(heard, passed_over) : heard) >= limit)
         return Failed{ExitCode::kNoPeer,
                       fmt::format("{} {}", launching() ? "did not start within" : "has not responded for",
                                   format_duration(limit))};

@@ -57,7 +57,7 @@ struct HostStatus {
     bool waited = false;                ///< for another download, so the others had nothing to share with it
     int revision = 0;                   ///< of its agent, once that has started
     bool tunnelled = false;             ///< it has answered through a tunnel
-    /// When other hosts last made progress while it had to wait for its turn at the origin.
+    /// When other hosts last made progress while it may have waited for its turn, to log in or for data.
     Clock::time_point passed_over{};
     RateMeter rate = RateMeter();         ///< of its download
     std::optional<OldAgent> old_agent{};  ///< if its agent is of version 0.2.0
@@ -77,6 +77,8 @@ struct HostStatus {
     }
 
     void enter(HostState next, Clock::time_point now);
+    /// `other` was connecting until now. This host's timeout starts again if it may have waited behind it.
+    void note_login_of(const HostStatus& other, Clock::duration connect_timeout, Clock::time_point now);
     void connected(const Hello& hello, Clock::time_point now);
     void accepts_peers(std::uint16_t on_port, Clock::time_point now);
     void update(Progress next, Clock::time_point now);

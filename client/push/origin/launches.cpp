@@ -6,6 +6,7 @@
 #include <random>
 
 #include "client/push/launch/node_connection.hpp"
+#include "common/posix/open_files.hpp"
 #include "common/posix/usable_cores.hpp"
 
 namespace shoal::client::push {
@@ -27,6 +28,11 @@ bool has_idle_core() {
     return load >> averages >> averages >> averages >> runnable && runnable <= usable_cores();
 }
 
+bool is_short_of_descriptors(std::size_t hosts) {
+    constexpr std::size_t kSpare = 1024;  // enough for the peers of all network threads
+    return open_files_allowed() < kSpare + hosts * (LauncherProcess::kMinDescriptors + 1);
+}
+
 }  // namespace
 
 Launches::Launches(const PushOptions& options, std::vector<HostStatus>& hosts, HostConnections& connections,
@@ -38,6 +44,7 @@ Launches::Launches(const PushOptions& options, std::vector<HostStatus>& hosts, H
       steps_(steps),
       fail_(std::move(fail)),
       limits_(launch_limits(options.parallel)),
+      polls_for_exits_(is_short_of_descriptors(options.hosts.size())),
       queue_(options.hosts.size(), limits_, std::random_device()()) {}
 
 void Launches::launch_more() {
@@ -74,12 +81,15 @@ void Launches::launch(const SharedSteps::Nodes& group) {
     }
     try {
         const std::size_t first = group.begin()->second;
-        if (group.size() > 1)
+        if (group.size() > 1) {
             steps_.start(group, uses_script(first), Clock::now());
-        else
-            connections_[first] = std::make_unique<LauncherProcess>(
+        } else {
+            auto process = std::make_unique<LauncherProcess>(
                 launcher.command_for(options_.hosts[first], uses_script(first)), poller_, first,
                 launcher.program == "srun" ? std::optional(srun_environment()) : std::nullopt);
+            if (polls_for_exits_) process->poll_for_exit();
+            connections_[first] = std::move(process);
+        }
         launched_any_ = true;
     } catch (const Error& error) {
         if (!launched_any_) throw;  // it would be the same for every host
@@ -105,19 +115,39 @@ void Launches::accept_nodes() {
     }
 }
 
+void Launches::note_login(std::size_t host, Clock::time_point now) {
+    if (hosts_[host].state != HostState::kConnecting) return;
+    queue_.note_login(now);
+    for (HostStatus& other : hosts_)
+        other.note_login_of(hosts_[host], options_.launcher.connect_timeout, now);
+}
+
+/// Through a jump host, ssh's own timeout also runs while the login to the jump host waits behind others.
+bool Launches::was_crowded_out(const HostStatus& host, int code, const std::string& errors,
+                               Clock::time_point now) const {
+    const Launcher& launcher = options_.launcher;
+    return launcher.was_dropped(code, errors) ||
+           (launcher.got_no_banner(code, errors) && now - host.passed_over < launcher.connect_timeout / 2);
+}
+
 void Launches::handle_exit(std::size_t host, int code, const std::string& errors) {
     const Launcher& launcher = options_.launcher;
     HostStatus& status = hosts_[host];
     const auto now = Clock::now();
     const bool connecting = status.state == HostState::kConnecting;
     Failed failure = launcher.explain_exit(options_.hosts[host], code, !status.launching(), errors);
+    const bool lacks_program = connecting && launcher.lacks_program(code, errors);
+    if (lacks_program) note_login(host, now);
     if (code == NodeConnection::kCutOff) {
         relaunch_alone(host, now);  // Slurm aborts a whole step if it cannot start one of its tasks
-    } else if (connecting && launcher.was_dropped(code, errors)) {
+    } else if (connecting && launcher.lookup_failed_temporarily(code, errors)) {
+        if (!queue_.retry_lookup(host, status.progressed, launcher.connect_timeout, now))
+            return fail_(host, std::move(failure));
+    } else if (connecting && was_crowded_out(status, code, errors, now)) {
         if (!queue_.retry(host, now)) return fail_(host, std::move(failure));
     } else if (status.launching() && lacking_.contains(host)) {
         return fail_(host, lacking_.at(host));
-    } else if (connecting && launcher.lacks_program(code, errors) && launcher.remote_program == "shoal") {
+    } else if (lacks_program && launcher.remote_program == "shoal") {
         // The first command is a plain one, for forced commands and for launchers without a shell.
         lacking_.emplace(host, std::move(failure));
         relaunch(host, now);

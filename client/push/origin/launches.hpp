@@ -30,6 +30,8 @@ class Launches {
     void launch_more();
     /// Takes the connections that the nodes of shared steps have made.
     void accept_nodes();
+    /// A command has run on this host. If it was still connecting, others may have waited for its login.
+    void note_login(std::size_t host, Clock::time_point now);
     /// The launcher has exited before the host's result. Fails the host, or queues another launch.
     void handle_exit(std::size_t host, int code, const std::string& errors);
     void relaunch(std::size_t host, Clock::time_point now);
@@ -39,6 +41,8 @@ class Launches {
   private:
     [[nodiscard]] bool shares_steps() const;
     [[nodiscard]] bool uses_script(std::size_t host) const;
+    [[nodiscard]] bool was_crowded_out(const HostStatus& host, int code, const std::string& errors,
+                                       Clock::time_point now) const;
     void launch(const SharedSteps::Nodes& group);
     void relaunch_alone(std::size_t host, Clock::time_point now);
 
@@ -49,6 +53,7 @@ class Launches {
     SharedSteps& steps_;
     OnFailure fail_;
     const LaunchLimits limits_;
+    const bool polls_for_exits_;  ///< which notices them later, but saves a descriptor for each host
     LaunchQueue queue_;
     std::set<std::size_t> alone_;  ///< nodes for which a shared step has not worked
     std::map<std::size_t, Failed> lacking_;

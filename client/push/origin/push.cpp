@@ -27,8 +27,8 @@ constexpr std::chrono::milliseconds kTick{200};
 
 void require_open_files(std::size_t hosts) {
     constexpr std::size_t kOwn = 256;  // for peers, tunnels and the source
-    const std::size_t needed = kOwn + hosts * LauncherProcess::kDescriptors;
-    allow_many_open_files(std::max(kManyOpenFiles, needed));
+    const std::size_t needed = kOwn + hosts * LauncherProcess::kMinDescriptors;
+    allow_many_open_files(std::max(kManyOpenFiles, 2 * needed));
     if (open_files_allowed() < needed)
         throw Error(
             ExitCode::kFailed, count_of(hosts, "host"),
@@ -196,6 +196,7 @@ class Push {
             }
             if (!reply || status.state == HostState::kFailed) continue;
             status.heard = Clock::now();
+            launches_.note_login(host, status.heard);
             std::visit([this, host](const auto& message) { this->handle(host, message); }, *reply);
         }
         if (!connection.exit_code()) return;

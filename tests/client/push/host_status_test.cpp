@@ -31,6 +31,25 @@ TEST(HostStatus, HasNoTimeoutWhileItWaitsForTheOrigin) {
     EXPECT_EQ(failure_at(host, 1000), "");
 }
 
+TEST(HostStatus, ALoginWaitsBehindThoseThatBeganWithIt) {
+    HostStatus host{"a"};
+    HostStatus other{"b"};
+    host.enter(HostState::kConnecting, at_second(0));
+    other.enter(HostState::kConnecting, at_second(1));
+    host.note_login_of(other, std::chrono::seconds(30), at_second(25));
+    EXPECT_EQ(failure_at(host, 54), "");
+    EXPECT_THAT(failure_at(host, 55), testing::StartsWith("did not start within"));
+}
+
+TEST(HostStatus, ALoginThatIsOvertakenTimesOut) {
+    HostStatus host{"a"};
+    HostStatus other{"b"};
+    host.enter(HostState::kConnecting, at_second(0));
+    other.enter(HostState::kConnecting, at_second(20));
+    host.note_login_of(other, std::chrono::seconds(30), at_second(21));
+    EXPECT_THAT(failure_at(host, 30), testing::StartsWith("did not start within"));
+}
+
 TEST(HostStatus, BytesThatFallAndRiseAgainAreNoProgress) {
     HostStatus host{"a"};
     host.update({Progress::Step::kDownloading, 10, 10, 1, 1, {}}, at_second(0));

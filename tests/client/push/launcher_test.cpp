@@ -17,6 +17,30 @@ TEST(Launcher, TakesOnlyAnUnexplainedCloseForADroppedLogin) {
         EXPECT_FALSE(Launcher().was_dropped(255, reason + closed)) << reason;
 }
 
+TEST(Launcher, TellsATemporaryLookupFailureFromAnUnknownName) {
+    const std::string failed = "ssh: Could not resolve hostname a: ";
+    EXPECT_TRUE(Launcher().lookup_failed_temporarily(255, failed + "Temporary failure in name resolution"));
+    EXPECT_TRUE(Launcher().lookup_failed_temporarily(255, failed + "Try again"));
+    EXPECT_FALSE(Launcher().lookup_failed_temporarily(255, failed + "Name or service not known"));
+    EXPECT_FALSE(Launcher().lookup_failed_temporarily(1, "sudo: Temporary failure in name resolution"));
+}
+
+TEST(LaunchQueue, RetriesALookupUntilATimeoutAfterTheLastLogin) {
+    using namespace std::chrono_literals;
+    const Clock::time_point start;
+    LaunchQueue queue(1, {64, 64}, 1);
+    int launches = 0;
+    Clock::time_point now = start;
+    for (; now < start + 1h; now += 100ms) {
+        if (now <= start + 100s) queue.note_login(now);
+        if (queue.take(0, now).empty()) continue;
+        ++launches;
+        if (!queue.retry_lookup(0, now, 30s, now)) break;
+    }
+    EXPECT_EQ(now, start + 130s);
+    EXPECT_THAT(launches, testing::AllOf(testing::Gt(26), testing::Lt(65)));
+}
+
 TEST(LaunchQueue, RetriesLaterAndNotForever) {
     LaunchQueue queue(1, {64, 64}, 1);
     Clock::time_point now;

@@ -1,5 +1,6 @@
 """How `shoal push` starts on its hosts, and how it reports those where it cannot."""
 
+import fcntl
 import os
 import pwd
 import shutil
@@ -61,6 +62,45 @@ class Messages(LauncherCase):
                 library.write(update)
             self.push("a", "--install", code=1)
         self.assertEqual(len(set((self.folder / "hosts/a/ids").read_text().split())), 2)
+
+
+class Crowds(LauncherCase):
+    def fake_ssh(self, code):
+        """`code` runs before each login, with the name in $host."""
+        self.script("ssh", f'while [ "$1" != -- ]; do shift; done; host=$2; cd {self.folder}\n{code}\nexec sh -c "$3"')
+        self.environment["PATH"] = f"{self.folder}:{self.environment['PATH']}"
+        self.common = ["--dry-run", "--json"]
+
+    def test_logins_that_wait_behind_others_do_not_time_out(self):
+        self.fake_ssh('[ $host != dead ] || exec sleep 600; flock card sleep 0.5')
+        result = self.push("n[1-10],dead", "--connect-timeout", "4s", code=4)
+        self.assertEqual(list(by_host(result, "host_failed", "message")), ["dead"])
+
+    def test_a_login_that_timed_out_at_a_busy_jump_host_is_repeated(self):
+        self.fake_ssh('if [ $host = late ] && mkdir tried; then until grep -q host_done log; do sleep 0.05; done\n'
+                      'echo Connection timed out during banner exchange >&2; exit 255; fi')
+        with Background(self.command("first,late", "out", ["--connect-timeout", "10m"]), self.folder / "log", self.origin, env=self.environment) as push:
+            self.assertEqual(push.wait(), 0, push.output())
+
+    def test_only_a_temporary_lookup_failure_is_repeated(self):
+        self.fake_ssh('fail() { echo "ssh: Could not resolve hostname $host: $1" >&2; exit 255; }; echo $host >>tries\n'
+                      '[ $host != unknown ] || fail "Name or service not known"\n'
+                      '[ $(grep -c busy tries) -gt 2 ] || fail "Temporary failure in name resolution"')
+        self.assertEqual(list(by_host(self.push("busy,unknown", code=4), "host_failed", "message")), ["unknown"])
+        self.assertCountEqual((self.folder / "tries").read_text().split(), ["busy"] * 3 + ["unknown"])
+
+    def test_a_host_needs_three_descriptors(self):
+        # Every launcher waits until all have started. With four descriptors each, they could not.
+        self.script("launch", f'echo >>{self.folder}/started; echo waited >&2; exec flock -s {self.folder}/gate false')
+        command = [tool("prlimit"), "--nofile=1156", *self.command("n[1-300]", "out", ["--parallel", "300", "--connect-timeout", "10m"])]
+        with open(self.folder / "gate", "w") as gate, open(self.folder / "started", "w+") as started:
+            fcntl.flock(gate, fcntl.LOCK_EX)
+            push = self.enterContext(Background(command, self.folder / "log", self.origin, env=self.environment))
+            wait_until(lambda: os.fstat(started.fileno()).st_size == 300 or push.output(), "all launchers run")
+        self.assertEqual(push.wait(), 1)
+        self.assertNotIn("open files", push.output())
+        self.assertIn(": waited\n", push.output())
+        self.assertEqual((self.folder / "started").stat().st_size, 300)
 
 
 class ClusterCase(PushCase):
