@@ -111,6 +111,8 @@ class Trial:
         case = self._case
         slowed = case.time_scale > 1
         os.sync()
+        if slowed:
+            self._evict_copies()
         with contextlib.ExitStack() as stack:
             warm = stack.enter_context(contextlib.closing(WarmMemory(case.size * case.hosts if slowed else 0)))
             processors = machine.Processors(stack.enter_context(cores_kept_awake(self._folder)) if slowed else ())
@@ -128,6 +130,12 @@ class Trial:
         if case.rate:
             row["copies"] = row["seconds"] / case.one_copy_seconds
         return {**row, **(push_phases(done.stdout, row["seconds"]) if name in ("push", "sync") else {})}
+
+    def _evict_copies(self) -> None:
+        """The older versions of all hosts would fill this one machine's memory, and leave none to warm for the new copies."""
+        for file in (path for host in self._cluster.hosts for path in host.disk.rglob("*.bin")):
+            with open(file, "rb") as opened:
+                os.posix_fadvise(opened.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
     def _sent_bytes(self) -> int:
         return int(self._cluster.control.path("/proc/1/net/dev").read_text().partition("eth0:")[2].split()[8])
