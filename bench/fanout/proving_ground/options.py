@@ -64,7 +64,8 @@ def _add_link_options(parser):
     group.add_argument("--rate", type=checked(units.rate), metavar="RATE", default=rate,
                        help=f"of every link, both ways ({units.show_rate(rate)})")
     group.add_argument("--origin-rate", type=checked(units.rate), metavar="RATE", help="of the servers' links (as the others)")
-    group.add_argument("--piece-size", type=checked(units.size), metavar="SIZE", default=piece_size, help=f"({units.show_size(piece_size)})")
+    group.add_argument("--piece-size", type=checked(units.size), metavar="SIZE", default=piece_size,
+                       help=f"`push` and `channel` choose their own, so for them it only labels the result ({units.show_size(piece_size)})")
     group.add_argument("--mirrors", type=checked(whole), metavar="N", default=10, help="servers of `mirrors` and `sharded` (%(default)s)")
     group.add_argument("--congestion", metavar="NAME", default="cubic", help="TCP's congestion control (%(default)s)")
     group.add_argument("--mtu", type=int, metavar="BYTES", default=Conditions.mtu, help="of every link (%(default)s)")
@@ -76,6 +77,8 @@ def _add_link_options(parser):
                        help="slow the programs' time: K real seconds look to them like one, and links K times as fast as they "
                             "are. All times that are given (--kill, --join, --delay, --limit) and all in the results are the "
                             "programs'; rates are the links' own (%(default)s)")
+    group.add_argument("--min-rto", type=checked(units.duration), metavar="DUR", default=0.0,
+                       help="TCP's shortest retransmission timeout in real time, for links on which a packet waits over 200 ms")
     group.add_argument("--slow-cpu", action="store_true",
                        help="also slow every thread K times, so that this machine stands for hosts with a core for each thread")
     group = parser.add_argument_group("running")

@@ -7,6 +7,7 @@ import signal
 import time
 
 from harness import machine, units
+from harness.strategies.sent import SentStrategy
 from harness.testbed import probes
 from harness.testbed.piece_map import PieceMap, holes, same_bytes
 from harness.testbed.program import Barrier, cores_kept_awake, stop_all
@@ -47,6 +48,7 @@ class Race:
         self._early = []
         self._dead = set()
         self._exec_times = {}
+        self._sender = None     # the origin's command, for a SentStrategy
 
     def run(self):
         self._folder.mkdir(parents=True)
@@ -86,18 +88,29 @@ class Race:
         self._deaths = sorted((plan for plan in testbed.plans if plan.dies is not None), key=lambda plan: plan.dies)
         barrier = Barrier()
         try:
-            first = [plan for plan in testbed.plans if plan.starts == 0]
-            for plan in first:
-                self._start(plan, barrier)
-            barrier.wait_ready(len(first))
+            waiting = self._line_up(barrier)
+            barrier.wait_ready(waiting)
             self._prepare_measuring()
             testbed.start_slow_cpu()
             self._stopwatch = Stopwatch(self._conditions.time_scale)
-            barrier.release(len(first))
+            barrier.release(waiting)
             self._watch()
             self._exec_times = barrier.stamps()
         finally:
             barrier.close()
+
+    def _line_up(self, barrier):
+        """Starts the programs with which the race begins, and returns how many of them wait at the barrier."""
+        testbed = self._testbed
+        first = [plan for plan in testbed.plans if plan.starts == 0]
+        is_sent = isinstance(self._strategy, SentStrategy)
+        for plan in first:
+            self._start(plan, None if is_sent else barrier)
+        if not is_sent:
+            return len(first)
+        self._sender = testbed.start(testbed.servers[0], self._strategy.prepare(testbed, list(self._programs.values())), barrier)
+        self._sender.favour()
+        return 1
 
     def _start(self, plan, barrier=None):
         place = self._testbed.leechers[plan.number]
@@ -130,9 +143,10 @@ class Race:
                 self._kill(self._deaths.pop(0))
             if self._memory:
                 self._memory.free_up_to(self._received(testbed.ports.read()))
+            sender_failed = self._sender_failed()
             running = self._note_completions()
             open_ones = waited_for - self._completed.keys()
-            if not open_ones or now > self._limit:
+            if not open_ones or now > self._limit or sender_failed:
                 break
             if not self._joins and not open_ones & running:
                 break  # those that are not complete have ended: they will not be
@@ -140,6 +154,9 @@ class Race:
                 self._look(now)
             time.sleep(max(_LEAST_LOOK_S, _LOOK_S * len(testbed.plans)))
         self._look(self._elapsed())
+
+    def _sender_failed(self):
+        return self._sender is not None and not self._sender.poll() and self._sender.status != 0
 
     def _elapsed(self):
         return self._stopwatch.elapsed()
@@ -165,7 +182,8 @@ class Race:
                 at = self._strategy.done_at(place, program, plan)
                 if at is not None:
                     self._completed[number] = at
-                    if not place.content.exists() or holes(place.content, self._conditions.size):
+                    content = self._strategy.content(place)
+                    if not content.exists() or holes(content, self._conditions.size):
                         self._early.append(number)
         return running
 
@@ -279,6 +297,8 @@ class Race:
     def _failures(self):
         """What those said last that were left behind: the first three of them."""
         said = []
+        if self._sender_failed():
+            said.append(f"the origin ended with {self._sender.status}: {self._sender.output()[-600:].strip()}")
         for number, program in sorted(self._programs.items()):
             if number not in self._completed and number not in self._dead and len(said) < 3:
                 state = "still ran" if program.status is None else f"ended with {program.status}"
@@ -287,9 +307,8 @@ class Race:
 
     def _verify(self):
         """The hosts whose content, said to be complete, is not the source's, byte for byte."""
-        return [number for number in sorted(self._completed)
-                if not self._testbed.leechers[number].content.exists()
-                or not same_bytes(self._testbed.leechers[number].content, self._source)]
+        copies = {number: self._strategy.content(self._testbed.leechers[number]) for number in sorted(self._completed)}
+        return [number for number, copy in copies.items() if not copy.exists() or not same_bytes(copy, self._source)]
 
     def _keep_logs(self):
         for place in (*self._testbed.leechers, *self._testbed.servers):

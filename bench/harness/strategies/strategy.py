@@ -25,6 +25,10 @@ class Strategy:
         """The command of one leecher."""
         raise NotImplementedError
 
+    def content(self, place):
+        """The path of the leecher's complete copy."""
+        return place.content
+
     def done_at(self, place, program, plan):
         """The time of the day at which the leecher's content was complete, or None."""
         raise NotImplementedError

@@ -57,6 +57,7 @@ class Conditions:
     queue: int | None = None        # bytes a switch's port queues; None: 100 ms of the link, at least 48 KiB
     time_scale: int = 1             # real seconds that one of the programs' lasts
     slow_cpu: bool = False          # every thread is slowed by the time scale too
+    min_rto: float = 0.0            # real seconds of TCP's shortest retransmission timeout; 0: the kernel's
     mtu: int = 1500
     shoal_options: list = dataclasses.field(default_factory=list)  # further arguments of shoal's `seed` and `get`
 

@@ -54,6 +54,13 @@ class SmallRun(Fanout):
         again = run([*_RUN, "table", self.folder / "result.json"])
         self.assertEqual((again.returncode, again.stdout.strip()), (0, table.strip()), again.stderr)
 
+    def test_a_push_and_a_release_in_slowed_time(self):
+        _, races = self.measure("--no-curl", "--hosts", "3", "--rate", "8Mbit/s", "--size", "1MiB", "--time-scale", "2", "--min-rto", "300ms",
+                                "--strategies", "push,channel")
+        self.assertEqual([(race["strategy"], race["finished"]) for race in races], [("push", 3), ("channel", 3)])
+        for race in races:
+            self.assertGreater(race["servers_sent_copies"], 0.99)
+
     def test_racks_a_slow_host_deaths_and_latecomers(self):
         _, (race,) = self.measure("--no-curl", "--hosts", "10", "--rate", "20Mbit/s", "--size", "2MiB", "--racks", "2", "--uplink",
                                   "20Mbit/s", "--slow", "1:4Mbit/s", "--kill", "2@500ms", "--join", "2@1s-2s")

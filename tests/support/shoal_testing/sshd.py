@@ -161,7 +161,8 @@ class Cluster:
         return self._by_name[name]
 
     def __enter__(self):
-        etc, ssh = self._write_etc(), self._write_ssh()
+        etc = write_accounts(self.folder / "etc", {name: host.address for name, host in self._by_name.items()})
+        ssh = write_ssh_files(self.folder / "ssh")
         with contextlib.ExitStack() as stack:
             stack.enter_context(self.network)
             for host in self._by_name.values():
@@ -181,26 +182,28 @@ class Cluster:
     def __exit__(self, *_):
         self._stack.close()
 
-    def _write_etc(self):
-        etc = self.folder / "etc"
-        etc.mkdir(parents=True)
-        users = [line for line in pathlib.Path("/etc/passwd").read_text().splitlines(True) if not line.startswith("root:")]
-        (etc / "passwd").write_text("".join([f"root:*:0:0:root:{HOME}:/bin/sh\n", *users]))
-        (etc / "shadow").touch()  # sshd refuses an account that is locked there
-        (etc / "nsswitch.conf").write_text("passwd: files\ngroup: files\nhosts: files\n")
-        (etc / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{host.address} {name}\n" for name, host in self._by_name.items()))
-        return etc
 
-    def _write_ssh(self):
-        ssh = self.folder / "ssh"
-        ssh.mkdir(0o700)
-        for key in ("id_ed25519", "host_key"):
-            run([tool("ssh-keygen"), "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", ssh / key]).check_returncode()
-        (ssh / "known_hosts").write_text("* " + (ssh / "host_key.pub").read_text())
-        (ssh / "config").write_text(_SSH_CONFIG)
-        (ssh / "config").chmod(0o600)
-        (ssh / "sshd_config").write_text(_SSHD_CONFIG)
-        return ssh
+def write_accounts(etc, addresses):
+    """Creates the directory `etc`, with the files that replace those of /etc. `addresses` is by host name."""
+    etc.mkdir(parents=True)
+    users = [line for line in pathlib.Path("/etc/passwd").read_text().splitlines(True) if not line.startswith("root:")]
+    (etc / "passwd").write_text("".join([f"root:*:0:0:root:{HOME}:/bin/sh\n", *users]))
+    (etc / "shadow").touch()  # sshd refuses an account that is locked there
+    (etc / "nsswitch.conf").write_text("passwd: files\ngroup: files\nhosts: files\n")
+    (etc / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{address} {name}\n" for name, address in addresses.items()))
+    return etc
+
+
+def write_ssh_files(ssh):
+    """Creates the directory `ssh`, which the client and the server must find as HOME/.ssh."""
+    ssh.mkdir(0o700)
+    for key in ("id_ed25519", "host_key"):
+        run([tool("ssh-keygen"), "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", ssh / key]).check_returncode()
+    (ssh / "known_hosts").write_text("* " + (ssh / "host_key.pub").read_text())
+    (ssh / "config").write_text(_SSH_CONFIG)
+    (ssh / "config").chmod(0o600)
+    (ssh / "sshd_config").write_text(_SSHD_CONFIG)
+    return ssh
 
 
 class _Process(subprocess.Popen):
