@@ -1,9 +1,11 @@
 """The mirror while hosts, the tracker, the upstream and the disk fail."""
 
 import json
+import shutil
 import signal
 
 from mirror_site import MIB, WEIGHTS, MirrorSite
+from shoal_testing.processes import wait_until
 
 SIZE = len(WEIGHTS)
 REST = WEIGHTS[MIB:]
@@ -141,6 +143,31 @@ class Cache(MirrorSite):
             self.assert_body(host.open(f"/org/model/resolve/main/{name}"), files[name])
         self.assertEqual(sorted(path.read_bytes()[:1] for path in host.files()), [b"x", b"z"])
         self.assertEqual((self.hub.body_bytes, host.metric("cache_bytes")), (3 * MIB, 2 * MIB))
+
+    def test_it_takes_half_of_the_space_that_other_files_leave(self):
+        disk = self.small_disk("disk", "40m")
+        host = self.host("a", "--mirror-dir", disk)
+        self.assertAlmostEqual(host.metric("cache_limit_bytes"), 20 * MIB, delta=MIB)
+        (disk / "other").write_bytes(bytes(20 * MIB))
+        wait_until(lambda: 9 * MIB < host.metric("cache_limit_bytes") <= 10 * MIB, "the limit follows the disk")
+
+    def test_it_shrinks_when_another_program_fills_the_disk(self):
+        files = {name: name.encode() * 2 * MIB for name in "xyz"}
+        self.hub.commit("org/other", files)
+        disk = self.small_disk("disk", "40m")
+        host = self.host("a", "--mirror-dir", disk, "--mirror-cache-size", "1GiB", "--mirror-free-percent", "20")
+        for name in "xyzx":
+            self.assert_body(host.open(f"/org/other/resolve/main/{name}"), files[name])
+        (disk / "other").write_bytes(bytes(shutil.disk_usage(disk).free - 7 * MIB))
+        wait_until(lambda: shutil.disk_usage(disk).free >= 8 * MIB, "a fifth of the disk is free")
+        self.assertEqual(sorted(path.read_bytes()[:1] for path in disk.glob("*/sha256-*")), [b"x", b"z"])
+
+        self.fault(hold_at=2 * MIB)
+        self.begin(host).close()
+        (disk / "more").write_bytes(bytes(5 * MIB))
+        wait_until(lambda: host.metric("cache_bytes") == 0, "a download without a client is given up")
+        self.assert_body(host.open("/org/other/resolve/main/x"), files["x"])
+        self.assertEqual(list(disk.glob("*/sha256-*")), [])
 
     def test_a_file_passes_through_while_the_cache_is_in_use(self):
         self.hub.commit("org/other", {"weights": WEIGHTS[::-1]})
