@@ -18,6 +18,11 @@ namespace {
 
 using Components = std::span<const std::string_view>;
 
+/// The path of a model's file has no type.
+bool is_type_prefix(std::string_view component) {
+    return component == "datasets" || component == "spaces" || component == "kernels";
+}
+
 /// Returns the position of `action` after a repository that begins at `first`, or 0. Old repositories have no
 /// organisation. A revision follows the action.
 std::size_t find_action(Components path, std::size_t first, std::string_view action) {
@@ -164,17 +169,15 @@ std::optional<BlobRequest> route_hub(Exchange& client, RouteContext& context) {
     client.upstream = upstream.label();
     const Access access{upstream, {}, credentials_of(client.header("authorization"), upstream.name)};
     const std::vector<std::string_view> path = split_at(rest, '/');
-    const bool api =
-        path.size() > 1 && path[0] == "api" &&
-        (path[1] == "models" || path[1] == "datasets" || path[1] == "spaces" || path[1] == "whoami-v2");
+    const bool api = path.size() > 1 && path[0] == "api" &&
+                     (path[1] == "models" || is_type_prefix(path[1]) || path[1] == "whoami-v2");
     const bool lists_paths = api && path.size() == 6 && path[4] == "paths-info";
     if (client.method == "POST" && !lists_paths) throw HttpError(405, "the mirror is read-only");
     if (api) {
         relay_api(client, context, access, path);
         return std::nullopt;
     }
-    const std::size_t action =
-        find_action(path, path[0] == "datasets" || path[0] == "spaces" ? 1 : 0, "resolve");
+    const std::size_t action = find_action(path, is_type_prefix(path[0]) ? 1 : 0, "resolve");
     if (action == 0)
         throw HttpError(404, "the mirror serves only /v2/, and a hub's repository API and files");
     return resolve_file(client, context, access, path, action);

@@ -30,6 +30,13 @@ class Requests(MirrorSite):
         for response in (host.open(f"{link.path}?{link.query}"), host.open("/api/models/org/model/paths-info/main", "POST", "paths=weights")):
             self.assertEqual([(entry["path"], "xetHash" in entry) for entry in json.load(response)], [("weights", False)])
 
+    def test_every_type_of_repository(self):
+        host = self.host()
+        for kind in ("datasets", "spaces", "kernels"):
+            commit = self.hub.commit(f"{kind}/org/model", {"name": kind.encode()})
+            self.assertEqual(json.load(host.open(f"/api/{kind}/org/model/revision/main"))["sha"], commit)
+            self.assert_body(host.open(f"/{kind}/org/model/resolve/{commit}/name"), kind.encode())
+
     def test_the_size_of_a_very_large_file_is_left_out(self):
         self.hub.blobs[hashlib.sha256(WEIGHTS).hexdigest()].size = 60 * 10**9
         head = self.host().open(method="HEAD")

@@ -23,6 +23,7 @@ from typing import Any, BinaryIO
 from .mock_http import KeepAliveHandler, MockServer
 
 _CHUNK = 1 << 18
+_TYPES = "datasets/|spaces/|kernels/"  # the prefixes of all repositories but models
 
 
 def _sha1(text: str) -> str:
@@ -196,11 +197,11 @@ class _Handler(KeepAliveHandler):
             if not blob or self.query.get("Signature") not in (self._signature(blob, ""), self._signature(blob, self.headers.get("Range", ""))):
                 raise _Refusal(403)
             self._content(blob, {"ETag": f'"{blob.xet_hash}"'})  # the CDN's ETag is not the file's SHA-256
-        elif found := re.fullmatch(r"/api/resolve-cache/(?:models/|(?=datasets/|spaces/))((?:datasets/|spaces/)?[^/]+/[^/]+)/([^/]+)/(.+)", self.route):
+        elif found := re.fullmatch(rf"/api/resolve-cache/(?:models/|(?={_TYPES}))((?:{_TYPES})?[^/]+/[^/]+)/([^/]+)/(.+)", self.route):
             self._resolve(found[1], found[2], found[3], redirected=True)
-        elif found := re.fullmatch(r"/api/(?:models/|(?=datasets/|spaces/))((?:datasets/|spaces/)?[^/]+/[^/]+)(?:/(revision|tree|paths-info)/([^/]+)/?(.*))?", self.route):
+        elif found := re.fullmatch(rf"/api/(?:models/|(?={_TYPES}))((?:{_TYPES})?[^/]+/[^/]+)(?:/(revision|tree|paths-info)/([^/]+)/?(.*))?", self.route):
             self._api(found[1], found[2], found[3] or "main", urllib.parse.unquote(found[4] or ""))
-        elif found := re.fullmatch(r"/((?:datasets/|spaces/)?[^/]+/[^/]+)/resolve/([^/]+)/(.+)", self.route):
+        elif found := re.fullmatch(rf"/((?:{_TYPES})?[^/]+/[^/]+)/resolve/([^/]+)/(.+)", self.route):
             self._resolve(found[1], found[2], found[3], redirected=False)
         else:
             raise _Refusal(404)
@@ -251,7 +252,7 @@ class _Handler(KeepAliveHandler):
         if redirected:
             self._content(blob, {**headers, "ETag": f'"{blob.etag}"'})
             return
-        typed = name if name.startswith(("datasets/", "spaces/")) else f"models/{name}"
+        typed = name if re.match(_TYPES, name) else f"models/{name}"
         quoted = urllib.parse.quote(path, safe="")
         headers["X-Linked-Etag"] = f'"{blob.etag}"'
         headers["Location"] = f"/api/resolve-cache/{typed}/{commit}/{quoted}?etag=%22{blob.etag}%22"
