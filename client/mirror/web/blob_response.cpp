@@ -85,7 +85,9 @@ void BlobResponse::send_excerpt() {
 void BlobResponse::send(BlobHandle handle) {
     using State = BlobFile::State;
     // Verifying each of a parallel download's ranges would cost a download of the whole blob.
-    if (!handle.file && (is_excerpt() || range_.end < id_.size)) return send_excerpt();
+    // containerd requests its ranges without an end, and disconnects when it has enough.
+    const bool is_part = range_.end < id_.size || (range_.begin > 0 && request_.client_verifies);
+    if (!handle.file && (is_excerpt() || is_part)) return send_excerpt();
     const State state = handle.file ? send_from_cache(handle) : State::kAbandoned;
     if (state == State::kMismatch && position_ > range_.begin) throw mismatch();
     Verifier verifier =

@@ -27,8 +27,8 @@ struct BlobRequest {
 };
 
 /// Sends a blob or a range of it while it arrives. The last byte waits until the whole blob has matched its
-/// digest. If the cache fails, the same response continues from the upstream. Only an excerpt is not
-/// verified.
+/// digest. If the cache fails, the same response continues from the upstream. Only a part of an
+/// uncached blob may be unverified.
 class BlobResponse {
   public:
     /// Throws HttpError if the range is refused.

@@ -81,6 +81,22 @@ class Peculiarities(MirrorFleet):
         self.assertIn(self.image.id, self.clients(0, self.registry).skopeo("library/app:v1"))
         self.assertEqual(self.registry.blob_bytes(to_mirrors=False), 0)
 
+    def test_a_cache_that_keeps_a_registry_below_a_path(self) -> None:
+        self.registry.push("proxy/library/app:v1", image := Image("cached"))
+        self.start_mirrors(1, **dict.fromkeys(("images", self.registry.address), f"{self.registry.url}/v2/proxy"))
+        for pull in (Clients.skopeo, Clients.containerd):
+            self.assertIn(image.id, pull(self.clients(0, self.registry), "library/app:v1"))
+        self.assert_fetched_once(self.registry, image)
+        self.assertEqual({name for names in self.registry.tokens.values() for name in names}, {"proxy/library/app"})
+
+    def test_the_end_of_a_layer_that_does_not_fit_costs_only_its_bytes(self) -> None:
+        self.start_mirror(self.member, "--mirror-cache-size=1MiB", images=self.registry.url)
+        token = json.loads(self.ask_mirror(self.member, "/v2/token?scope=repository:images/library/app:pull")[1])["token"]
+        layer, headers = self.image.layers[0], {"Authorization": f"Bearer {token}", "Range": "bytes=1400000-"}
+        end = self.image.blobs[layer][1400000:]
+        self.assertEqual(self.ask_mirror(self.member, f"/v2/images/library/app/blobs/{layer}", headers=headers), (206, end))
+        self.assertEqual(self.registry.blob_bytes(), len(end))
+
     def test_a_layer_that_begins_after_more_than_twenty_seconds(self) -> None:
         self.start_mirrors(1, images=self.registry.url)
         hold = self.registry.hold(self.image.layers[0], 0)
