@@ -18,10 +18,9 @@ http::ServerOptions server_options(const MirrorOptions& options) {
     return server;
 }
 
-/// Of all clients, only containerd names the registry in the parameter `ns`.
 bool is_containerd_pull(const Exchange& client) {
     return client.status() == 200 && client.path.find("/manifests/") != std::string::npos &&
-           !client.parameter("ns").empty();
+           client.is_containerd();
 }
 
 }  // namespace

@@ -36,6 +36,8 @@ class Exchange {
     /// Whether it asks for the API's version, as podman and Docker do at the start of a pull.
     [[nodiscard]] bool is_ping() const { return path == "/v2" || path == "/v2/"; }
     [[nodiscard]] bool is_ollama() const { return header("user-agent").starts_with("ollama/"); }
+    /// Only containerd names the registry in `ns`. It repeats any failed request with its next host.
+    [[nodiscard]] bool is_containerd() const { return !parameter("ns").empty(); }
     /// "http://HOST:PORT", as the client has addressed the mirror.
     [[nodiscard]] std::string origin() const { return "http://" + header("host"); }
 

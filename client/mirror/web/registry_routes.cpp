@@ -184,6 +184,7 @@ std::optional<BlobRequest> route_registry(Exchange& client, RouteContext& contex
     if (kind == "manifests") {
         serve_manifest(client, context, repository, reference);
     } else {
+        repository.refuse_after_timeout();
         const std::string url = fmt::format("{}/{}/{}{}", repository.url(), kind,
                                             percent_encoded(reference, ":"), query_without_namespace(client));
         relay(client, context.http.ask(repository.access(), forwarded(client, url), client.stopped()));

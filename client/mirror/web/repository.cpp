@@ -8,6 +8,9 @@ namespace {
 
 /// How long a request waits for the upstream if it can do without. huggingface_hub gives up after 10 s.
 constexpr std::chrono::seconds kUpstreamWait{5};
+/// How long containerd waits for an upstream that has not answered lately. A firewall may hide it, while
+/// containerd's next host works.
+constexpr std::chrono::seconds kFirstAnswerWait{3};
 
 }  // namespace
 
@@ -24,24 +27,37 @@ Repository::Reply Repository::ask(const Question& question) {
         return earlier.has_value();
     };
     // A pull waits once for a silent upstream, and not for each blob.
-    if (question.immutable && context_.silent_upstreams.contains(upstream, began) && has_earlier())
-        return serve_stale(std::move(earlier).value(), "it did not answer a recent request");
+    if (context_.silent_upstreams.contains(upstream, began)) {
+        if (!has_earlier())
+            refuse_after_timeout();
+        else if (question.immutable)
+            return serve_stale(std::move(earlier).value(), "it did not answer a recent request");
+    }
 
-    const auto is_late = [&] { return std::chrono::steady_clock::now() > began + kUpstreamWait; };
+    const auto is_late = [&] {
+        const auto waited = std::chrono::steady_clock::now() - began;
+        if (waited > kUpstreamWait && has_earlier()) return true;
+        return waited > kFirstAnswerWait && client_.is_containerd() &&
+               !context_.http.has_answered(access_.upstream) && !has_earlier();
+    };
     Reply reply;
     try {
-        reply.answer =
-            question.send(access_, [&] { return client_.is_disconnected() || (is_late() && has_earlier()); });
+        reply.answer = question.send(access_, [&] { return client_.is_disconnected() || is_late(); });
     } catch (const HttpError& failure) {
         if (is_refusal(failure.status) && access_.credentials.is_anonymous()) context_.answers.refuse(url_);
         throw;
     } catch (const Error& failure) {
-        // Finding that a host of the local network is gone takes the kernel three seconds.
-        if (const auto now = std::chrono::steady_clock::now(); now > began + std::chrono::seconds(2))
+        // Finding that a host of the local network is gone takes the kernel three seconds. A client that
+        // leaves as early as that says nothing about the upstream.
+        const auto timeout = client_.is_disconnected() ? kUpstreamWait : std::chrono::seconds(2);
+        if (const auto now = std::chrono::steady_clock::now(); now > began + timeout)
             context_.silent_upstreams.add(upstream, now);
-        if (client_.is_disconnected() || !has_earlier()) throw;
-        return serve_stale(std::move(earlier).value(),
-                           failure.code() == ExitCode::kInterrupted ? "it does not answer" : failure.what());
+        if (client_.is_disconnected()) throw;
+        const bool timed_out = failure.code() == ExitCode::kInterrupted;
+        if (has_earlier())
+            return serve_stale(std::move(earlier).value(), timed_out ? "it does not answer" : failure.what());
+        if (timed_out) throw timeout_error();
+        throw;
     }
     context_.silent_upstreams.remove(upstream);
     if (!is_outage(reply.answer.head.status))
@@ -49,6 +65,16 @@ Repository::Reply Repository::ask(const Question& question) {
     else if (has_earlier())
         return serve_stale(std::move(earlier).value(), "it answers " + reply.answer.head.reason);
     return reply;
+}
+
+void Repository::refuse_after_timeout() const {
+    if (client_.is_containerd() &&
+        context_.silent_upstreams.contains(access_.upstream.url, std::chrono::steady_clock::now()))
+        throw timeout_error();
+}
+
+HttpError Repository::timeout_error() const {
+    return {502, access_.upstream.url + " did not answer in time", Cause::kTimeout};
 }
 
 Repository::Reply Repository::serve_stale(fetch::HttpAnswer answer, const std::string& why) {

@@ -36,8 +36,11 @@ class Repository {
     [[nodiscard]] const std::string& url() const { return url_; }
     /// Throws like UpstreamClient::send().
     Reply ask(const Question& question);
+    /// Throws HttpError if the upstream has just timed out, and the client can go elsewhere.
+    void refuse_after_timeout() const;
 
   private:
+    [[nodiscard]] HttpError timeout_error() const;
     Reply serve_stale(fetch::HttpAnswer answer, const std::string& why);
     std::optional<fetch::HttpAnswer> anonymous_answer(const Question& question, const fetch::HttpAnswer& own);
 

@@ -102,6 +102,7 @@ fetch::HttpHead UpstreamClient::transfer(const ChosenUpstream& upstream, fetch::
         throw_transfer_error(request.url, ExitCode::kNoPeer, fetch::TransferError::Kind::kTimeout,
                              "the server sends nothing");
     }
+    answering_.add(upstream.url, std::chrono::steady_clock::now());
     lock.lock();
     if (idle_.at(pool).size() < kMaxIdle) idle_.at(pool).push_back(std::move(connection));
     return head;
@@ -200,6 +201,10 @@ fetch::HttpAnswer UpstreamClient::ask(const Access& access, const UpstreamReques
     fetch::HttpAnswer answer;
     answer.head = send(access, request, collecting(answer.body, stopped));
     return answer;
+}
+
+bool UpstreamClient::has_answered(const ChosenUpstream& upstream) const {
+    return answering_.contains(upstream.url, std::chrono::steady_clock::now());
 }
 
 sources::SendGet UpstreamClient::downloader(const Access& access, const std::string& url) {

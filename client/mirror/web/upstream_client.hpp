@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "client/mirror/web/recent_names.hpp"
 #include "client/mirror/web/upstream_choice.hpp"
 #include "client/mirror/web/upstream_tokens.hpp"
 #include "sources/remote_file.hpp"
@@ -39,6 +40,8 @@ class UpstreamClient {
                           const sources::Stopped& stopped);
     /// Returns the function that downloads a blob which the upstream has just allowed the client to read.
     sources::SendGet downloader(const Access& access, const std::string& url);
+    /// Whether any request on behalf of this upstream has got a response during the last minute.
+    [[nodiscard]] bool has_answered(const ChosenUpstream& upstream) const;
 
   private:
     /// Answers the challenge in `refusal`, and keeps the grant under `key`. Returns the head of a token
@@ -53,6 +56,7 @@ class UpstreamClient {
                              const fetch::HttpSink& sink);
 
     Grants grants_;
+    RecentNames answering_{std::chrono::seconds(60)};  ///< by the upstream's URL
     Mutex mutex_;
     /// By ChosenUpstream::configured, because the address of an open connection is not checked again.
     std::array<std::vector<fetch::HttpConnection>, 2> idle_ SHOAL_GUARDED_BY(mutex_);

@@ -45,6 +45,18 @@ class Outages(MirrorFleet):
         self.assertIn(self.image.id, self.pull(1))
         self.assertEqual([request.kind for request in self.registry.requests[before:] if request.kind != "blobs"], [""])
 
+    def test_containerd_waits_only_once_for_a_registry_that_has_never_answered(self) -> None:
+        self.start_mirror(self.member, images=self.registry.url)
+        self.registry.silent = True
+        for path in ("manifests/v1", "manifests/v1", f"blobs/{self.image.id}", f"referrers/{self.digest}"):
+            self.assertEqual(self.ask_mirror(self.member, f"/v2/app/{path}?ns=images")[0], 502)
+        self.assertEqual(len(self.registry.requests), 1)
+        self.assertEqual(self.metric(self.member, 'failed_requests_total{upstream="images",cause="timeout"}'), 4)
+        # Other clients may have no other host, so they still reach the registry, and its answer ends the refusals.
+        self.registry.silent = False
+        for query in ("", "?ns=images"):
+            self.assertEqual(self.ask_mirror(self.member, f"/v2/app/manifests/v1{query}")[0], 401)
+
     def test_the_newest_tag_in_the_fleet_wins(self) -> None:
         self.fill_first_host(2)
         self.registry.push("app:v1", new := Image("new"))
