@@ -92,6 +92,8 @@ void Exchange::send_head(long status, std::optional<std::uint64_t> length) {
     for (const auto& [name, value] : response_headers) response.headers.emplace_back(name, printable(value));
     std::string head;
     http::write_response_head(response, length, 11, false, http::http_date(time_of_day()), head);
+    if (const std::size_t phrase = std::string_view("HTTP/1.1 502 ").size(); !reason_.empty())
+        head.replace(phrase, head.find('\r') - phrase, printable(reason_));
     status_ = status;
     send(head);
 }
@@ -106,6 +108,8 @@ void Exchange::refuse(long status, const std::string& message) {
     const std::string text = "shoal mirror: " + message;
     response_headers["content-type"] = "application/json";
     response_headers["x-error-message"] = text;
+    // containerd reports its first host's failure, and of a HEAD only the status line.
+    if (status == 502 && is_containerd()) reason_ = text;
     const json error{{"code", status == 401 ? "UNAUTHORIZED" : "UNKNOWN"}, {"message", text}};
     respond(status, dump_json(json{{"errors", json::array({error})}}) + '\n');
 }

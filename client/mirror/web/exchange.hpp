@@ -68,6 +68,7 @@ class Exchange {
     const std::atomic<bool>& stopping_;
     FileDescriptor socket_;
     long status_ = 0;
+    std::string reason_;  ///< replaces the usual phrase after the status
 };
 
 }  // namespace shoal::mirror

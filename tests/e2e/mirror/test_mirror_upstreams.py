@@ -146,3 +146,4 @@ class AnyRegistry(MirrorFleet):
         self.start_mirror(self.member, "--mirror-upstream=*")
         self.assertEqual(self.ask_mirror(self.member, f"/v2/app/manifests/v1?ns={registry.address}")[0], 502)
         self.assertEqual(self.metric(self.member, 'failed_requests_total{upstream="*",cause="tls"}'), 1)
+        self.assertRaisesRegex(PullFailed, "502 shoal mirror: .*certificate", self.clients(0, registry).containerd, "app:v1")
