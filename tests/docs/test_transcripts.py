@@ -28,6 +28,9 @@ class Transcripts(unittest.TestCase):
     def test_daemon(self):
         self.check("docs/daemon.md")
 
+    def test_mirror(self):
+        self.check("docs/mirror.md")
+
     def test_push(self):
         self.check("docs/push.md")
 

@@ -56,6 +56,7 @@ _VARIES = [
     (re.compile(rf"\b{_NUMBER} [KMG]iB (sent|free|transferred)"), r"SIZE \1"),
     (re.compile(rf"sent {_NUMBER} copies \({_NUMBER} [KMG]iB\)"), "sent N copies"),
     (re.compile(r'responded: "(\w+)"'), r"responded: \1"),  # Transmission 4 prints no quotes.
+    (re.compile(rf"(\d blobs?, .*) of {_NUMBER} [KMGT]iB$"), r"\1 of SIZE"),  # The mirror's limit follows the disk.
     (re.compile(r"\b\d+ allowed"), "N allowed"),
     (re.compile(r',"(eta|slow|slow_why|stalled)":("[^"]*"|[\d.]+)'), ""),
     (re.compile(r'"(elapsed|rate|rate_down|rate_up|percent|pieces_done|bytes_done|downloaded|uploaded|peers|seeds|leechers)":'
