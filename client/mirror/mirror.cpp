@@ -18,10 +18,9 @@ http::ServerOptions server_options(const MirrorOptions& options) {
     return server;
 }
 
-/// Of all clients, only containerd names the registry in the parameter `ns`.
 bool is_containerd_pull(const Exchange& client) {
     return client.status() == 200 && client.path.find("/manifests/") != std::string::npos &&
-           !client.parameter("ns").empty();
+           client.is_containerd();
 }
 
 }  // namespace
@@ -157,7 +156,7 @@ std::string Mirror::metrics() const {
                  counters.digest_failures);
     routes_.counters.write(page);
     page.gauge("shoal_mirror_cache_bytes", "Size of the cached and arriving blobs.", cache_.size());
-    page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", context_.options.limit);
+    page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", cache_.limit());
     return page.take();
 }
 
@@ -172,7 +171,7 @@ daemon::MirrorView Mirror::view() {
         std::chrono::steady_clock::now());  // a blob that a client has just received counts as complete
     return {server_.addresses().front().to_string(),
             context_.options.upstreams,
-            context_.options.limit,
+            cache_.limit(),
             cache_.size(),
             cache_.views(),
             last_containerd_pull_};

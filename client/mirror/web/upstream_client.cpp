@@ -102,6 +102,7 @@ fetch::HttpHead UpstreamClient::transfer(const ChosenUpstream& upstream, fetch::
         throw_transfer_error(request.url, ExitCode::kNoPeer, fetch::TransferError::Kind::kTimeout,
                              "the server sends nothing");
     }
+    answering_.add(upstream.url, std::chrono::steady_clock::now());
     lock.lock();
     if (idle_.at(pool).size() < kMaxIdle) idle_.at(pool).push_back(std::move(connection));
     return head;
@@ -113,7 +114,8 @@ std::optional<fetch::HttpHead> UpstreamClient::authenticate(const Access& access
                                                             const sources::Stopped& stopped) {
     const auto now = std::chrono::steady_clock::now();
     const Credentials& credentials = access.credentials;
-    auto request = token_request(refusal, access.repository, credentials);
+    auto request =
+        token_request(refusal, registry_root(access.upstream.url).prefix + access.repository, credentials);
     if (!request) {
         const bool basic = refusal.status == 401 && credentials.kind == Credentials::Kind::kBasic;
         grants_.add(key, {basic ? "Basic " + credentials.value : ""}, now);
@@ -160,7 +162,7 @@ fetch::HttpHead UpstreamClient::send_authenticated(const Access& access, const U
     // Some registries challenge only here, and hide a private repository behind 404.
     if (!granted() && server == normalized_server(access.upstream.url)) {
         fetch::HttpRequest root;
-        root.url = access.upstream.url + "/v2/";
+        root.url = registry_root(access.upstream.url).api;
         std::string ignored;
         fetch::HttpHead head = transfer(access.upstream, root, collecting(ignored, sink.stopped));
         if (is_outage(head.status)) return head;
@@ -199,6 +201,10 @@ fetch::HttpAnswer UpstreamClient::ask(const Access& access, const UpstreamReques
     fetch::HttpAnswer answer;
     answer.head = send(access, request, collecting(answer.body, stopped));
     return answer;
+}
+
+bool UpstreamClient::has_answered(const ChosenUpstream& upstream) const {
+    return answering_.contains(upstream.url, std::chrono::steady_clock::now());
 }
 
 sources::SendGet UpstreamClient::downloader(const Access& access, const std::string& url) {
