@@ -8,6 +8,7 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -76,7 +77,7 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
     }
     if (!unix_socket_.empty()) {
         http::ServerOptions local = server_options();
-        local.threads = 1;
+        if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
         local.body_limit = kMaxBody;
         local.listen_paths = {unix_socket_};
         servers_.push_back(std::make_unique<http::Server>(
