@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <chrono>
+#include <utility>
+
 #include "client/commands/commands.hpp"
 #include "client/commands/daemon_config.hpp"
 #include "client/commands/options.hpp"
@@ -138,6 +141,11 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
     add_control_options(command, options);
     add_mirror_options(command, options);
     add_common_options(command, options.common);
+    add_value(command, "--zone-file", options.zone_file, "FILE",
+              "Read this host's zone from this file, unless an option names it; the daemon restarts when the "
+              "zone changes")
+        ->check(not_empty())
+        ->group("Network");
     // What belongs to one transfer that somebody watches.
     for (const char* name : {"--peer", "--json", "--quiet"}) command.remove_option(command.get_option(name));
     show_in_help(command, {"--download-dir", "--state-dir", "--watch-dir", "--listen", "--on-done",
@@ -162,21 +170,57 @@ daemon::DaemonOptions reloaded_options(const FleetAccess& fleet) {
     return daemon_options(fresh);
 }
 
-/// A session cannot be closed to outsiders while it runs, so the daemon restarts when it gets a fleet file.
-/// @return whether it stopped for that reason
-bool run_until_fleet_appears(daemon::DaemonOptions options, const StopSignal& stop) {
+/// Notices that the zone file names another zone than the one with which the daemon has started.
+class ZoneWatch {
+  public:
+    ZoneWatch(const DaemonCommandOptions& command, std::string zone)
+        : command_(command), zone_(std::move(zone)) {}
+
+    bool has_changed() {
+        const auto now = std::chrono::steady_clock::now();
+        if (now < due_) return false;
+        due_ = now + std::chrono::milliseconds(500);
+        try {
+            const bool changed = zone_of_daemon(command_) != zone_;
+            has_failed_ = false;
+            return changed;
+        } catch (const std::exception& failure) {
+            if (!std::exchange(has_failed_, true))
+                log::error("cannot read the zone file; keeping the zone", {{"why", failure.what()}});
+            return false;
+        }
+    }
+
+  private:
+    const DaemonCommandOptions& command_;
+    std::string zone_;
+    std::chrono::steady_clock::time_point due_;
+    bool has_failed_ = false;
+};
+
+/// A running session can neither be closed to outsiders nor change its zone, so the daemon restarts when it
+/// gets a fleet file or another zone.
+/// @return whether it stopped for such a reason
+bool run_until_restart(const DaemonCommandOptions& command, const StopSignal& stop) {
+    daemon::DaemonOptions options = daemon_options(command);
     const FleetAccess fleet = options.fleet;
     if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet.path().string()}});
-    bool appeared = false;
+    if (!options.profile.rack.empty()) log::info("in a zone", {{"zone", options.profile.rack}});
+    ZoneWatch zone(command, options.profile.rack);
+    bool restart = false;
     options.must_restart = [&] {
-        if (!appeared && fleet.file_appeared()) {
-            appeared = true;
+        if (restart) return true;
+        if (fleet.file_appeared()) {
+            restart = true;
             log::info("restarting to use a new fleet file", {{"fleet", fleet.path().string()}});
+        } else if (zone.has_changed()) {
+            restart = true;
+            log::info("restarting to use a new zone", {{"file", command.zone_file.string()}});
         }
-        return appeared;
+        return restart;
     };
     daemon::Daemon(std::move(options), [&fleet] { return reloaded_options(fleet); }).run(stop);
-    return appeared && !stop.requested();
+    return restart && !stop.requested();
 }
 
 void configure_log(const DaemonCommandOptions& options) {
@@ -196,8 +240,8 @@ void run_daemon(const DaemonCommandOptions& options) {
     }
     allow_many_open_files(kManyOpenFiles);
     const StopSignal stop;
-    daemon::DaemonOptions next = daemon_options(options);
-    while (run_until_fleet_appears(next, stop)) next = daemon_options(parse_options_again());
+    bool restart = run_until_restart(options, stop);
+    while (restart) restart = run_until_restart(parse_options_again(), stop);
 }
 
 }  // namespace

@@ -25,6 +25,7 @@
 #include "common/posix/open_files.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/hex.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::client {
 
@@ -79,6 +80,14 @@ void check_once(const std::string& option, const std::vector<Endpoint>& endpoint
         if (endpoint.port != 0 && !seen.insert(endpoint).second)
             throw Error(ExitCode::kUsage, option, endpoint.to_string() + " is listed twice", "name it once");
     }
+}
+
+/// One configuration can list `[::]` beside an IPv4 address for all hosts, also for those without IPv6.
+std::vector<Endpoint> usable_endpoints(std::vector<Endpoint> endpoints) {
+    const auto is_any_v6 = [](const Endpoint& endpoint) { return endpoint.address == IpAddress::v6({}); };
+    if (!std::ranges::all_of(endpoints, is_any_v6) && !http::ipv6_available())
+        std::erase_if(endpoints, is_any_v6);
+    return endpoints;
 }
 
 /// As many torrents as there are files to open for. Each has its lock, a file that it writes and a few
@@ -141,9 +150,10 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     check_once("--metrics-listen", options.metrics_listen);
     daemon::ControlOptions control;
     if (!options.no_rpc_port)
-        control.listen = options.rpc_listen.empty() ? std::vector{kDefaultControl} : options.rpc_listen;
+        control.listen =
+            options.rpc_listen.empty() ? std::vector{kDefaultControl} : usable_endpoints(options.rpc_listen);
     control.unix_socket = options.rpc_socket;
-    control.metrics = options.metrics_listen;
+    control.metrics = usable_endpoints(options.metrics_listen);
     control.may_read_metrics = std::bind_front(&FleetAccess::allows_reading, options.common.fleet);
     control.rules.session_id = random_session_id();
     control.rules.host_names = options.rpc_host_names;
@@ -175,7 +185,7 @@ mirror::MirrorOptions mirror_options(const DaemonCommandOptions& options, const 
                     "add --mirror-upstream URL");
     if (mirror.upstreams.empty()) return mirror;
     check_once("--mirror-listen", options.mirror_listen);
-    if (!options.mirror_listen.empty()) mirror.listen = options.mirror_listen;
+    if (!options.mirror_listen.empty()) mirror.listen = usable_endpoints(options.mirror_listen);
     mirror.clients = options.mirror_clients;
     mirror::AllowedClients::validate(mirror.clients);
     mirror.directory = options.mirror_dir.empty() ? state_dir / "mirror" : fs::absolute(options.mirror_dir);
@@ -236,10 +246,22 @@ void check_certificate(const CommonOptions& common) {
 
 }  // namespace
 
+std::string zone_of_daemon(const DaemonCommandOptions& options) {
+    const std::string& named = options.common.profile.rack;
+    if (!named.empty() || options.zone_file.empty() || !fs::exists(options.zone_file)) return named;
+    constexpr std::size_t kMaxBytes = 4096;
+    std::string zone(trimmed(read_file(options.zone_file, kMaxBytes)));
+    if (zone.size() > kLongestRack || zone.find('\n') != std::string::npos)
+        throw Error(ExitCode::kUsage, options.zone_file.string(), "this is not the name of a zone",
+                    "write one line of at most " + std::to_string(kLongestRack) + " bytes");
+    return zone;
+}
+
 daemon::DaemonOptions daemon_options(const DaemonCommandOptions& options) {
     daemon::DaemonOptions all;
     all.state_folder = fs::absolute(options.state_dir.empty() ? default_state_dir() : options.state_dir);
     all.profile = session_profile(options.common, false);
+    all.profile.rack = zone_of_daemon(options);
     all.profile.dormant_after = options.dormant_after;
     all.fleet = options.common.fleet;
     all.engine = engine_options(options, all.state_folder);

@@ -16,6 +16,7 @@ struct DaemonCommandOptions {
     std::filesystem::path download_dir;
     std::filesystem::path state_dir;  ///< empty: see default_state_dir
     std::filesystem::path watch_dir;
+    std::filesystem::path zone_file;
     bool watch_replace = false;
     bool keep_old = false;
     std::string on_done;
@@ -49,6 +50,9 @@ struct DaemonCommandOptions {
     std::string log_level = "info";
     bool check_config = false;
 };
+
+/// The zone that the options name, or else that in the zone file, which may be missing. Throws Error.
+std::string zone_of_daemon(const DaemonCommandOptions& options);
 
 /// What the daemon is told, from its command's options, and the secrets from the files that they name. Throws
 /// Error: kUsage for values that cannot be, kFileSystem.

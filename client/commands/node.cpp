@@ -23,8 +23,9 @@ void run_node_agent(const NodeCommand& options) {
     for (const std::string& name : options.channels)
         if (const std::string problem = channel::name_problem(name); !problem.empty())
             throw Error(ExitCode::kUsage, "--follow " + name, "the name " + problem);
-    if (options.node.empty() && (options.labels || !options.taint.empty()))
-        throw Error(ExitCode::kUsage, "--labels and --taint", "need the node's name", "add --node-name");
+    if (options.node.empty() && (options.labels || !options.taint.empty() || !options.zone_file.empty()))
+        throw Error(ExitCode::kUsage, "--labels, --taint and --zone-file", "need the node's name",
+                    "add --node-name");
     node::AgentOptions agent = options;
     agent.rpc = with_service_credentials(agent.rpc);
     const StopSignal stop;
@@ -91,6 +92,8 @@ void setup_node(CLI::App& app) {
     add_value(command, "--follow", options.channels, "CHANNEL", "Follow this channel; repeatable");
     add_value(command, "--preheat", options.preheat, "REF", "Preheat this image or model; repeatable");
     add_value(command, "--node-name", options.node, "NAME", "Name of this node in Kubernetes");
+    add_value(command, "--zone-file", options.zone_file, "FILE",
+              "Write the node's zone to this file, for the daemon's --zone-file");
     command.add_flag("--labels", options.labels, "Label the node with its release of each channel");
     add_value(command, "--taint", options.taint, "KEY", "Remove this taint once everything is ready");
     add_value(command, "--service-account", options.service_account, "DIR",

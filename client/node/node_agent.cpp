@@ -36,6 +36,7 @@ constexpr std::chrono::minutes kNodeInterval = 5min;
 
 constexpr const char* kMirrorItem = "mirror";
 constexpr const char* kContainerdItem = "containerd";
+constexpr const char* kZoneItem = "zone";
 
 bool is_tracker_up(const std::string& announce_url) {
     fetch::HttpRequest request;
@@ -55,7 +56,16 @@ remote::RpcAddress daemon_of_pod(const remote::RpcTargets& rpc) {
     return daemon;
 }
 
-/// Has a thread for each job that can block: the mirror's check, the channels, preheating, and the Node.
+/// Returns whether the zone differs from that in the file.
+bool write_zone(const std::filesystem::path& file, const std::string& zone) {
+    constexpr std::size_t kMaxBytes = 4096;
+    if (zone == (std::filesystem::exists(file) ? read_file(file, kMaxBytes) : "")) return false;
+    write_file_atomically(file, zone, Overwrite::kYes, 0644);
+    return true;
+}
+
+/// Has a thread for each job that can block: the mirror's check, the channels, preheating, the zone, and the
+/// Node.
 class NodeAgent {
   public:
     NodeAgent(const AgentOptions& options, const StopSignal& stop)
@@ -69,6 +79,11 @@ class NodeAgent {
     }
 
     void run() {
+        // The daemon restarts for a new zone, which should not interrupt the first pulls through its mirror.
+        const bool has_zone = options_.zone_file.empty() || copy_zone();
+        const std::jthread zone([this, has_zone] {
+            if (!has_zone) await_zone();
+        });
         const std::jthread channels([this] { keep_channels(); });
         const std::jthread preheating([this] { preheat_all(); });
         const std::jthread node([this] { keep_node(); });
@@ -93,7 +108,7 @@ class NodeAgent {
                 log::error("cannot write the status", {{"why", failure.what()}});
             }
         }
-        log::info(item.state == State::kReady ? "ready" : "waiting", {{"item", name}, {"status", item.text}});
+        log::info(state_name(item.state), {{"item", name}, {"status", item.text}});
     }
 
     /// Reports the result of `work`, or its failure. Returns whether the item is ready.
@@ -130,6 +145,30 @@ class NodeAgent {
         if (!options_.containerd_config.empty())
             require_config_path(options_.containerd_config, options_.hosts_directory);
         return {State::kReady, text};
+    }
+
+    /// Returns whether the node has a zone. If the API server does not answer, the file keeps its content.
+    bool copy_zone() {
+        try {
+            const std::string zone = zone_of_node(options_.node, options_.service_account);
+            if (write_zone(options_.zone_file, zone)) stop_.wait_for(kCheckInterval);
+            if (zone.empty())
+                report(kZoneItem, {State::kUnknown, "the node has no label topology.kubernetes.io/zone"});
+            else
+                report(kZoneItem, {State::kReady, zone});
+            return !zone.empty();
+        } catch (const std::exception& failure) {
+            report(kZoneItem, {State::kUnknown, failure.what()});
+            return false;
+        }
+    }
+
+    /// A new node gets its route to the API server, and its cloud's labels, after its first pods have
+    /// started.
+    void await_zone() {
+        std::chrono::seconds pause = kCheckInterval;
+        while (!stop_.wait_for(pause) && !copy_zone())
+            pause = std::min<std::chrono::seconds>(2 * pause, kNodeInterval);
     }
 
     void keep_channels() {

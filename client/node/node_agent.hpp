@@ -20,6 +20,7 @@ struct AgentOptions {
     std::vector<std::string> channels;
     std::vector<std::string> preheat;  ///< images and hf:// URLs
     std::string node;                  ///< the name of the Node object
+    std::filesystem::path zone_file;   ///< receives the Node's zone, for the daemon; may be empty
     bool labels = false;
     std::string taint;  ///< is removed once everything is ready; empty: none
     std::filesystem::path service_account = "/var/run/secrets/kubernetes.io/serviceaccount";

@@ -103,4 +103,11 @@ void change_node(const std::string& name, const NodeChange& change, const std::f
     log::info("changed the node", {{"node", name}, {"patch", request.body}});
 }
 
+std::string zone_of_node(const std::string& name, const std::filesystem::path& account) {
+    fetch::HttpRequest request = node_request(name, account);
+    request.timeout = std::chrono::seconds(3);
+    const json node = ask_api(request);
+    return node.at("metadata").value("labels", json::object()).value("topology.kubernetes.io/zone", "");
+}
+
 }  // namespace shoal::node

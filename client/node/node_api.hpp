@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-/// Changes the labels and taints of a Node object in the Kubernetes API.
+/// Reads and changes the labels and taints of a Node object in the Kubernetes API.
 namespace shoal::node {
 
 /// The current release by the channel's name; 0 if the node has none.
@@ -28,5 +28,8 @@ nlohmann::json node_patch(const nlohmann::json& node, const NodeChange& change);
 /// another client has changed the Node in between.
 /// @param account  the directory with the service account's `token` and `ca.crt`
 void change_node(const std::string& name, const NodeChange& change, const std::filesystem::path& account);
+
+/// The Node's label topology.kubernetes.io/zone; empty if it has none. Throws Error, within three seconds.
+std::string zone_of_node(const std::string& name, const std::filesystem::path& account);
 
 }  // namespace shoal::node

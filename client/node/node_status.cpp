@@ -9,21 +9,34 @@
 namespace shoal::node {
 
 bool is_complete(const NodeStatus& status) {
-    return std::ranges::all_of(
-        status, [](const auto& item) { return item.second.state == ItemStatus::State::kReady; });
+    using State = ItemStatus::State;
+    return std::ranges::none_of(status, [](const auto& item) {
+        return item.second.state == State::kWaiting || item.second.state == State::kAbsent;
+    });
+}
+
+const char* state_name(ItemStatus::State state) {
+    switch (state) {
+        case ItemStatus::State::kReady:
+            return "ready";
+        case ItemStatus::State::kAbsent:
+            return "absent";
+        case ItemStatus::State::kUnknown:
+            return "unknown";
+        case ItemStatus::State::kWaiting:
+            break;
+    }
+    return "waiting";
 }
 
 std::string status_text(const NodeStatus& status) {
-    using State = ItemStatus::State;
     constexpr std::size_t kMaxLine = 1000;
     std::string waiting;
     std::string others;
     for (const auto& [name, item] : status) {
-        const char* const word = item.state == State::kReady    ? "ready"
-                                 : item.state == State::kAbsent ? "absent"
-                                                                : "waiting";
-        (item.state == State::kWaiting ? waiting : others) +=
-            fmt::format("{:<7}  {}\n", word, printable(name + ": " + item.text, kMaxLine));
+        std::string& lines = item.state == ItemStatus::State::kWaiting ? waiting : others;
+        lines +=
+            fmt::format("{:<7}  {}\n", state_name(item.state), printable(name + ": " + item.text, kMaxLine));
     }
     return waiting + others;
 }

@@ -12,7 +12,9 @@ struct ItemStatus {
         kWaiting,
         /// A channel that nobody has published. The pod is ready without it, because the installation must
         /// finish before anybody can publish, but the start-up taint stays.
-        kAbsent
+        kAbsent,
+        /// Something that has not been observed, and for which neither the pod nor the taint waits.
+        kUnknown
     };
     State state = State::kWaiting;
     std::string text = "not checked yet";
@@ -20,10 +22,13 @@ struct ItemStatus {
     bool operator==(const ItemStatus&) const = default;
 };
 
+/// The word that begins an item's line.
+const char* state_name(ItemStatus::State state);
+
 /// By the item's name.
 using NodeStatus = std::map<std::string, ItemStatus>;
 
-/// Whether all items are ready.
+/// Whether no item is waiting or absent.
 bool is_complete(const NodeStatus& status);
 
 /// One line for each item, beginning with those that are waiting. It passes the status from the agent to the

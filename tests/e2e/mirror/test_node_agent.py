@@ -118,11 +118,11 @@ class Containerd(AgentCase):
 
 
 class NewNode(AgentCase):
-    def start_api(self) -> list[Any]:
+    def start_api(self, labels: dict[str, str]) -> list[Any]:
         """Returns the list to which it adds each patch that it accepts. It refuses the first one."""
         patches: list[Any] = []
         conflicts = [409]
-        node = {"metadata": {"resourceVersion": "7"}, "spec": {"taints": [{"key": "wait"}]}}
+        node = {"metadata": {"resourceVersion": "7", "labels": labels}, "spec": {"taints": [{"key": "wait"}]}}
 
         class Api(MockHandler):
             def do_GET(self, status: int = 200) -> None:
@@ -143,7 +143,7 @@ class NewNode(AgentCase):
         return patches
 
     def test_the_taint_goes_once_the_image_and_the_release_are_there(self) -> None:
-        registry, patches = self.start_registry(), self.start_api()
+        registry, patches = self.start_registry(), self.start_api({})
         self.start_mirror(self.member, images=registry.url)
         self.start_daemon(self.origin, self.fleet)
         member_file = self.distribute("member")
@@ -170,6 +170,33 @@ class NewNode(AgentCase):
         self.start_agent()
         wait_until(lambda: [view["name"] for view in json.loads(self.shoal(self.member, "follow", "--json"))] == ["by/hand"], "the unlisted channel is left")
         self.assertEqual(release.read_text(), "first")
+
+    def test_the_daemon_gets_the_zone_of_a_node_that_is_labelled_late_and_needs_no_control_port(self) -> None:
+        labels: dict[str, str] = {}
+        self.start_api(labels)
+        self.environment["SHOAL_RPC"] = f"unix:{self.folder}/control/rpc.sock"
+        command = ("daemon", "--state-dir=state", "--no-rpc-port", "--rpc-socket=control/rpc.sock", "--zone-file=control/zone", "--mirror-upstream=*")
+        daemon = self.start(self.member, *command, fleet=self.fleet)
+        options = ("--zone-file=control/zone", "--node-name=gpu1", "--service-account", self.folder)
+        agent = self.start_agent(*options)
+        self.wait_for_status("unknown  zone: the node has no label", ready=True)
+        labels["topology.kubernetes.io/zone"] = "eu-1a"
+        self.wait_for_status("ready    zone: eu-1a", ready=True)
+        daemon.wait_for("in a zone zone=eu-1a")
+
+        agent.stop()
+        daemon.stop()
+        self.environment["KUBERNETES_SERVICE_PORT"] = "6444"
+        daemon = self.start(self.member, *command, fleet=self.fleet)
+        self.start_agent(*options)
+        self.wait_for_status("unknown  zone: https://127.0.0.1:6444", ready=True)
+        self.assertEqual((self.folder / "control/zone").read_text(), "eu-1a")
+        (self.folder / "control/zone").write_text("two\nlines\n")
+        daemon.wait_for("keeping the zone")
+        self.assertIn("in a zone zone=eu-1a", daemon.output())
+        self.assertNotIn("restarting", daemon.output())
+        self.assertIn("not the name of a zone", self.shoal(self.member, *command, "--check-config", code=2))
+        self.shoal(self.member, *command, "--check-config", "--rack=named")
 
     def test_directories_that_a_workload_created_are_repaired_without_losing_a_file(self) -> None:
         (self.folder / "a/current").mkdir(parents=True)
@@ -202,6 +229,13 @@ class Platform(MirrorFleet):
                 self.assertEqual(self.ask_mirror(self.member, "/v2/")[0], 401)
         for wrong in ("10.0.0.0/33", "10.0.0", "10.0.*", ""):
             self.assertIn("--mirror-clients", self.shoal(self.member, "daemon", "--check-config", "--mirror-upstream=*", "--mirror-clients", wrong, code=2))
+
+    def test_the_probes_and_the_mirror_answer_in_both_address_families(self) -> None:
+        both = [f"--{server}-listen={address}:{port}" for server, port in (("metrics", 9190), ("mirror", 9180)) for address in ("0.0.0.0", "[::]")]
+        self.start_mirror(self.member, "--mirror-upstream=*", *both)
+        for address in ("127.0.0.1", "::1"):
+            statuses = [self.request(self.member, path, server=(address, port))[0] for path, port in (("/livez", 9190), ("/v2/", 9180))]
+            self.assertEqual(statuses, [200, 401], address)
 
     def test_the_variables_of_services_are_no_options(self) -> None:
         self.environment = {name: "tcp://10.96.0.5:80" for name in ("SHOAL_PORT", "SHOAL_PUSH_PORT", "SHOAL_RPC_PORT", "SHOAL_DAEMON_NO_RPC_PORT")}
