@@ -56,7 +56,7 @@ void test_node_pull(const NodeCommand& options) {
     if (::stat(options.paths[0].c_str(), &start) != 0) throw file_error(options.paths[0].string(), errno);
     remote::RpcClient daemon(daemons_of(with_service_credentials(options.rpc)).front());
     const std::chrono::milliseconds pulled{
-        daemon.call("mirror-get", nlohmann::json::object()).value("last_containerd_pull", std::int64_t{0})};
+        daemon.call("mirror-get", {{"blobs", false}}).value("last_containerd_pull", std::int64_t{0})};
     if (pulled < std::chrono::nanoseconds(nanoseconds_of(start.st_mtim)))
         throw Error(ExitCode::kFailed, "this pod's image", "containerd did not pull it through the mirror",
                     "run 'shoal node status' in this node's agent, and read its daemon's log. If both are in "
@@ -88,7 +88,7 @@ void setup_node(CLI::App& app) {
     add_value(command, "--hosts-dir", options.hosts_directory, "DIR",
               "Add the mirror to containerd's hosts.toml files in this directory");
     add_value(command, "--containerd-config", options.containerd_config, "FILE",
-              "Check that this configuration names that directory");
+              "containerd's configuration, for advice and for its other hosts directories");
     add_value(command, "--follow", options.channels, "CHANNEL", "Follow this channel; repeatable");
     add_value(command, "--preheat", options.preheat, "REF", "Preheat this image or model; repeatable");
     add_value(command, "--node-name", options.node, "NAME", "Name of this node in Kubernetes");

@@ -1,11 +1,21 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
+#include <vector>
 
 namespace shoal::node {
 
-/// Throws Error, which says what to set, unless containerd's configuration and its imports make Kubernetes'
-/// pulls read this directory. The files cannot show whether containerd was restarted after their last change.
-void require_config_path(const std::filesystem::path& config, const std::filesystem::path& directory);
+/// What containerd's configuration suggests about a hosts directory. Each release of containerd loads these
+/// files differently, and may not have been restarted since they changed, so they prove nothing.
+struct ConfigHints {
+    std::string advice;  ///< what to check if containerd does not use the directory
+    /// The directories that containerd searches for a registry that this one lacks.
+    std::vector<std::filesystem::path> later_directories{};
+};
+
+/// A file that cannot be read only changes the advice.
+/// @param config  may be empty
+ConfigHints read_config_hints(const std::filesystem::path& config, const std::filesystem::path& directory);
 
 }  // namespace shoal::node

@@ -8,7 +8,9 @@
 #include <cerrno>
 #include <exception>
 
+#include "client/node/directory_names.hpp"
 #include "client/node/hosts_file.hpp"
+#include "client/node/later_directories.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/url_secrets.hpp"
 
@@ -18,16 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kHostsFile = "hosts.toml";
-constexpr const char* kAllRegistries = "_default";
-
-std::vector<std::string> names_in(const fs::path& directory) {
-    std::vector<std::string> names;
-    if (!fs::is_directory(directory)) return names;
-    for (const fs::directory_entry& entry : fs::directory_iterator(directory))
-        names.push_back(entry.path().filename());
-    std::ranges::sort(names);
-    return names;
-}
+constexpr std::size_t kMaxFileBytes = 1 << 20;
 
 /// Another program manages what a link leads to, and the target may not be visible in this container.
 bool is_linked(const fs::path& registry) {
@@ -35,9 +28,8 @@ bool is_linked(const fs::path& registry) {
 }
 
 HostsEntry read_entry(const fs::path& registry) {
-    constexpr std::size_t kMaxBytes = 1 << 20;
     HostsEntry entry{fs::is_directory(registry), std::nullopt};
-    if (fs::exists(registry / kHostsFile)) entry.text = read_file(registry / kHostsFile, kMaxBytes);
+    if (fs::exists(registry / kHostsFile)) entry.text = read_file(registry / kHostsFile, kMaxFileBytes);
     return entry;
 }
 
@@ -66,41 +58,100 @@ void write_entry(const fs::path& registry, const HostsEntry& before, const Hosts
     if (!after.has_directory && fs::is_empty(registry)) fs::remove(registry);
 }
 
-/// Throws Error (kUsage) if the mirror must not serve this registry.
-HostsEntry merged_entry(const fs::path& directory, const HostsEntry& original,
-                        const remote::MirrorState& mirror) {
+std::string without_white_space(std::string text) {
+    std::erase_if(text, [](char letter) { return letter == '\n' || letter == '\r' || letter == ' '; });
+    return text;
+}
+
+/// Whether `trusted` has one of the certificates in a file of the node. The container may lack that file, and
+/// then it suffices that the operator has added any authority.
+bool trusts_authority(const std::string& trusted, const fs::path& file) {
+    if (trusted.empty()) return false;
+    if (!fs::is_regular_file(file)) return true;
+    const std::string all = without_white_space(trusted);
+    const std::string own = without_white_space(read_file(file, kMaxFileBytes));
+    for (std::size_t at = 0; (at = own.find("BEGINCERTIFICATE", at)) != std::string::npos; ++at)
+        if (all.find(own.substr(at, own.find("-----END", at) - at)) != std::string::npos) return true;
+    return false;
+}
+
+/// Throws Error (kUsage) unless the mirror reaches the registry as containerd does. Otherwise a pull would
+/// first fail at the mirror, or the mirror would send it, with its credentials, to another server.
+void require_same_access(const fs::path& directory, const std::string& text, const LocalMirror& mirror) {
     const std::string registry = registry_of_directory(directory.filename());
-    const auto server = other_server(original.text.value_or(""), registry);
-    // The mirror would send the pull, and its credentials, to another server than containerd does.
-    if (server && std::ranges::count(mirror.upstreams, registry, &remote::MirrorUpstream::name) == 0)
-        throw Error(ExitCode::kUsage, kHostsFile, "its server is " + without_url_secrets(*server),
-                    registry == kAllRegistries
-                        ? "give each registry to mirror its own directory"
-                        : fmt::format("add the upstream {}={}", registry, without_url_secrets(*server)));
-    return with_mirror(original, remote::mirror_url(mirror.address), names_in(directory));
+    if (mirror.upstreams.contains(registry)) return;
+    const RegistryAccess access = registry_access(text, registry, mirror.url);
+    if (!access.special_key.empty())
+        throw Error(ExitCode::kUsage, kHostsFile,
+                    fmt::format("the mirror has no equivalent of its setting '{}'", access.special_key));
+    if (const std::string host = without_url_secrets(access.other_host); !host.empty())
+        throw Error(ExitCode::kUsage, kHostsFile, "containerd pulls from " + host,
+                    registry == kAllRegistries ? "give each registry to mirror its own directory"
+                                               : fmt::format("add the upstream {}={}", registry, host));
+    const auto is_trusted = [&](const std::string& file) {
+        return trusts_authority(mirror.authorities, directory / file);
+    };
+    if (!access.authorities.empty() && std::ranges::none_of(access.authorities, is_trusted))
+        throw Error(ExitCode::kUsage, (directory / access.authorities.front()).string(),
+                    "the mirror does not trust this authority", "add it to the chart's extraCaCerts");
+}
+
+/// Throws Error (kUsage) if the mirror must not serve this registry.
+HostsEntry merged_entry(const fs::path& registry, const HostsEntry& original, const LocalMirror& mirror) {
+    HostsEntry merged = with_mirror(original, mirror.url, names_in(registry));
+    if (merged != original) require_same_access(registry, merged.text.value_or(""), mirror);
+    return merged;
+}
+
+/// Returns why the registry is not mirrored, or nothing.
+std::string extend_entry(const fs::path& registry, const LocalMirror& mirror) {
+    if (is_linked(registry)) return "it or its hosts.toml is a symbolic link";
+    if (fs::is_regular_file(registry)) return {};
+    const HostsEntry present = read_entry(registry);
+    HostsEntry wanted = without_mirror(present);
+    std::string why;
+    try {
+        wanted = merged_entry(registry, wanted, mirror);
+    } catch (const Error& refusal) {
+        why = refusal.what();
+    }
+    write_entry(registry, present, wanted);
+    return why;
+}
+
+void restore_entry(const fs::path& registry) {
+    if (is_linked(registry)) return;
+    const HostsEntry present = read_entry(registry);
+    write_entry(registry, present, without_mirror(present));
 }
 
 }  // namespace
 
-std::vector<std::string> add_mirror(const fs::path& directory, const remote::MirrorState& mirror) {
-    std::vector<std::string> names = names_in(directory);
-    if (std::ranges::count(names, kAllRegistries) == 0) names.emplace_back(kAllRegistries);
+std::vector<std::string> add_mirror(const fs::path& directory, const std::vector<fs::path>& later,
+                                    const LocalMirror& mirror) {
     std::vector<std::string> notes;
-    for (const std::string& name : names) {
-        const fs::path registry = directory / name;
-        if (is_linked(registry)) {
-            notes.push_back(name + " is not mirrored: it or its hosts.toml is a symbolic link");
-        } else if (!fs::is_regular_file(registry)) {
-            const HostsEntry present = read_entry(registry);
-            HostsEntry wanted = without_mirror(present);
-            try {
-                wanted = merged_entry(registry, wanted, mirror);
-            } catch (const Error& refusal) {
-                notes.push_back(fmt::format("{} is not mirrored: {}", name, refusal.what()));
-            }
-            write_entry(registry, present, wanted);
-        }
+    const auto note = [&](const std::string& name, const std::string& why) {
+        if (!why.empty()) notes.push_back(fmt::format("{} is not mirrored: {}", name, why));
+    };
+    for (const std::string& name : names_in(directory))
+        if (name != kAllRegistries && !is_registry_link(directory / name))
+            note(name, extend_entry(directory / name, mirror));
+
+    const fs::path others = directory / kAllRegistries;
+    RegistryLinks links;
+    try {
+        // A `_default` that the node already had hides the later directories without shoal too.
+        if (!is_linked(others) && !without_mirror(read_entry(others)).has_directory)
+            links = hidden_registries(directory, later);
+    } catch (const Error& refusal) {
+        note(kAllRegistries, refusal.what());
+        restore_entry(others);
+        set_registry_links(directory, {});
+        return notes;
     }
+    set_registry_links(directory, links);
+    for (const auto& [name, target] : links) note(name, "its settings are in " + target.string());
+    note(kAllRegistries, extend_entry(others, mirror));
     return notes;
 }
 
@@ -108,14 +159,13 @@ void remove_mirror(const fs::path& directory) {
     std::exception_ptr first_failure;
     for (const std::string& name : names_in(directory)) {
         try {
-            if (is_linked(directory / name)) continue;
-            const HostsEntry present = read_entry(directory / name);
-            write_entry(directory / name, present, without_mirror(present));
+            restore_entry(directory / name);
         } catch (const std::exception&) {
             if (!first_failure) first_failure = std::current_exception();
         }
     }
     if (first_failure) std::rethrow_exception(first_failure);
+    set_registry_links(directory, {});
 }
 
 }  // namespace shoal::node

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "common/base/error.hpp"
 #include "common/cli/config_text.hpp"
@@ -55,6 +56,38 @@ std::string certificate_keys(const std::vector<std::string>& files) {
            (clients.empty() ? "" : "client = " + dump_json(clients) + "\n");
 }
 
+using HostSettings = std::pair<std::string, const toml::table*>;
+
+/// containerd tries the hosts in the order of the file, and then `server`, whose keys are at the top.
+std::vector<HostSettings> hosts_in_order(const toml::table& root) {
+    std::vector<HostSettings> hosts;
+    if (const toml::table* tables = root["host"].as_table())
+        for (const auto& [url, settings] : *tables)
+            if (settings.is_table()) hosts.emplace_back(url.str(), settings.as_table());
+    std::ranges::sort(hosts, {}, [](const HostSettings& host) { return host.second->source().begin.line; });
+    hosts.emplace_back(root["server"].value_or(""), &root);
+    return hosts;
+}
+
+/// An empty URL stands for the registry.
+bool is_url_of_registry(std::string_view name, const std::string& registry) {
+    if (const auto url = split_url(name); url && url->scheme == "https") name = url->rest;
+    while (name.ends_with('/')) name.remove_suffix(1);
+    if (name.ends_with("/v2")) name.remove_suffix(3);
+    return name.empty() || name == registry || name == registry + ":443" ||
+           (registry == "docker.io" && name == "registry-1.docker.io");
+}
+
+void read_host_settings(const toml::table& settings, RegistryAccess& access) {
+    // `rewrite` exists in the containerd of k3s and RKE2.
+    for (const char* key : {"client", "header", "rewrite"})
+        if (settings.contains(key)) access.special_key = key;
+    if (settings["skip_verify"].value_or(false)) access.special_key = "skip_verify";
+    if (const auto file = settings["ca"].value<std::string>()) access.authorities.push_back(*file);
+    if (const toml::array* files = settings["ca"].as_array())
+        for (const toml::node& file : *files) access.authorities.emplace_back(file.value_or(""));
+}
+
 }  // namespace
 
 HostsEntry without_mirror(HostsEntry entry) {
@@ -92,16 +125,17 @@ HostsEntry with_mirror(const HostsEntry& original, const std::string& url,
     return {true, text};
 }
 
-std::optional<std::string> other_server(const std::string& text, const std::string& registry) {
-    const std::string server = parse_hosts(text)["server"].value_or("");
-    std::string_view name = server;
-    if (const auto url = split_url(name); url && url->scheme == "https") name = url->rest;
-    while (name.ends_with('/')) name.remove_suffix(1);
-    if (name.ends_with("/v2")) name.remove_suffix(3);
-    if (name.empty() || name == registry || name == registry + ":443" ||
-        (registry == "docker.io" && name == "registry-1.docker.io"))
-        return std::nullopt;
-    return server;
+RegistryAccess registry_access(const std::string& text, const std::string& registry,
+                               const std::string& mirror_url) {
+    const toml::table root = parse_hosts(text);
+    RegistryAccess access;
+    for (const auto& [url, settings] : hosts_in_order(root)) {
+        if (url == mirror_url) continue;
+        if (access.other_host.empty() && !is_url_of_registry(url, registry))
+            access.other_host = split_url(url) ? url : "https://" + url;
+        read_host_settings(*settings, access);
+    }
+    return access;
 }
 
 std::string registry_of_directory(const std::string& name) {

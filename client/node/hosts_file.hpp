@@ -10,6 +10,9 @@
 /// created the file or its directory. Removal therefore needs no backup, and keeps later edits of others.
 namespace shoal::node {
 
+/// The directory for the registries that have none of their own.
+inline constexpr const char* kAllRegistries = "_default";
+
 /// A registry's directory below containerd's `config_path`.
 struct HostsEntry {
     bool has_directory = false;
@@ -29,8 +32,16 @@ HostsEntry without_mirror(HostsEntry entry);
 HostsEntry with_mirror(const HostsEntry& original, const std::string& url,
                        const std::vector<std::string>& files);
 
-/// The `server` of a hosts.toml, unless that is simply https://REGISTRY. Throws Error (kUsage).
-std::optional<std::string> other_server(const std::string& text, const std::string& registry);
+/// How containerd reaches a registry, where that differs from a plain request to https://REGISTRY.
+struct RegistryAccess {
+    std::string other_host{};                ///< the URL of the first host or server that is not the registry
+    std::string special_key{};               ///< a key that the mirror has no equivalent of, such as `client`
+    std::vector<std::string> authorities{};  ///< the paths in `ca`
+};
+
+/// Reads a hosts.toml, and disregards the host `mirror_url`. Throws Error (kUsage).
+RegistryAccess registry_access(const std::string& text, const std::string& registry,
+                               const std::string& mirror_url);
 
 /// "HOST:PORT" for containerd's directory "HOST_PORT_", and otherwise the name itself.
 std::string registry_of_directory(const std::string& name);

@@ -14,10 +14,12 @@
 #include "client/node/containerd_config.hpp"
 #include "client/node/hosts_directory.hpp"
 #include "client/node/node_channels.hpp"
+#include "client/remote/mirror_calls.hpp"
 #include "client/remote/preheat/preheater.hpp"
 #include "common/base/log.hpp"
 #include "common/base/mutex.hpp"
 #include "common/fleet/fleet_file.hpp"
+#include "common/net/authorities.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/units.hpp"
 
@@ -37,6 +39,12 @@ constexpr std::chrono::minutes kNodeInterval = 5min;
 constexpr const char* kMirrorItem = "mirror";
 constexpr const char* kContainerdItem = "containerd";
 constexpr const char* kZoneItem = "zone";
+
+struct MirrorCheck {
+    std::string address;
+    bool has_served_containerd = false;  ///< since the daemon's start
+    LocalMirror mirror;
+};
 
 bool is_tracker_up(const std::string& announce_url) {
     fetch::HttpRequest request;
@@ -87,10 +95,14 @@ class NodeAgent {
         const std::jthread channels([this] { keep_channels(); });
         const std::jthread preheating([this] { preheat_all(); });
         const std::jthread node([this] { keep_node(); });
-        for (std::optional<remote::MirrorState> mirror; !stop_.requested(); stop_.wait_for(kCheckInterval)) {
-            if (!attempt(kMirrorItem, [&] { return check_mirror(mirror); })) mirror.reset();
+        for (; !stop_.requested(); stop_.wait_for(kCheckInterval)) {
+            std::optional<MirrorCheck> check;
+            attempt(kMirrorItem, [&] {
+                check = check_mirror();
+                return ItemStatus{State::kReady, "listens on " + check->address};
+            });
             if (!options_.hosts_directory.empty())
-                attempt(kContainerdItem, [&] { return configure_containerd(mirror); });
+                attempt(kContainerdItem, [&] { return configure_containerd(check); });
         }
         if (!options_.hosts_directory.empty()) remove_mirror(options_.hosts_directory);
     }
@@ -109,6 +121,7 @@ class NodeAgent {
             }
         }
         log::info(state_name(item.state), {{"item", name}, {"status", item.text}});
+        for (const std::string& note : item.notes) log::info("note", {{"item", name}, {"note", note}});
     }
 
     /// Reports the result of `work`, or its failure. Returns whether the item is ready.
@@ -123,28 +136,32 @@ class NodeAgent {
         return item.state == State::kReady;
     }
 
-    /// @param known  is fetched if it is empty; the answer lists every blob, which is too much for each check
-    ItemStatus check_mirror(std::optional<remote::MirrorState>& known) const {
+    /// Every blob passes through the daemon's main thread, which also answers the RPC.
+    [[nodiscard]] MirrorCheck check_mirror() const {
         remote::RpcAddress address = daemon_;
         address.patience = kAnswerTimeout;
-        remote::RpcClient daemon(address);
-        // Every blob passes through the daemon's main thread, which also answers the RPC.
-        daemon.call("session-get", {{"fields", {"version"}}});
-        if (!known) known = mirror_state(daemon);
-        known->blobs.clear();
-        return {State::kReady, "listens on " + known->address};
+        const nlohmann::json answer = remote::RpcClient(address).call("mirror-get", {{"blobs", false}});
+        MirrorCheck check;
+        check.address = answer.at("address");
+        check.has_served_containerd = answer.value("last_containerd_pull", std::int64_t{0}) > 0;
+        check.mirror.url = remote::mirror_url(check.address);
+        for (const nlohmann::json& upstream : answer.at("upstreams"))
+            check.mirror.upstreams.insert(upstream.at("name").get<std::string>());
+        // The pod gives the agent the same authorities as the daemon.
+        check.mirror.authorities = Authorities::of_environment().certificates();
+        return check;
     }
 
-    [[nodiscard]] ItemStatus configure_containerd(const std::optional<remote::MirrorState>& mirror) const {
-        if (!mirror) {
+    [[nodiscard]] ItemStatus configure_containerd(const std::optional<MirrorCheck>& check) const {
+        if (!check) {
             remove_mirror(options_.hosts_directory);
             return {State::kWaiting, "bypasses the mirror until that answers"};
         }
-        std::string text = "pulls through the mirror";
-        for (const std::string& note : add_mirror(options_.hosts_directory, *mirror)) text += "; " + note;
-        if (!options_.containerd_config.empty())
-            require_config_path(options_.containerd_config, options_.hosts_directory);
-        return {State::kReady, text};
+        const ConfigHints hints = read_config_hints(options_.containerd_config, options_.hosts_directory);
+        auto notes = add_mirror(options_.hosts_directory, hints.later_directories, check->mirror);
+        if (check->has_served_containerd)
+            return {State::kReady, "has pulled through the mirror", std::move(notes)};
+        return {State::kUnknown, "has not pulled through the mirror yet; " + hints.advice, std::move(notes)};
     }
 
     /// Returns whether the node has a zone. If the API server does not answer, the file keeps its content.

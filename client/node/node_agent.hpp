@@ -16,7 +16,7 @@ struct AgentOptions {
     client::FleetAccess fleet;
     std::filesystem::path status_file = "/run/shoal/status";  ///< receives status_text()
     std::filesystem::path hosts_directory;                    ///< containerd's; empty: it is not configured
-    std::filesystem::path containerd_config;                  ///< empty: it is not checked
+    std::filesystem::path containerd_config;                  ///< for hints; may be empty
     std::vector<std::string> channels;
     std::vector<std::string> preheat;  ///< images and hf:// URLs
     std::string node;                  ///< the name of the Node object

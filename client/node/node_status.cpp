@@ -37,6 +37,8 @@ std::string status_text(const NodeStatus& status) {
         std::string& lines = item.state == ItemStatus::State::kWaiting ? waiting : others;
         lines +=
             fmt::format("{:<7}  {}\n", state_name(item.state), printable(name + ": " + item.text, kMaxLine));
+        for (const std::string& note : item.notes)
+            lines += fmt::format("{:<7}  {}\n", "note", printable(note, kMaxLine));
     }
     return waiting + others;
 }

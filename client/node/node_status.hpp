@@ -2,6 +2,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 namespace shoal::node {
 
@@ -18,6 +19,7 @@ struct ItemStatus {
     };
     State state = State::kWaiting;
     std::string text = "not checked yet";
+    std::vector<std::string> notes{};  ///< each gets a line of its own
 
     bool operator==(const ItemStatus&) const = default;
 };

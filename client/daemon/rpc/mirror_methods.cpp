@@ -9,8 +9,9 @@ namespace {
 
 using nlohmann::json;
 
-json mirror_get(MirrorControl& mirror, const json&) {
-    const MirrorView view = mirror.view();
+json mirror_get(MirrorControl& mirror, const json& arguments) {
+    MirrorView view = mirror.view();
+    if (!flag_argument(arguments, "blobs").value_or(true)) view.blobs.clear();
     json result{{"address", view.address},    {"limit", view.limit},
                 {"size", view.size},          {"last_containerd_pull", view.last_containerd_pull},
                 {"upstreams", json::array()}, {"blobs", json::array()}};

@@ -63,12 +63,33 @@ TEST(HostsFile, TextThatCannotBeExtendedIsRefused) {
         EXPECT_THROW(merged(text), Error) << text;
 }
 
+RegistryAccess access_of(const std::string& text, const std::string& registry = "a.example") {
+    return registry_access(merged(text), registry, kMirror);
+}
+
+TEST(HostsFile, FindsTheFirstHostThatIsNotTheRegistry) {
+    EXPECT_EQ(access_of("[host.'a.example']\n[host.'https://a.example/v2']").other_host, "");
+    EXPECT_EQ(access_of("server = 'b'\n[host.'a.example']\n[host.'z/v2/x']\n[host.'c']").other_host,
+              "https://z/v2/x");
+}
+
+TEST(HostsFile, FindsTheSettingsOfTheServerAndOfEachHost) {
+    for (const std::string table : {"", "[host.'a.example']\n"}) {
+        EXPECT_EQ(access_of(table + "client = 'a.pem'").special_key, "client");
+        EXPECT_EQ(access_of(table + "header.x = 'y'").special_key, "header");
+        EXPECT_EQ(access_of(table + "skip_verify = true").special_key, "skip_verify");
+        EXPECT_EQ(access_of(table + "skip_verify = false\ncapabilities = ['pull']").special_key, "");
+        EXPECT_THAT(access_of(table + "ca = 'a'").authorities, testing::ElementsAre("a"));
+        EXPECT_THAT(access_of(table + "ca = ['a', 'b']").authorities, testing::ElementsAre("a", "b"));
+    }
+}
+
 TEST(HostsFile, RecognisesAServerThatIsNotTheRegistry) {
     for (const char* same : {"", "server = 'a.example'", "server = 'https://a.example:443/v2/'"})
-        EXPECT_EQ(other_server(same, "a.example"), std::nullopt) << same;
-    EXPECT_EQ(other_server("server = 'https://registry-1.docker.io'", "docker.io"), std::nullopt);
+        EXPECT_EQ(access_of(same).other_host, "") << same;
+    EXPECT_EQ(access_of("server = 'https://registry-1.docker.io'", "docker.io").other_host, "");
     for (const std::string other : {"http://a.example", "https://b.example", "https://a.example/v2/proxy"})
-        EXPECT_EQ(other_server("server = '" + other + "'", "a.example"), other);
+        EXPECT_EQ(access_of("server = '" + other + "'").other_host, other);
     EXPECT_EQ(registry_of_directory("a.example_5000_"), "a.example:5000");
     EXPECT_EQ(registry_of_directory("_default"), "_default");
 }

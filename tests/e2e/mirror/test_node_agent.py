@@ -15,6 +15,7 @@ from shoal_testing.registry import Image
 from shoal_testing.tools import program, tool
 
 FIXTURE = pathlib.Path(__file__).parents[1] / "released/containerd-hosts-1.json"
+LINKS_FIXTURE = FIXTURE.with_name("containerd-links-1.json")
 ENTRY = '[host."http://127.0.0.1:9180"]'
 
 
@@ -37,6 +38,9 @@ class AgentCase(MirrorFleet):
     def start_agent(self, *options: object) -> Background:
         (self.folder / "status").unlink(missing_ok=True)
         return self.start(self.member, "node", "run", "--status-file=status", *options, fleet=self.fleet)
+
+    def mirrored(self) -> set[str]:
+        return {path.parent.name for path in self.certs.glob("*/hosts.toml") if ENTRY in path.read_text()}
 
     def wait_for_status(self, *parts: str, ready: bool) -> None:
         def matches() -> bool:
@@ -61,11 +65,11 @@ class Containerd(AgentCase):
         self.wait_for_status("containerd: bypasses the mirror", ready=False)
         self.assertEqual(read_tree(self.certs), before)
 
-        daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example")
+        daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example",
+                                   "--mirror-upstream=https://b.example:5000")
         self.wait_for_status("add the upstream alias.example=https://c.example", "broken.example is not mirrored: hosts.toml: line 1", "link.example is not", ready=True)
         merged = read_tree(self.certs)
-        self.assertEqual({name.partition("/")[0] for name, (_, _, text) in merged.items() if ENTRY in text},
-                         {"_default", "a.example", "b.example_5000_", "known.example"})
+        self.assertEqual(self.mirrored(), {"_default", "a.example", "b.example_5000_", "known.example"})
         self.assertEqual(merged["a.example/hosts.toml"][:2], before["a.example/hosts.toml"][:2])
 
         daemon.process.send_signal(signal.SIGSTOP)
@@ -85,23 +89,70 @@ class Containerd(AgentCase):
     def test_the_entries_of_the_first_format_are_removed(self) -> None:
         fixture = json.loads(FIXTURE.read_text())
         write_tree(self.certs, fixture["with the mirror"])
+        for name, target in json.loads(LINKS_FIXTURE.read_text()).items():
+            (self.certs / name).parent.mkdir(exist_ok=True)
+            (self.certs / name).symlink_to(target)
         write_tree(self.folder / "original", fixture["original"])
         self.start_agent("--hosts-dir", self.certs)
         self.wait_for_status("containerd: bypasses the mirror", ready=False)
         self.assertEqual(read_tree(self.certs), read_tree(self.folder / "original"))
 
-    def test_the_status_says_what_to_set_in_containerds_configuration(self) -> None:
-        self.start_mirror(self.member, "--mirror-upstream=*")
+    def test_the_status_gives_advice_without_blocking_until_containerd_has_pulled(self) -> None:
+        registry = self.start_registry()
+        registry.push("app:v1", Image("app"))
+        self.start_mirrors(1, images=registry.url)
         self.start_agent("--hosts-dir", self.certs, "--containerd-config", self.folder / "config.toml")
         table = '[plugins."io.containerd.grpc.v1.cri".registry]'
-        self.wait_for_status(f'create this file with version = 2, set config_path = "{self.certs}" in the table {table}', ready=False)
+        self.wait_for_status("unknown  containerd: has not pulled", "config.toml is missing", ready=True)
         write_tree(self.folder, {"conf.d/a.toml": f"imports = ['../config.toml']\n{table}\nconfig_path = '/other:{self.certs}/'\n"})
         for text, advice in ((f"version = 3\n{table}\nconfig_path = '{self.certs}'", 'table [plugins."io.containerd.cri.v1.images".registry]'),
                              (f"version = 2\n{table}\nconfig_path = '/other'", "containerd.hostsDir to /other"),
                              (f"version = 2\n{table}\nmirrors.'docker.io'.endpoint = []", "move that table's mirrors"),
-                             ("version = 2\nimports = ['conf.d/*.toml']", "")):
+                             ("version = 2\nimports = ['conf.d/*.toml']", "can ignore a list"), ("[", "not valid TOML")):
             (self.folder / "config.toml").write_text(text)
-            self.wait_for_status(advice, ready=not advice)
+            self.wait_for_status("unknown  containerd: has not pulled", advice, ready=True)
+        self.clients(0, registry).containerd("app:v1")
+        self.wait_for_status("ready    containerd: has pulled through the mirror\n", ready=True)
+
+    def test_a_registry_that_the_mirror_would_reach_differently_is_left_alone(self) -> None:
+        for name in ("trusted", "other"):
+            make_certificate(self.folder / f"{name}.crt", self.folder / f"{name}.key", algorithm=ED25519)
+        self.environment = {"SSL_CERT_FILE": self.folder / "trusted.crt"}
+        cache = "[host.'https://user:password@cache.example/v2/proxy']\noverride_path = true\n"
+        write_tree(self.certs, {"trusted.example/ca.crt": (self.folder / "trusted.crt").read_text(), "unseen.example/hosts.toml": "ca = '/missing.crt'\n",
+                                "other.example/ca.crt": (self.folder / "other.crt").read_text(), "client.example/a.cert": "certificate",
+                                "cached.example/hosts.toml": cache, "named.example/hosts.toml": cache, "_default/hosts.toml": cache})
+        self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=named.example=https://cache.example")
+        self.start_agent("--hosts-dir", self.certs)
+        self.wait_for_status("other.example/ca.crt: the mirror does not trust", "its setting 'client'", "add the upstream cached.example=https://",
+                             "_default is not mirrored", ready=True)
+        self.assertEqual(self.mirrored(), {"trusted.example", "unseen.example", "named.example"})
+        self.assertNotIn("password", (self.folder / "status").read_text() + self.logs())
+
+    def test_a_new_default_hides_no_entry_of_a_later_directory(self) -> None:
+        later = self.folder / "docker"
+        self.write("config.toml", f"[plugins.cri.registry]\nconfig_path = '{self.certs}:{later}'\n")
+        write_tree(self.certs, {"both.example_5000_/hosts.toml": "server = 'https://both.example:5000'\n"})
+        before = read_tree(self.certs)
+        self.start_mirror(self.member, "--mirror-upstream=*")
+        options = ("--hosts-dir", self.certs, "--containerd-config=config.toml")
+        agent = self.start_agent(*options)
+        self.wait_for_status("_default is not mirrored", "containerd.otherHostsDirs", ready=True)
+        self.assertEqual(self.mirrored(), {"both.example_5000_"})
+
+        write_tree(later, {"private.example/ca.crt": "certificate", "both.example:5000/ca.crt": "hidden without shoal too"})
+        self.wait_for_status(f"private.example is not mirrored: its settings are in {later}/private.example", ready=True)
+        self.assertEqual(self.mirrored(), {"both.example_5000_", "_default"})
+        self.assertEqual({path.parent.name: path.read_text() for path in self.certs.glob("*/ca.crt")}, {"private.example": "certificate"})
+
+        (later / "_default").mkdir()
+        self.wait_for_status("has a _default too", ready=True)
+        self.assertEqual(os.listdir(self.certs), ["both.example_5000_"])
+        (later / "_default").rmdir()
+        self.wait_for_status("private.example is not mirrored", ready=True)
+        self.assertEqual(agent.stop(), 0)
+        self.assertEqual(read_tree(self.certs), before)
+        self.assertEqual(os.listdir(later / "private.example"), ["ca.crt"])
 
     def test_only_a_later_pull_of_containerd_passes_the_test(self) -> None:
         registry = self.start_registry()
