@@ -157,7 +157,7 @@ std::string Mirror::metrics() const {
                  counters.digest_failures);
     routes_.counters.write(page);
     page.gauge("shoal_mirror_cache_bytes", "Size of the cached and arriving blobs.", cache_.size());
-    page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", context_.options.limit);
+    page.gauge("shoal_mirror_cache_limit_bytes", "Maximum size of the cache.", cache_.limit());
     return page.take();
 }
 
@@ -172,7 +172,7 @@ daemon::MirrorView Mirror::view() {
         std::chrono::steady_clock::now());  // a blob that a client has just received counts as complete
     return {server_.addresses().front().to_string(),
             context_.options.upstreams,
-            context_.options.limit,
+            cache_.limit(),
             cache_.size(),
             cache_.views(),
             last_containerd_pull_};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/mirror/cache/cache_limit.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
 
@@ -10,14 +11,6 @@ namespace {
 
 constexpr std::size_t kMaxBlobs = 20'000;
 constexpr std::size_t kMaxDownloads = 256;  // each has up to two threads
-
-/// The bytes that the file system can give without becoming full for others. The result may be negative.
-std::int64_t spare_space(const std::filesystem::path& directory) {
-    make_directories(directory);
-    const std::filesystem::space_info space = std::filesystem::space(directory);
-    const std::uint64_t reserve = std::min<std::uint64_t>(space.capacity / 10, 1 << 30);
-    return static_cast<std::int64_t>(space.available) - static_cast<std::int64_t>(reserve);
-}
 
 }  // namespace
 
@@ -43,7 +36,7 @@ void BlobCache::load() {
             keys_[entry.torrent()] = key;
         });
     }
-    make_room(0);
+    shrink();
 }
 
 BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
@@ -55,7 +48,7 @@ BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
         if (!entries_.contains(key)) {
             if (active_.size() >= kMaxDownloads || !make_room(remote.id.size))
                 throw Error(ExitCode::kFileSystem, remote.source, "the cache has no room for this blob",
-                            "check --mirror-cache-size and the free space");
+                            "check the free space, --mirror-cache-size and --mirror-free-percent");
             BlobDirectory directory{{}, remote.id, remote.source, context_.options.closed};
             directory.create(context_.options.directory);
             entries_.try_emplace(key, context_, directory, failures_.contains(key) ? failures_[key] : 0);
@@ -69,27 +62,53 @@ BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
     return handle;
 }
 
-bool BlobCache::make_room(std::uint64_t bytes) {
-    if (bytes > context_.options.limit) return false;
-    const auto wanted = static_cast<std::int64_t>(bytes);
-    auto excess =
-        static_cast<std::int64_t>(std::max(size() + bytes, context_.options.limit) - context_.options.limit);
-    if (bytes > 0)
-        excess = std::max<std::int64_t>(
-            {excess, wanted - spare_space(context_.options.directory), entries_.size() >= kMaxBlobs ? 1 : 0});
-    if (excess <= 0) return true;
-    std::multimap<std::int64_t, const BlobId*> unused;
+void BlobCache::update_limit() {
+    std::error_code error;
+    const std::filesystem::space_info disk = std::filesystem::space(context_.options.directory, error);
+    // If the directory has been deleted, the next blob creates it again or reports the error.
+    if (!error) limit_ = cache_limit(context_.options, disk, size());
+}
+
+std::vector<const CacheEntry*> BlobCache::unused_entries() const {
+    std::vector<const CacheEntry*> unused;
     for (const auto& [key, entry] : entries_)
-        if (entry.is_complete() && entry.readers() == 0)
-            unused.emplace(entry.directory().last_used, &entry.directory().id);
+        if (entry.readers() == 0) unused.push_back(&entry);
+    std::ranges::sort(unused, {}, [](const CacheEntry* entry) { return entry->directory().last_used; });
+    return unused;
+}
+
+bool BlobCache::make_room(std::uint64_t bytes) {
+    make_directories(context_.options.directory);
+    update_limit();
+    if (bytes > limit_) return false;
+    std::uint64_t kept = size();
     std::vector<std::string> evicted;
-    for (auto next = unused.begin(); excess > 0; ++next) {
-        if (next == unused.end()) return false;
-        evicted.push_back(next->second->key());
-        excess -= static_cast<std::int64_t>(next->second->size);
+    const auto fits = [&] { return kept + bytes <= limit_ && entries_.size() - evicted.size() < kMaxBlobs; };
+    if (fits()) return true;
+    for (const CacheEntry* entry : unused_entries()) {
+        if (fits()) break;
+        if (!entry->is_complete()) continue;
+        evicted.push_back(entry->directory().id.key());
+        kept -= entry->directory().id.size;
     }
+    if (!fits()) return false;
     for (const std::string& key : evicted) erase(key);
     return true;
+}
+
+void BlobCache::shrink() {
+    update_limit();
+    const std::uint64_t before = size();
+    if (before <= limit_) return;
+    std::uint64_t kept = before;
+    for (const CacheEntry* entry : unused_entries()) {
+        if (kept <= limit_) break;
+        kept -= entry->directory().id.size;
+        erase(entry->directory().id.key());
+    }
+    if (kept < before)
+        log::info("the mirror's cache has shrunk to its limit",
+                  {{"freed", std::to_string(before - kept)}, {"limit", std::to_string(limit_)}});
 }
 
 daemon::BlobRemoval BlobCache::remove(const std::string& digest) {
@@ -147,6 +166,7 @@ void BlobCache::work(TimePoint now) {
     if (now < next_check_) return;
     next_check_ = now + std::chrono::seconds(1);
     check_some_files();
+    shrink();
 }
 
 void BlobCache::advance(const std::string& key, TimePoint now) {

@@ -11,7 +11,7 @@
 
 namespace shoal::mirror {
 
-/// The blobs of this host, within a size limit. For the main thread.
+/// The blobs of this host, within a size limit that depends on the free space. For the main thread.
 class BlobCache {
   public:
     /// Locks the cache directory. Throws Error (kFileSystem).
@@ -33,11 +33,17 @@ class BlobCache {
     [[nodiscard]] std::optional<TimePoint> deadline() const;
 
     [[nodiscard]] std::uint64_t size() const;
+    [[nodiscard]] std::uint64_t limit() const { return limit_; }
     [[nodiscard]] std::vector<daemon::BlobView> views() const;
 
   private:
-    /// Evicts the least recently used blobs, but none if that would not be enough.
+    void update_limit();
+    /// Returns the entries that no client reads, the least recently used first.
+    [[nodiscard]] std::vector<const CacheEntry*> unused_entries() const;
+    /// Evicts complete blobs for a new one, but none if that would not be enough.
     bool make_room(std::uint64_t bytes);
+    /// Evicts blobs, even those that are still arriving, until the cache is within its limit.
+    void shrink();
     /// Removes the entry if `step` throws.
     void guarded(const std::string& key, const std::function<void()>& step);
     void erase(const std::string& key);
@@ -51,6 +57,7 @@ class BlobCache {
     std::set<std::string> active_;
     std::map<std::string, int> failures_;
     std::map<client::TorrentId, std::string> keys_;
+    std::uint64_t limit_ = 0;
     TimePoint last_work_{};
     TimePoint next_check_{};
     std::string last_checked_;

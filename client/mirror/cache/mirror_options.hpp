@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,8 @@ struct MirrorOptions {
     std::vector<std::string> clients;  ///< see AllowedClients
     std::filesystem::path directory;
     std::filesystem::path prefix_directory;  ///< of SentPrefixes, which must outlive a deleted cache
-    std::uint64_t limit = 0;                 ///< bytes
+    std::optional<std::uint64_t> limit;      ///< bytes; nothing: it follows the disk
+    unsigned free_percent = 0;               ///< of the cache's disk, which the cache leaves free
     std::vector<std::string> trackers;       ///< empty: nothing is shared
     bool closed = false;                     ///< only the members of a fleet can be peers
     bool stale = true;                       ///< earlier answers replace those of an upstream that fails
