@@ -125,7 +125,11 @@ void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
     add_value(command, "--mirror-dir", options.mirror_dir, "DIR",
               "Directory for the mirror's cache; default: mirror/ in the state directory")
         ->check(not_empty());
-    add_size(command, "--mirror-cache-size", options.mirror_cache_size, "Maximum size of the mirror's cache");
+    add_size(command, "--mirror-cache-size", options.mirror_cache_size,
+             "Maximum size of the mirror's cache; default: half of the space that other files leave");
+    add_value(command, "--mirror-free-percent", options.mirror_free_percent, "N",
+              "Shrink the cache to keep this percentage of its disk free; use 20 beside a kubelet")
+        ->check(CLI::Range(0, 90));
     add_value(
         command, "--mirror-tracker", options.mirror_trackers, "URL",
         "Share blobs with the mirrors that use this tracker; repeatable; default: the fleet's trackers");

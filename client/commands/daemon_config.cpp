@@ -191,6 +191,7 @@ mirror::MirrorOptions mirror_options(const DaemonCommandOptions& options, const 
     mirror.directory = options.mirror_dir.empty() ? state_dir / "mirror" : fs::absolute(options.mirror_dir);
     mirror.prefix_directory = state_dir / "mirror-prefixes";
     mirror.limit = options.mirror_cache_size;
+    mirror.free_percent = options.mirror_free_percent;
     mirror.stale = !options.mirror_no_stale;
     const FleetAccess& fleet = options.common.fleet;
     mirror.trackers = fleet.trackers(options.mirror_trackers);

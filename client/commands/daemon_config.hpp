@@ -43,7 +43,8 @@ struct DaemonCommandOptions {
     std::vector<Endpoint> mirror_listen;
     std::vector<std::string> mirror_clients;
     std::filesystem::path mirror_dir;
-    std::uint64_t mirror_cache_size = std::uint64_t{50} << 30;
+    std::optional<std::uint64_t> mirror_cache_size;
+    unsigned mirror_free_percent = 0;
     std::vector<std::string> mirror_trackers;
     bool mirror_no_stale = false;
     std::string log_format = "text";
