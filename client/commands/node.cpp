@@ -9,6 +9,7 @@
 #include "client/node/node_agent.hpp"
 #include "client/node/node_status.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::client {
 namespace {
@@ -16,8 +17,18 @@ namespace {
 struct NodeCommand : node::AgentOptions {
     std::string action;
     std::vector<std::filesystem::path> paths;
+    std::string service;
     unsigned owner = 65532;
 };
+
+node::ServiceName parse_service_name(const std::string& text) {
+    const std::vector<std::string_view> parts = split_at(text, '/');
+    if (parts.size() != 2 || parts[0].empty() || parts[1].empty() ||
+        text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-/") != std::string::npos)
+        throw Error(ExitCode::kUsage, "--tracker-service " + text, "this is not the name of a Service",
+                    "write it like shoal/shoal-tracker");
+    return {std::string(parts[0]), std::string(parts[1])};
+}
 
 void run_node_agent(const NodeCommand& options) {
     for (const std::string& name : options.channels)
@@ -27,6 +38,7 @@ void run_node_agent(const NodeCommand& options) {
         throw Error(ExitCode::kUsage, "--labels, --taint and --zone-file", "need the node's name",
                     "add --node-name");
     node::AgentOptions agent = options;
+    if (!options.service.empty()) agent.tracker_service = parse_service_name(options.service);
     agent.rpc = with_service_credentials(agent.rpc);
     const StopSignal stop;
     node::run_agent(agent, stop);
@@ -96,6 +108,8 @@ void setup_node(CLI::App& app) {
               "Write the node's zone to this file, for the daemon's --zone-file");
     command.add_flag("--labels", options.labels, "Label the node with its release of each channel");
     add_value(command, "--taint", options.taint, "KEY", "Remove this taint once everything is ready");
+    add_value(command, "--tracker-service", options.service, "NAMESPACE/NAME",
+              "Keep the address of this Service's pod in /etc/hosts");
     add_value(command, "--service-account", options.service_account, "DIR",
               "Directory with the token and ca.crt for the Kubernetes API");
     add_value(command, "--owner", options.owner, "ID", "User and group of prepared directories")

@@ -14,6 +14,7 @@
 #include "client/node/containerd_config.hpp"
 #include "client/node/hosts_directory.hpp"
 #include "client/node/node_channels.hpp"
+#include "client/node/tracker_name.hpp"
 #include "client/remote/mirror_calls.hpp"
 #include "client/remote/preheat/preheater.hpp"
 #include "common/base/log.hpp"
@@ -33,11 +34,13 @@ constexpr std::chrono::seconds kCheckInterval = 2s;
 constexpr std::chrono::seconds kAnswerTimeout = 5s;
 constexpr std::chrono::seconds kMaxRetryInterval = 60s;
 constexpr std::chrono::minutes kTrackerTimeout = 3min;
+constexpr std::chrono::seconds kTrackerCheckInterval = 8s;
 /// Others may add the taint again or remove a label, and the agent does not watch its Node.
 constexpr std::chrono::minutes kNodeInterval = 5min;
 
 constexpr const char* kMirrorItem = "mirror";
 constexpr const char* kContainerdItem = "containerd";
+constexpr const char* kTrackerItem = "tracker";
 constexpr const char* kZoneItem = "zone";
 
 struct MirrorCheck {
@@ -72,8 +75,8 @@ bool write_zone(const std::filesystem::path& file, const std::string& zone) {
     return true;
 }
 
-/// Has a thread for each job that can block: the mirror's check, the channels, preheating, the zone, and the
-/// Node.
+/// Has a thread for each job that can block: the mirror's check, the channels, preheating, the tracker's
+/// name, the zone, and the Node.
 class NodeAgent {
   public:
     NodeAgent(const AgentOptions& options, const StopSignal& stop)
@@ -87,6 +90,7 @@ class NodeAgent {
     }
 
     void run() {
+        const std::jthread tracker([this] { keep_tracker_name(); });
         // The daemon restarts for a new zone, which should not interrupt the first pulls through its mirror.
         const bool has_zone = options_.zone_file.empty() || copy_zone();
         const std::jthread zone([this, has_zone] {
@@ -162,6 +166,44 @@ class NodeAgent {
         if (check->has_served_containerd)
             return {State::kReady, "has pulled through the mirror", std::move(notes)};
         return {State::kUnknown, "has not pulled through the mirror yet; " + hints.advice, std::move(notes)};
+    }
+
+    /// Asks the API server only while no tracker answers, so that a large cluster does not poll it.
+    /// @param address  is the last one known, and stays if the API server has none
+    ItemStatus check_tracker(std::string& address) const {
+        if (!address.empty() && std::ranges::any_of(trackers_, is_tracker_up))
+            return {State::kReady, "answers at " + address};
+        try {
+            const std::string found = address_of_service(options_.tracker_service, options_.service_account);
+            if (found.empty()) return {State::kUnknown, "its Service has no pod"};
+            address = found;
+            return {State::kUnknown, "has not answered at " + address + " yet"};
+        } catch (const std::exception& failure) {
+            return {State::kUnknown, failure.what()};
+        }
+    }
+
+    void keep_tracker_name() {
+        if (options_.tracker_service.name.empty()) return;
+        std::string address;
+        ItemStatus item;
+        std::chrono::seconds pause = 1s;
+        auto due = std::chrono::steady_clock::now();
+        do {
+            if (std::chrono::steady_clock::now() >= due) {
+                item = check_tracker(address);
+                const bool answers = item.state == State::kReady;
+                due = std::chrono::steady_clock::now() + (answers ? kTrackerCheckInterval : pause);
+                pause = answers ? 1s : std::min(2 * pause, kTrackerCheckInterval);
+            }
+            try {
+                // The kubelet rewrites the file whenever it starts one of the pod's containers.
+                if (!address.empty()) write_service_names("/etc/hosts", options_.tracker_service, address);
+                report(kTrackerItem, item);
+            } catch (const std::exception& failure) {
+                report(kTrackerItem, {State::kUnknown, failure.what()});
+            }
+        } while (!stop_.wait_for(1s));
     }
 
     /// Returns whether the node has a zone. If the API server does not answer, the file keeps its content.

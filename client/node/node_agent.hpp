@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "client/fleet/fleet_access.hpp"
+#include "client/node/node_api.hpp"
 #include "client/remote/daemons.hpp"
 #include "common/posix/stop_signal.hpp"
 
@@ -21,6 +22,7 @@ struct AgentOptions {
     std::vector<std::string> preheat;  ///< images and hf:// URLs
     std::string node;                  ///< the name of the Node object
     std::filesystem::path zone_file;   ///< receives the Node's zone, for the daemon; may be empty
+    ServiceName tracker_service{};     ///< its address is kept in /etc/hosts
     bool labels = false;
     std::string taint;  ///< is removed once everything is ready; empty: none
     std::filesystem::path service_account = "/var/run/secrets/kubernetes.io/serviceaccount";

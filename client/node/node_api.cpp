@@ -21,6 +21,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view kLabelPrefix = "channel.shoal/";
+constexpr std::chrono::seconds kLookupTimeout{3};
 
 json label_changes(const json& present, const Releases& releases) {
     json changes = json::object();
@@ -39,7 +40,7 @@ json label_changes(const json& present, const Releases& releases) {
     return changes;
 }
 
-fetch::HttpRequest node_request(const std::string& name, const std::filesystem::path& account) {
+fetch::HttpRequest api_request(const std::string& target, const std::filesystem::path& account) {
     constexpr std::size_t kMaxTokenBytes = 64 << 10;
     const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
     const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
@@ -48,8 +49,7 @@ fetch::HttpRequest node_request(const std::string& name, const std::filesystem::
                     "run this command in a pod");
     const bool ipv6 = std::string_view(host).find(':') != std::string_view::npos;
     fetch::HttpRequest request;
-    request.url = fmt::format("https://{}:{}/api/v1/nodes/{}", ipv6 ? fmt::format("[{}]", host) : host, port,
-                              percent_encoded(name));
+    request.url = fmt::format("https://{}:{}{}", ipv6 ? fmt::format("[{}]", host) : host, port, target);
     request.route = fetch::Route::kDirect;
     request.redirects = false;
     request.timeout = std::chrono::seconds(10);
@@ -60,6 +60,10 @@ fetch::HttpRequest node_request(const std::string& name, const std::filesystem::
     authorities->add_file("the service account", account / "ca.crt");
     request.authorities = std::move(authorities);
     return request;
+}
+
+fetch::HttpRequest node_request(const std::string& name, const std::filesystem::path& account) {
+    return api_request("/api/v1/nodes/" + percent_encoded(name), account);
 }
 
 json ask_api(const fetch::HttpRequest& request) {
@@ -105,9 +109,26 @@ void change_node(const std::string& name, const NodeChange& change, const std::f
 
 std::string zone_of_node(const std::string& name, const std::filesystem::path& account) {
     fetch::HttpRequest request = node_request(name, account);
-    request.timeout = std::chrono::seconds(3);
+    request.timeout = kLookupTimeout;
     const json node = ask_api(request);
     return node.at("metadata").value("labels", json::object()).value("topology.kubernetes.io/zone", "");
+}
+
+std::string address_of_service(const ServiceName& service, const std::filesystem::path& account) {
+    // With resourceVersion=0, the API server answers from its cache.
+    fetch::HttpRequest request = api_request(
+        fmt::format(
+            "/apis/discovery.k8s.io/v1/namespaces/{}/endpointslices?resourceVersion=0&labelSelector={}",
+            percent_encoded(service.name_space),
+            percent_encoded("kubernetes.io/service-name=" + service.name)),
+        account);
+    request.timeout = kLookupTimeout;
+    const json slices = ask_api(request);
+    for (const json& slice : slices.at("items"))
+        for (const json& endpoint : slice.value("endpoints", json::array()))
+            if (!endpoint.value("conditions", json::object()).value("terminating", false))
+                return endpoint.at("addresses").at(0);
+    return {};
 }
 
 }  // namespace shoal::node

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-/// Reads and changes the labels and taints of a Node object in the Kubernetes API.
+/// The agent's requests to the Kubernetes API.
 namespace shoal::node {
 
 /// The current release by the channel's name; 0 if the node has none.
@@ -31,5 +31,14 @@ void change_node(const std::string& name, const NodeChange& change, const std::f
 
 /// The Node's label topology.kubernetes.io/zone; empty if it has none. Throws Error, within three seconds.
 std::string zone_of_node(const std::string& name, const std::filesystem::path& account);
+
+struct ServiceName {
+    std::string name_space;
+    std::string name;  ///< empty: no Service
+};
+
+/// The address of one of the Service's pods that are not terminating; empty if it has none. Throws Error,
+/// within three seconds.
+std::string address_of_service(const ServiceName& service, const std::filesystem::path& account);
 
 }  // namespace shoal::node

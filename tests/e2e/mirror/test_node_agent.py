@@ -5,6 +5,7 @@ import os
 import pathlib
 import signal
 from typing import Any
+from urllib.parse import unquote
 
 from mirror_fleet import MirrorFleet
 from shoal_testing.certificates import ED25519, make_certificate
@@ -29,6 +30,10 @@ def read_tree(root: pathlib.Path) -> dict[str, tuple[int, int, str]]:
     return {str(path.relative_to(root)): (path.lstat().st_mode, path.lstat().st_uid, path.read_text() if path.is_file() else "") for path in root.rglob("*")}
 
 
+def with_mount(mount: str) -> list[object]:
+    return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh"]
+
+
 class AgentCase(MirrorFleet):
     def setUp(self) -> None:
         super().setUp()
@@ -40,7 +45,7 @@ class AgentCase(MirrorFleet):
         return self.start(self.member, "node", "run", "--status-file=status", *options, fleet=self.fleet)
 
     def mirrored(self) -> set[str]:
-        return {path.parent.name for path in self.certs.glob("*/hosts.toml") if ENTRY in path.read_text()}
+        return {path.parent.name for path in self.certs.glob("*/hosts.toml") if ENTRY in path.read_text() and not path.parent.is_symlink()}
 
     def wait_for_status(self, *parts: str, ready: bool) -> None:
         def matches() -> bool:
@@ -66,7 +71,7 @@ class Containerd(AgentCase):
         self.assertEqual(read_tree(self.certs), before)
 
         daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example",
-                                   "--mirror-upstream=https://b.example:5000")
+                                   "--mirror-upstream=b.example:5000=https://b.example:5000")
         self.wait_for_status("add the upstream alias.example=https://c.example", "broken.example is not mirrored: hosts.toml: line 1", "link.example is not", ready=True)
         merged = read_tree(self.certs)
         self.assertEqual(self.mirrored(), {"_default", "a.example", "b.example_5000_", "known.example"})
@@ -169,16 +174,18 @@ class Containerd(AgentCase):
 
 
 class NewNode(AgentCase):
-    def start_api(self, labels: dict[str, str]) -> list[Any]:
+    def start_api(self, labels: dict[str, str], endpoints: object = None) -> list[Any]:
         """Returns the list to which it adds each patch that it accepts. It refuses the first one."""
         patches: list[Any] = []
         conflicts = [409]
         node = {"metadata": {"resourceVersion": "7", "labels": labels}, "spec": {"taints": [{"key": "wait"}]}}
+        slices = "/apis/discovery.k8s.io/v1/namespaces/ns/endpointslices?resourceVersion=0&labelSelector=kubernetes.io/service-name=tracker"
+        objects = {"/api/v1/nodes/gpu1": node, slices: {"items": [{"endpoints": None}, {"endpoints": endpoints}]}}
 
         class Api(MockHandler):
             def do_GET(self, status: int = 200) -> None:
-                allowed = (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc")
-                self.reply(status if allowed else 403, json.dumps(node).encode())
+                found = objects.get(unquote(self.path))
+                self.reply(status if found and self.headers["Authorization"] == "Bearer abc" else 403, json.dumps(found).encode())
 
             def do_PATCH(self) -> None:
                 patch = json.loads(self.read_body())
@@ -249,6 +256,28 @@ class NewNode(AgentCase):
         self.assertIn("not the name of a zone", self.shoal(self.member, *command, "--check-config", code=2))
         self.shoal(self.member, *command, "--check-config", "--rack=named")
 
+    def test_the_trackers_name_stays_in_the_pods_hosts_file(self) -> None:
+        endpoints: list[Any] = []
+        self.start_api({}, endpoints)
+        self.tracker_url = "http://tracker.ns.svc:6969/announce"
+        fleet = self.new_fleet("named")
+        original = "127.0.0.1 localhost\n"
+        hosts = self.write("hosts", original)
+        command = [program("shoal"), "node", "run", "--status-file=status", "--tracker-service=ns/tracker", "--service-account", self.folder]
+        self.start_mirror(self.member, "--mirror-upstream=*")
+        self.keep(Background([*with_mount(f"--bind {hosts} /etc/hosts"), *command], host=self.member, **self.next_options(fleet)))
+        self.wait_for_status("unknown  tracker: its Service has no pod", ready=True)
+        endpoints.append({"addresses": [self.outsider.address]})
+        self.wait_for_status(f"has not answered at {self.outsider.address}", ready=True)
+        self.start_tracker(self.fleet)
+        endpoints[0]["conditions"] = {"terminating": True}
+        endpoints.append({"addresses": [self.origin.address]})
+        self.wait_for_status(f"ready    tracker: answers at {self.origin.address}", ready=True)
+        expected = f"{original}{self.origin.address} tracker.ns.svc.cluster.local tracker.ns.svc tracker.ns tracker # shoal\n"
+        self.assertEqual(hosts.read_text(), expected)
+        hosts.write_text(original)
+        wait_until(lambda: hosts.read_text() == expected, "the line is back after the kubelet has rewritten the file")
+
     def test_directories_that_a_workload_created_are_repaired_without_losing_a_file(self) -> None:
         (self.folder / "a/current").mkdir(parents=True)
         write_tree(self.folder, {"b/current/file": "kept"})
@@ -261,14 +290,12 @@ class NewNode(AgentCase):
         self.assertEqual(self.certs.stat().st_uid, 0)
 
     def test_wrong_options_are_refused(self) -> None:
-        for words, message in ((("run", "--follow=a//b"), "has a component that is empty"), (("run", "--taint=wait"), "add --node-name"), (("stats",), "'status'")):
+        for words, message in ((("run", "--follow=a//b"), "has a component that is empty"), (("run", "--taint=wait"), "add --node-name"), (("stats",), "'status'"),
+                               (("run", "--zone-file=zone"), "add --node-name"), (("run", "--tracker-service=tracker"), "shoal/shoal-tracker")):
             self.assertIn(message, self.shoal(self.member, "node", *words, code=2))
 
 
 class Platform(MirrorFleet):
-    def with_mount(self, mount: str) -> list[object]:
-        return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh"]
-
     def test_the_mirror_serves_only_the_listed_networks_and_interfaces(self) -> None:
         def statuses() -> list[int]:
             return [self.request(host, "/v2/", server=(self.member.address, 9180))[0] for host in (self.member, self.origin, self.outsider)]
@@ -302,7 +329,7 @@ class Platform(MirrorFleet):
         (self.folder / "root").mkdir()
         for options, code, directory in (((), 0, f"state{self.member.number}/downloads"), (("--to", "."), 1, "root")):
             (self.folder / directory).mkdir(exist_ok=True)
-            done = run([*self.with_mount("-t tmpfs -o ro none root && cd root"), program("shoal"), "doctor", *options], self.member, **self.options("none"))
+            done = run([*with_mount("-t tmpfs -o ro none root && cd root"), program("shoal"), "doctor", *options], self.member, **self.options("none"))
             self.assertEqual(done.returncode, code, done.stdout)
             self.assertIn(f"free in {self.folder / directory}", done.stdout)
 
@@ -311,7 +338,7 @@ class Platform(MirrorFleet):
         (self.folder / "content").write_text("content")
         run([program("torrentgen"), "create", "content", "-a", "http://tracker.example:6969/announce", "-o", "a.torrent"], cwd=self.folder, check=True)
         hosts.write_text(f"{self.origin.address} tracker.example\n")
-        self.enterContext(Daemon("state", ".", host=self.member, prefix=self.with_mount(f"--bind {hosts} /etc/hosts"), **self.options("none")))
+        self.enterContext(Daemon("state", ".", host=self.member, prefix=with_mount(f"--bind {hosts} /etc/hosts"), **self.options("none")))
         self.shoal(self.member, "add", "a.torrent")
         for host in (self.origin, self.outsider):
             hosts.write_text(f"{host.address} tracker.example\n")
