@@ -9,12 +9,14 @@
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
 #include "common/posix/file_io.hpp"
+#include "manifest/ceiling.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 constexpr std::chrono::seconds kSilence{30};  // of the loop, before /healthz gives it up
-constexpr std::size_t kMaxBody = 64u << 20;   // a manifest of 48 MB in base64
+/// Holds the largest manifest in base64, and the numbers of its unwanted files.
+constexpr std::size_t kMaxBody = manifest::kMaxManifestBytes / 2 * 3;
 constexpr std::size_t kMaxBodyOfStrangers = 64u << 10;
 constexpr std::size_t kMaxConnections = 1024;
 constexpr int kTooLarge = 413;
