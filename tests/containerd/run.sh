@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Pulls images with and without shoal, on each platform's configuration and with each release of containerd that the platform uses.
+#   tests/containerd/run.sh BIN_DIR [OPTION...]    as root on Debian 12; the options are unittest's, such as -k eks
+# containerd 1.6 is Debian 12's. The packages of Debian 13 and testing are unpacked in $SHOAL_CONTAINERD_DIR, by default build/slow/containerd.
+set -euo pipefail
+[ $# -ge 1 ] || { echo "usage: $0 BIN_DIR [OPTION...]" >&2; exit 2; }
+here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
+SHOAL_BIN=$(realpath "$1")
+work=$(realpath -m "${SHOAL_CONTAINERD_DIR:-$here/../../build/slow/containerd}")
+
+# unpack SUITE: apt gets its own lists, so the machine's packages stay as they are.
+unpack() {
+    [ ! -e "$work/$1/.complete" ] || return 0
+    local apt=$work/apt
+    rm -rf "$apt" "${work:?}/$1"
+    mkdir -p "$apt"/{lists/partial,cache,sources.d}
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian $1 main" >"$apt/sources.list"
+    local options=(-q -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::Etc::SourceParts=$apt/sources.d" -o "Dir::State::Lists=$apt/lists"
+        -o "Dir::Cache=$apt/cache" -o Acquire::Languages=none)
+    apt-get "${options[@]}" update --error-on=any
+    (cd "$apt" && apt-get "${options[@]}" download "containerd/$1")
+    dpkg -x "$apt"/containerd_*.deb "$work/$1"
+    rm -rf "$apt"
+    touch "$work/$1/.complete"
+}
+
+unpack trixie
+unpack forky
+cd "$here"
+SHOAL_BIN=$SHOAL_BIN SHOAL_CONTAINERD=$(command -v containerd):$work/trixie/usr/bin/containerd:$work/forky/usr/bin/containerd \
+    PYTHONPATH=$here/../support PYTHONDONTWRITEBYTECODE=1 exec python3 -m unittest -v "${@:2}" test_matrix
