@@ -17,15 +17,20 @@ Upstream parse_upstream(const std::string& value) {
     Upstream upstream;
     if (named) upstream.name = take_until(text, '=');
     while (text.ends_with('/')) text.remove_suffix(1);
-    if (text.ends_with("/v2")) text.remove_suffix(3);
+    // After an earlier /v2/, the last one shows that the path is no prefix.
+    if (text.ends_with("/v2") && text.find("/v2/") == std::string_view::npos) text.remove_suffix(3);
     const auto url = parse_url(text);
     if (!url || !fetch::is_http(text) || text.find_first_of("?#") != std::string_view::npos)
         throw refusal("this is not the URL of a server", "use the form https://HOST or NAME=https://HOST");
     if (url->has_credentials)
         throw refusal("the URL contains credentials",
                       "remove them; the mirror passes on those of each client");
+    const RegistryRoot root = registry_root(std::string(text));
+    if (!named && !root.prefix.empty())
+        throw refusal("a cache with a path needs the name of the registry that it replaces",
+                      "use the form REGISTRY=https://HOST/v2/PATH");
     // Docker Hub's images are named after another host than the one that serves them.
-    upstream.url = url->host == "docker.io" ? "https://registry-1.docker.io" : text;
+    upstream.url = url->host == "docker.io" && root.prefix.empty() ? "https://registry-1.docker.io" : text;
     if (!named) upstream.name = url->host == "registry-1.docker.io" ? "docker.io" : url->host;
     if (!is_upstream_name(upstream.name))
         throw refusal("this name cannot be used", "use lower-case letters, digits, dots and hyphens");
@@ -33,6 +38,15 @@ Upstream parse_upstream(const std::string& value) {
 }
 
 }  // namespace
+
+RegistryRoot registry_root(const std::string& url) {
+    constexpr std::string_view kApi = "/v2/";
+    const std::string directory = url + '/';
+    const std::size_t api = directory.rfind(kApi);
+    if (api == std::string::npos || api < split_url(url).value().server.size())
+        return {url + std::string(kApi), {}};
+    return {directory.substr(0, api + kApi.size()), directory.substr(api + kApi.size())};
+}
 
 std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values) {
     std::vector<Upstream> upstreams;
@@ -48,7 +62,9 @@ std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values) {
 
 const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name) {
     for (const Upstream& upstream : upstreams)
-        if (upstream.name == name || split_url(upstream.url).value().authority == name) return &upstream;
+        if (upstream.name == name ||
+            (split_url(upstream.url).value().authority == name && registry_root(upstream.url).prefix.empty()))
+            return &upstream;
     return nullptr;
 }
 

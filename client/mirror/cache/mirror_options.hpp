@@ -30,9 +30,18 @@ struct MirrorOptions {
     fetch::Authorize authorize;              ///< for requests to the trackers
 };
 
+/// The parts of a registry's URL. https://HOST/v2/PATH keeps its repositories below PATH, as a project of
+/// Harbor does. Any other URL is followed by /v2/.
+struct RegistryRoot {
+    std::string api;     ///< ends with "/v2/"
+    std::string prefix;  ///< of every repository; empty, or ends with a slash
+};
+RegistryRoot registry_root(const std::string& url);
+
 /// Parses values of the form [NAME=]URL, and kAnyUpstream. Throws Error (kUsage).
 std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values);
-/// Finds an upstream by its name or by the HOST[:PORT] of its URL. Returns null if there is none.
+/// Finds an upstream by its name or, unless it has a prefix, by the HOST[:PORT] of its URL. Returns null if
+/// there is none.
 const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name);
 /// Whether the text can name an upstream in a path.
 bool is_upstream_name(std::string_view text);

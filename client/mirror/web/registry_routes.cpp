@@ -27,7 +27,7 @@ std::string query_without_namespace(const Exchange& client) {
 void check_upstream(Exchange& client, const ChosenUpstream& upstream, UpstreamClient& http) {
     client.upstream = upstream.label();
     const fetch::HttpHead head =
-        http.ask({upstream, {}, {}}, {"GET", upstream.url + "/v2/"}, client.stopped()).head;
+        http.ask({upstream, {}, {}}, {"GET", registry_root(upstream.url).api}, client.stopped()).head;
     if (is_outage(head.status)) throw HttpError(502, "it answers " + head.reason, cause_of(head.status));
     if (head.status == 401) {
         // No particular repository is known, so any answer shows that the token service works.
@@ -175,10 +175,11 @@ std::optional<BlobRequest> route_registry(Exchange& client, RouteContext& contex
         client.response_headers["oci-namespace"] = space;
     challenge(client, name);  // sent only with the status 401
 
+    const RegistryRoot root = registry_root(upstream.url);
     Repository repository(
         client, context,
         {upstream, std::string(path), credentials_of(client.header("authorization"), upstream.name)},
-        fmt::format("{}/v2/{}", upstream.url, path));
+        fmt::format("{}{}{}", root.api, root.prefix, path));
     if (is_blob) return route_blob(client, context, repository, reference);
     if (kind == "manifests") {
         serve_manifest(client, context, repository, reference);

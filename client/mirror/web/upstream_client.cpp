@@ -113,7 +113,8 @@ std::optional<fetch::HttpHead> UpstreamClient::authenticate(const Access& access
                                                             const sources::Stopped& stopped) {
     const auto now = std::chrono::steady_clock::now();
     const Credentials& credentials = access.credentials;
-    auto request = token_request(refusal, access.repository, credentials);
+    auto request =
+        token_request(refusal, registry_root(access.upstream.url).prefix + access.repository, credentials);
     if (!request) {
         const bool basic = refusal.status == 401 && credentials.kind == Credentials::Kind::kBasic;
         grants_.add(key, {basic ? "Basic " + credentials.value : ""}, now);
@@ -160,7 +161,7 @@ fetch::HttpHead UpstreamClient::send_authenticated(const Access& access, const U
     // Some registries challenge only here, and hide a private repository behind 404.
     if (!granted() && server == normalized_server(access.upstream.url)) {
         fetch::HttpRequest root;
-        root.url = access.upstream.url + "/v2/";
+        root.url = registry_root(access.upstream.url).api;
         std::string ignored;
         fetch::HttpHead head = transfer(access.upstream, root, collecting(ignored, sink.stopped));
         if (is_outage(head.status)) return head;

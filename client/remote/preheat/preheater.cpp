@@ -72,8 +72,9 @@ Preheated Preheater::require_kept(const std::string& reference, BlobSizes blobs)
 MirrorUpstream Preheater::upstream(const std::string& name) const {
     for (const MirrorUpstream& one : mirror_.upstreams)
         if (one.name == name) return one;
+    // A cache below /v2/PATH has other repositories than its server.
     for (const MirrorUpstream& one : mirror_.upstreams)
-        if (server_of(one) == name) return one;
+        if (server_of(one) == name && one.url.find("/v2/") == std::string::npos) return one;
     for (const MirrorUpstream& one : mirror_.upstreams)
         if (one.name == "*" && name.find_first_of(".:") != std::string::npos)
             return {name, "https://" + name};

@@ -26,6 +26,23 @@ TEST(MirrorParsing, Challenges) {
     EXPECT_TRUE(parse_bearer_challenge(R"(Basic realm="a")").empty());
 }
 
+TEST(MirrorParsing, UpstreamsWithAPath) {
+    const auto root_of = [](const std::string& url) {
+        const RegistryRoot root = registry_root(parse_upstreams({"own=" + url}).front().url);
+        return root.api + ' ' + root.prefix;
+    };
+    EXPECT_EQ(root_of("https://a.example/v2/proxy/hub/"), "https://a.example/v2/ proxy/hub/");
+    EXPECT_EQ(root_of("https://a.example/api/docker"), "https://a.example/api/docker/v2/ ");
+    EXPECT_EQ(root_of("https://a.example/api/v2/docker/v2"), "https://a.example/api/v2/docker/v2/ ");
+    EXPECT_EQ(root_of("https://v2/docker"), "https://v2/docker/v2/ ");
+    EXPECT_THROW(parse_upstreams({"https://a.example/v2/proxy"}), Error);
+}
+
+TEST(MirrorParsing, ACacheWithAPathDoesNotStandForItsServer) {
+    const auto upstreams = parse_upstreams({"docker.io=https://a.example/v2/hub", "https://a.example"});
+    EXPECT_EQ(find_upstream(upstreams, "a.example")->url, "https://a.example");
+}
+
 TEST(MirrorParsing, Upstreams) {
     const auto upstreams = parse_upstreams({"https://docker.io/", "own=http://images.example:5000/v2/"});
     EXPECT_EQ(find_upstream(upstreams, "docker.io")->url, "https://registry-1.docker.io");
