@@ -9,6 +9,7 @@
 #include "client/node/node_agent.hpp"
 #include "client/node/node_status.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::client {
 namespace {
@@ -16,16 +17,28 @@ namespace {
 struct NodeCommand : node::AgentOptions {
     std::string action;
     std::vector<std::filesystem::path> paths;
+    std::string service;
     unsigned owner = 65532;
 };
+
+node::ServiceName parse_service_name(const std::string& text) {
+    const std::vector<std::string_view> parts = split_at(text, '/');
+    if (parts.size() != 2 || parts[0].empty() || parts[1].empty() ||
+        text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-/") != std::string::npos)
+        throw Error(ExitCode::kUsage, "--tracker-service " + text, "this is not the name of a Service",
+                    "write it like shoal/shoal-tracker");
+    return {std::string(parts[0]), std::string(parts[1])};
+}
 
 void run_node_agent(const NodeCommand& options) {
     for (const std::string& name : options.channels)
         if (const std::string problem = channel::name_problem(name); !problem.empty())
             throw Error(ExitCode::kUsage, "--follow " + name, "the name " + problem);
-    if (options.node.empty() && (options.labels || !options.taint.empty()))
-        throw Error(ExitCode::kUsage, "--labels and --taint", "need the node's name", "add --node-name");
+    if (options.node.empty() && (options.labels || !options.taint.empty() || !options.zone_file.empty()))
+        throw Error(ExitCode::kUsage, "--labels, --taint and --zone-file", "need the node's name",
+                    "add --node-name");
     node::AgentOptions agent = options;
+    if (!options.service.empty()) agent.tracker_service = parse_service_name(options.service);
     agent.rpc = with_service_credentials(agent.rpc);
     const StopSignal stop;
     node::run_agent(agent, stop);
@@ -55,7 +68,7 @@ void test_node_pull(const NodeCommand& options) {
     if (::stat(options.paths[0].c_str(), &start) != 0) throw file_error(options.paths[0].string(), errno);
     remote::RpcClient daemon(daemons_of(with_service_credentials(options.rpc)).front());
     const std::chrono::milliseconds pulled{
-        daemon.call("mirror-get", nlohmann::json::object()).value("last_containerd_pull", std::int64_t{0})};
+        daemon.call("mirror-get", {{"blobs", false}}).value("last_containerd_pull", std::int64_t{0})};
     if (pulled < std::chrono::nanoseconds(nanoseconds_of(start.st_mtim)))
         throw Error(ExitCode::kFailed, "this pod's image", "containerd did not pull it through the mirror",
                     "run 'shoal node status' in this node's agent, and read its daemon's log. If both are in "
@@ -87,12 +100,16 @@ void setup_node(CLI::App& app) {
     add_value(command, "--hosts-dir", options.hosts_directory, "DIR",
               "Add the mirror to containerd's hosts.toml files in this directory");
     add_value(command, "--containerd-config", options.containerd_config, "FILE",
-              "Check that this configuration names that directory");
+              "containerd's configuration, for advice and for its other hosts directories");
     add_value(command, "--follow", options.channels, "CHANNEL", "Follow this channel; repeatable");
     add_value(command, "--preheat", options.preheat, "REF", "Preheat this image or model; repeatable");
     add_value(command, "--node-name", options.node, "NAME", "Name of this node in Kubernetes");
+    add_value(command, "--zone-file", options.zone_file, "FILE",
+              "Write the node's zone to this file, for the daemon's --zone-file");
     command.add_flag("--labels", options.labels, "Label the node with its release of each channel");
     add_value(command, "--taint", options.taint, "KEY", "Remove this taint once everything is ready");
+    add_value(command, "--tracker-service", options.service, "NAMESPACE/NAME",
+              "Keep the address of this Service's pod in /etc/hosts");
     add_value(command, "--service-account", options.service_account, "DIR",
               "Directory with the token and ca.crt for the Kubernetes API");
     add_value(command, "--owner", options.owner, "ID", "User and group of prepared directories")

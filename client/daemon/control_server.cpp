@@ -8,12 +8,15 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
+#include "common/posix/file_io.hpp"
+#include "manifest/ceiling.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 constexpr std::chrono::seconds kSilence{30};  // of the loop, before /healthz gives it up
-constexpr std::size_t kMaxBody = 64u << 20;   // a manifest of 48 MB in base64
+/// Holds the largest manifest in base64, and the numbers of its unwanted files.
+constexpr std::size_t kMaxBody = manifest::kMaxManifestBytes / 2 * 3;
 constexpr std::size_t kMaxBodyOfStrangers = 64u << 10;
 constexpr std::size_t kMaxConnections = 1024;
 constexpr int kTooLarge = 413;
@@ -76,7 +79,7 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
     }
     if (!unix_socket_.empty()) {
         http::ServerOptions local = server_options();
-        local.threads = 1;
+        if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
         local.body_limit = kMaxBody;
         local.listen_paths = {unix_socket_};
         servers_.push_back(std::make_unique<http::Server>(

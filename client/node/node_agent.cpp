@@ -14,10 +14,13 @@
 #include "client/node/containerd_config.hpp"
 #include "client/node/hosts_directory.hpp"
 #include "client/node/node_channels.hpp"
+#include "client/node/tracker_name.hpp"
+#include "client/remote/mirror_calls.hpp"
 #include "client/remote/preheat/preheater.hpp"
 #include "common/base/log.hpp"
 #include "common/base/mutex.hpp"
 #include "common/fleet/fleet_file.hpp"
+#include "common/net/authorities.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/units.hpp"
 
@@ -31,11 +34,20 @@ constexpr std::chrono::seconds kCheckInterval = 2s;
 constexpr std::chrono::seconds kAnswerTimeout = 5s;
 constexpr std::chrono::seconds kMaxRetryInterval = 60s;
 constexpr std::chrono::minutes kTrackerTimeout = 3min;
+constexpr std::chrono::seconds kTrackerCheckInterval = 8s;
 /// Others may add the taint again or remove a label, and the agent does not watch its Node.
 constexpr std::chrono::minutes kNodeInterval = 5min;
 
 constexpr const char* kMirrorItem = "mirror";
 constexpr const char* kContainerdItem = "containerd";
+constexpr const char* kTrackerItem = "tracker";
+constexpr const char* kZoneItem = "zone";
+
+struct MirrorCheck {
+    std::string address;
+    bool has_served_containerd = false;  ///< since the daemon's start
+    LocalMirror mirror;
+};
 
 bool is_tracker_up(const std::string& announce_url) {
     fetch::HttpRequest request;
@@ -55,7 +67,16 @@ remote::RpcAddress daemon_of_pod(const remote::RpcTargets& rpc) {
     return daemon;
 }
 
-/// Has a thread for each job that can block: the mirror's check, the channels, preheating, and the Node.
+/// Returns whether the zone differs from that in the file.
+bool write_zone(const std::filesystem::path& file, const std::string& zone) {
+    constexpr std::size_t kMaxBytes = 4096;
+    if (zone == (std::filesystem::exists(file) ? read_file(file, kMaxBytes) : "")) return false;
+    write_file_atomically(file, zone, Overwrite::kYes, 0644);
+    return true;
+}
+
+/// Has a thread for each job that can block: the mirror's check, the channels, preheating, the tracker's
+/// name, the zone, and the Node.
 class NodeAgent {
   public:
     NodeAgent(const AgentOptions& options, const StopSignal& stop)
@@ -69,13 +90,23 @@ class NodeAgent {
     }
 
     void run() {
+        const std::jthread tracker([this] { keep_tracker_name(); });
+        // The daemon restarts for a new zone, which should not interrupt the first pulls through its mirror.
+        const bool has_zone = options_.zone_file.empty() || copy_zone();
+        const std::jthread zone([this, has_zone] {
+            if (!has_zone) await_zone();
+        });
         const std::jthread channels([this] { keep_channels(); });
         const std::jthread preheating([this] { preheat_all(); });
         const std::jthread node([this] { keep_node(); });
-        for (std::optional<remote::MirrorState> mirror; !stop_.requested(); stop_.wait_for(kCheckInterval)) {
-            if (!attempt(kMirrorItem, [&] { return check_mirror(mirror); })) mirror.reset();
+        for (; !stop_.requested(); stop_.wait_for(kCheckInterval)) {
+            std::optional<MirrorCheck> check;
+            attempt(kMirrorItem, [&] {
+                check = check_mirror();
+                return ItemStatus{State::kReady, "listens on " + check->address};
+            });
             if (!options_.hosts_directory.empty())
-                attempt(kContainerdItem, [&] { return configure_containerd(mirror); });
+                attempt(kContainerdItem, [&] { return configure_containerd(check); });
         }
         if (!options_.hosts_directory.empty()) remove_mirror(options_.hosts_directory);
     }
@@ -93,7 +124,8 @@ class NodeAgent {
                 log::error("cannot write the status", {{"why", failure.what()}});
             }
         }
-        log::info(item.state == State::kReady ? "ready" : "waiting", {{"item", name}, {"status", item.text}});
+        log::info(state_name(item.state), {{"item", name}, {"status", item.text}});
+        for (const std::string& note : item.notes) log::info("note", {{"item", name}, {"note", note}});
     }
 
     /// Reports the result of `work`, or its failure. Returns whether the item is ready.
@@ -108,28 +140,94 @@ class NodeAgent {
         return item.state == State::kReady;
     }
 
-    /// @param known  is fetched if it is empty; the answer lists every blob, which is too much for each check
-    ItemStatus check_mirror(std::optional<remote::MirrorState>& known) const {
+    /// Every blob passes through the daemon's main thread, which also answers the RPC.
+    [[nodiscard]] MirrorCheck check_mirror() const {
         remote::RpcAddress address = daemon_;
         address.patience = kAnswerTimeout;
-        remote::RpcClient daemon(address);
-        // Every blob passes through the daemon's main thread, which also answers the RPC.
-        daemon.call("session-get", {{"fields", {"version"}}});
-        if (!known) known = mirror_state(daemon);
-        known->blobs.clear();
-        return {State::kReady, "listens on " + known->address};
+        const nlohmann::json answer = remote::RpcClient(address).call("mirror-get", {{"blobs", false}});
+        MirrorCheck check;
+        check.address = answer.at("address");
+        check.has_served_containerd = answer.value("last_containerd_pull", std::int64_t{0}) > 0;
+        check.mirror.url = remote::mirror_url(check.address);
+        for (const nlohmann::json& upstream : answer.at("upstreams"))
+            check.mirror.upstreams.insert(upstream.at("name").get<std::string>());
+        // The pod gives the agent the same authorities as the daemon.
+        check.mirror.authorities = Authorities::of_environment().certificates();
+        return check;
     }
 
-    [[nodiscard]] ItemStatus configure_containerd(const std::optional<remote::MirrorState>& mirror) const {
-        if (!mirror) {
+    [[nodiscard]] ItemStatus configure_containerd(const std::optional<MirrorCheck>& check) const {
+        if (!check) {
             remove_mirror(options_.hosts_directory);
             return {State::kWaiting, "bypasses the mirror until that answers"};
         }
-        std::string text = "pulls through the mirror";
-        for (const std::string& note : add_mirror(options_.hosts_directory, *mirror)) text += "; " + note;
-        if (!options_.containerd_config.empty())
-            require_config_path(options_.containerd_config, options_.hosts_directory);
-        return {State::kReady, text};
+        const ConfigHints hints = read_config_hints(options_.containerd_config, options_.hosts_directory);
+        auto notes = add_mirror(options_.hosts_directory, hints.later_directories, check->mirror);
+        if (check->has_served_containerd)
+            return {State::kReady, "has pulled through the mirror", std::move(notes)};
+        return {State::kUnknown, "has not pulled through the mirror yet; " + hints.advice, std::move(notes)};
+    }
+
+    /// Asks the API server only while no tracker answers, so that a large cluster does not poll it.
+    /// @param address  is the last one known, and stays if the API server has none
+    ItemStatus check_tracker(std::string& address) const {
+        if (!address.empty() && std::ranges::any_of(trackers_, is_tracker_up))
+            return {State::kReady, "answers at " + address};
+        try {
+            const std::string found = address_of_service(options_.tracker_service, options_.service_account);
+            if (found.empty()) return {State::kUnknown, "its Service has no pod"};
+            address = found;
+            return {State::kUnknown, "has not answered at " + address + " yet"};
+        } catch (const std::exception& failure) {
+            return {State::kUnknown, failure.what()};
+        }
+    }
+
+    void keep_tracker_name() {
+        if (options_.tracker_service.name.empty()) return;
+        std::string address;
+        ItemStatus item;
+        std::chrono::seconds pause = 1s;
+        auto due = std::chrono::steady_clock::now();
+        do {
+            if (std::chrono::steady_clock::now() >= due) {
+                item = check_tracker(address);
+                const bool answers = item.state == State::kReady;
+                due = std::chrono::steady_clock::now() + (answers ? kTrackerCheckInterval : pause);
+                pause = answers ? 1s : std::min(2 * pause, kTrackerCheckInterval);
+            }
+            try {
+                // The kubelet rewrites the file whenever it starts one of the pod's containers.
+                if (!address.empty()) write_service_names("/etc/hosts", options_.tracker_service, address);
+                report(kTrackerItem, item);
+            } catch (const std::exception& failure) {
+                report(kTrackerItem, {State::kUnknown, failure.what()});
+            }
+        } while (!stop_.wait_for(1s));
+    }
+
+    /// Returns whether the node has a zone. If the API server does not answer, the file keeps its content.
+    bool copy_zone() {
+        try {
+            const std::string zone = zone_of_node(options_.node, options_.service_account);
+            if (write_zone(options_.zone_file, zone)) stop_.wait_for(kCheckInterval);
+            if (zone.empty())
+                report(kZoneItem, {State::kUnknown, "the node has no label topology.kubernetes.io/zone"});
+            else
+                report(kZoneItem, {State::kReady, zone});
+            return !zone.empty();
+        } catch (const std::exception& failure) {
+            report(kZoneItem, {State::kUnknown, failure.what()});
+            return false;
+        }
+    }
+
+    /// A new node gets its route to the API server, and its cloud's labels, after its first pods have
+    /// started.
+    void await_zone() {
+        std::chrono::seconds pause = kCheckInterval;
+        while (!stop_.wait_for(pause) && !copy_zone())
+            pause = std::min<std::chrono::seconds>(2 * pause, kNodeInterval);
     }
 
     void keep_channels() {

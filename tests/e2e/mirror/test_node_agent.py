@@ -5,6 +5,7 @@ import os
 import pathlib
 import signal
 from typing import Any
+from urllib.parse import unquote
 
 from mirror_fleet import MirrorFleet
 from shoal_testing.certificates import ED25519, make_certificate
@@ -15,6 +16,7 @@ from shoal_testing.registry import Image
 from shoal_testing.tools import program, tool
 
 FIXTURE = pathlib.Path(__file__).parents[1] / "released/containerd-hosts-1.json"
+LINKS_FIXTURE = FIXTURE.with_name("containerd-links-1.json")
 ENTRY = '[host."http://127.0.0.1:9180"]'
 
 
@@ -28,6 +30,10 @@ def read_tree(root: pathlib.Path) -> dict[str, tuple[int, int, str]]:
     return {str(path.relative_to(root)): (path.lstat().st_mode, path.lstat().st_uid, path.read_text() if path.is_file() else "") for path in root.rglob("*")}
 
 
+def with_mount(mount: str) -> list[object]:
+    return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh"]
+
+
 class AgentCase(MirrorFleet):
     def setUp(self) -> None:
         super().setUp()
@@ -37,6 +43,9 @@ class AgentCase(MirrorFleet):
     def start_agent(self, *options: object) -> Background:
         (self.folder / "status").unlink(missing_ok=True)
         return self.start(self.member, "node", "run", "--status-file=status", *options, fleet=self.fleet)
+
+    def mirrored(self) -> set[str]:
+        return {path.parent.name for path in self.certs.glob("*/hosts.toml") if ENTRY in path.read_text() and not path.parent.is_symlink()}
 
     def wait_for_status(self, *parts: str, ready: bool) -> None:
         def matches() -> bool:
@@ -61,11 +70,11 @@ class Containerd(AgentCase):
         self.wait_for_status("containerd: bypasses the mirror", ready=False)
         self.assertEqual(read_tree(self.certs), before)
 
-        daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example")
+        daemon = self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=known.example=https://c.example",
+                                   "--mirror-upstream=b.example:5000=https://b.example:5000")
         self.wait_for_status("add the upstream alias.example=https://c.example", "broken.example is not mirrored: hosts.toml: line 1", "link.example is not", ready=True)
         merged = read_tree(self.certs)
-        self.assertEqual({name.partition("/")[0] for name, (_, _, text) in merged.items() if ENTRY in text},
-                         {"_default", "a.example", "b.example_5000_", "known.example"})
+        self.assertEqual(self.mirrored(), {"_default", "a.example", "b.example_5000_", "known.example"})
         self.assertEqual(merged["a.example/hosts.toml"][:2], before["a.example/hosts.toml"][:2])
 
         daemon.process.send_signal(signal.SIGSTOP)
@@ -85,23 +94,70 @@ class Containerd(AgentCase):
     def test_the_entries_of_the_first_format_are_removed(self) -> None:
         fixture = json.loads(FIXTURE.read_text())
         write_tree(self.certs, fixture["with the mirror"])
+        for name, target in json.loads(LINKS_FIXTURE.read_text()).items():
+            (self.certs / name).parent.mkdir(exist_ok=True)
+            (self.certs / name).symlink_to(target)
         write_tree(self.folder / "original", fixture["original"])
         self.start_agent("--hosts-dir", self.certs)
         self.wait_for_status("containerd: bypasses the mirror", ready=False)
         self.assertEqual(read_tree(self.certs), read_tree(self.folder / "original"))
 
-    def test_the_status_says_what_to_set_in_containerds_configuration(self) -> None:
-        self.start_mirror(self.member, "--mirror-upstream=*")
+    def test_the_status_gives_advice_without_blocking_until_containerd_has_pulled(self) -> None:
+        registry = self.start_registry()
+        registry.push("app:v1", Image("app"))
+        self.start_mirrors(1, images=registry.url)
         self.start_agent("--hosts-dir", self.certs, "--containerd-config", self.folder / "config.toml")
         table = '[plugins."io.containerd.grpc.v1.cri".registry]'
-        self.wait_for_status(f'create this file with version = 2, set config_path = "{self.certs}" in the table {table}', ready=False)
+        self.wait_for_status("unknown  containerd: has not pulled", "config.toml is missing", ready=True)
         write_tree(self.folder, {"conf.d/a.toml": f"imports = ['../config.toml']\n{table}\nconfig_path = '/other:{self.certs}/'\n"})
         for text, advice in ((f"version = 3\n{table}\nconfig_path = '{self.certs}'", 'table [plugins."io.containerd.cri.v1.images".registry]'),
                              (f"version = 2\n{table}\nconfig_path = '/other'", "containerd.hostsDir to /other"),
                              (f"version = 2\n{table}\nmirrors.'docker.io'.endpoint = []", "move that table's mirrors"),
-                             ("version = 2\nimports = ['conf.d/*.toml']", "")):
+                             ("version = 2\nimports = ['conf.d/*.toml']", "can ignore a list"), ("[", "not valid TOML")):
             (self.folder / "config.toml").write_text(text)
-            self.wait_for_status(advice, ready=not advice)
+            self.wait_for_status("unknown  containerd: has not pulled", advice, ready=True)
+        self.clients(0, registry).containerd("app:v1")
+        self.wait_for_status("ready    containerd: has pulled through the mirror\n", ready=True)
+
+    def test_a_registry_that_the_mirror_would_reach_differently_is_left_alone(self) -> None:
+        for name in ("trusted", "other"):
+            make_certificate(self.folder / f"{name}.crt", self.folder / f"{name}.key", algorithm=ED25519)
+        self.environment = {"SSL_CERT_FILE": self.folder / "trusted.crt"}
+        cache = "[host.'https://user:password@cache.example/v2/proxy']\noverride_path = true\n"
+        write_tree(self.certs, {"trusted.example/ca.crt": (self.folder / "trusted.crt").read_text(), "unseen.example/hosts.toml": "ca = '/missing.crt'\n",
+                                "other.example/ca.crt": (self.folder / "other.crt").read_text(), "client.example/a.cert": "certificate",
+                                "cached.example/hosts.toml": cache, "named.example/hosts.toml": cache, "_default/hosts.toml": cache})
+        self.start_mirror(self.member, "--mirror-upstream=*", "--mirror-upstream=named.example=https://cache.example")
+        self.start_agent("--hosts-dir", self.certs)
+        self.wait_for_status("other.example/ca.crt: the mirror does not trust", "its setting 'client'", "add the upstream cached.example=https://",
+                             "_default is not mirrored", ready=True)
+        self.assertEqual(self.mirrored(), {"trusted.example", "unseen.example", "named.example"})
+        self.assertNotIn("password", (self.folder / "status").read_text() + self.logs())
+
+    def test_a_new_default_hides_no_entry_of_a_later_directory(self) -> None:
+        later = self.folder / "docker"
+        self.write("config.toml", f"[plugins.cri.registry]\nconfig_path = '{self.certs}:{later}'\n")
+        write_tree(self.certs, {"both.example_5000_/hosts.toml": "server = 'https://both.example:5000'\n"})
+        before = read_tree(self.certs)
+        self.start_mirror(self.member, "--mirror-upstream=*")
+        options = ("--hosts-dir", self.certs, "--containerd-config=config.toml")
+        agent = self.start_agent(*options)
+        self.wait_for_status("_default is not mirrored", "containerd.otherHostsDirs", ready=True)
+        self.assertEqual(self.mirrored(), {"both.example_5000_"})
+
+        write_tree(later, {"private.example/ca.crt": "certificate", "both.example:5000/ca.crt": "hidden without shoal too"})
+        self.wait_for_status(f"private.example is not mirrored: its settings are in {later}/private.example", ready=True)
+        self.assertEqual(self.mirrored(), {"both.example_5000_", "_default"})
+        self.assertEqual({path.parent.name: path.read_text() for path in self.certs.glob("*/ca.crt")}, {"private.example": "certificate"})
+
+        (later / "_default").mkdir()
+        self.wait_for_status("has a _default too", ready=True)
+        self.assertEqual(os.listdir(self.certs), ["both.example_5000_"])
+        (later / "_default").rmdir()
+        self.wait_for_status("private.example is not mirrored", ready=True)
+        self.assertEqual(agent.stop(), 0)
+        self.assertEqual(read_tree(self.certs), before)
+        self.assertEqual(os.listdir(later / "private.example"), ["ca.crt"])
 
     def test_only_a_later_pull_of_containerd_passes_the_test(self) -> None:
         registry = self.start_registry()
@@ -118,16 +174,18 @@ class Containerd(AgentCase):
 
 
 class NewNode(AgentCase):
-    def start_api(self) -> list[Any]:
+    def start_api(self, labels: dict[str, str], endpoints: object = None) -> list[Any]:
         """Returns the list to which it adds each patch that it accepts. It refuses the first one."""
         patches: list[Any] = []
         conflicts = [409]
-        node = {"metadata": {"resourceVersion": "7"}, "spec": {"taints": [{"key": "wait"}]}}
+        node = {"metadata": {"resourceVersion": "7", "labels": labels}, "spec": {"taints": [{"key": "wait"}]}}
+        slices = "/apis/discovery.k8s.io/v1/namespaces/ns/endpointslices?resourceVersion=0&labelSelector=kubernetes.io/service-name=tracker"
+        objects = {"/api/v1/nodes/gpu1": node, slices: {"items": [{"endpoints": None}, {"endpoints": endpoints}]}}
 
         class Api(MockHandler):
             def do_GET(self, status: int = 200) -> None:
-                allowed = (self.path, self.headers["Authorization"]) == ("/api/v1/nodes/gpu1", "Bearer abc")
-                self.reply(status if allowed else 403, json.dumps(node).encode())
+                found = objects.get(unquote(self.path))
+                self.reply(status if found and self.headers["Authorization"] == "Bearer abc" else 403, json.dumps(found).encode())
 
             def do_PATCH(self) -> None:
                 patch = json.loads(self.read_body())
@@ -143,7 +201,7 @@ class NewNode(AgentCase):
         return patches
 
     def test_the_taint_goes_once_the_image_and_the_release_are_there(self) -> None:
-        registry, patches = self.start_registry(), self.start_api()
+        registry, patches = self.start_registry(), self.start_api({})
         self.start_mirror(self.member, images=registry.url)
         self.start_daemon(self.origin, self.fleet)
         member_file = self.distribute("member")
@@ -171,6 +229,55 @@ class NewNode(AgentCase):
         wait_until(lambda: [view["name"] for view in json.loads(self.shoal(self.member, "follow", "--json"))] == ["by/hand"], "the unlisted channel is left")
         self.assertEqual(release.read_text(), "first")
 
+    def test_the_daemon_gets_the_zone_of_a_node_that_is_labelled_late_and_needs_no_control_port(self) -> None:
+        labels: dict[str, str] = {}
+        self.start_api(labels)
+        self.environment["SHOAL_RPC"] = f"unix:{self.folder}/control/rpc.sock"
+        command = ("daemon", "--state-dir=state", "--no-rpc-port", "--rpc-socket=control/rpc.sock", "--zone-file=control/zone", "--mirror-upstream=*")
+        daemon = self.start(self.member, *command, fleet=self.fleet)
+        options = ("--zone-file=control/zone", "--node-name=gpu1", "--service-account", self.folder)
+        agent = self.start_agent(*options)
+        self.wait_for_status("unknown  zone: the node has no label", ready=True)
+        labels["topology.kubernetes.io/zone"] = "eu-1a"
+        self.wait_for_status("ready    zone: eu-1a", ready=True)
+        daemon.wait_for("in a zone zone=eu-1a")
+
+        agent.stop()
+        daemon.stop()
+        self.environment["KUBERNETES_SERVICE_PORT"] = "6444"
+        daemon = self.start(self.member, *command, fleet=self.fleet)
+        self.start_agent(*options)
+        self.wait_for_status("unknown  zone: https://127.0.0.1:6444", ready=True)
+        self.assertEqual((self.folder / "control/zone").read_text(), "eu-1a")
+        (self.folder / "control/zone").write_text("two\nlines\n")
+        daemon.wait_for("keeping the zone")
+        self.assertIn("in a zone zone=eu-1a", daemon.output())
+        self.assertNotIn("restarting", daemon.output())
+        self.assertIn("not the name of a zone", self.shoal(self.member, *command, "--check-config", code=2))
+        self.shoal(self.member, *command, "--check-config", "--rack=named")
+
+    def test_the_trackers_name_stays_in_the_pods_hosts_file(self) -> None:
+        endpoints: list[Any] = []
+        self.start_api({}, endpoints)
+        self.tracker_url = "http://tracker.ns.svc:6969/announce"
+        fleet = self.new_fleet("named")
+        original = "127.0.0.1 localhost\n"
+        hosts = self.write("hosts", original)
+        command = [program("shoal"), "node", "run", "--status-file=status", "--tracker-service=ns/tracker", "--service-account", self.folder]
+        self.start_mirror(self.member, "--mirror-upstream=*")
+        self.keep(Background([*with_mount(f"--bind {hosts} /etc/hosts"), *command], host=self.member, **self.next_options(fleet)))
+        self.wait_for_status("unknown  tracker: its Service has no pod", ready=True)
+        endpoints.append({"addresses": [self.outsider.address]})
+        self.wait_for_status(f"has not answered at {self.outsider.address}", ready=True)
+        self.start_tracker(self.fleet)
+        endpoints[0]["conditions"] = {"terminating": True}
+        endpoints.append({"addresses": [self.origin.address]})
+        self.wait_for_status(f"ready    tracker: answers at {self.origin.address}", ready=True)
+        expected = f"{original}{self.origin.address} tracker.ns.svc.cluster.local tracker.ns.svc tracker.ns tracker # shoal\n"
+        self.assertEqual(hosts.read_text(), expected)
+        hosts.write_text(original)
+        wait_until(lambda: hosts.read_text() == expected, "the line is back after the kubelet has rewritten the file")
+
     def test_directories_that_a_workload_created_are_repaired_without_losing_a_file(self) -> None:
         (self.folder / "a/current").mkdir(parents=True)
         write_tree(self.folder, {"b/current/file": "kept"})
@@ -183,14 +290,12 @@ class NewNode(AgentCase):
         self.assertEqual(self.certs.stat().st_uid, 0)
 
     def test_wrong_options_are_refused(self) -> None:
-        for words, message in ((("run", "--follow=a//b"), "has a component that is empty"), (("run", "--taint=wait"), "add --node-name"), (("stats",), "'status'")):
+        for words, message in ((("run", "--follow=a//b"), "has a component that is empty"), (("run", "--taint=wait"), "add --node-name"), (("stats",), "'status'"),
+                               (("run", "--zone-file=zone"), "add --node-name"), (("run", "--tracker-service=tracker"), "shoal/shoal-tracker")):
             self.assertIn(message, self.shoal(self.member, "node", *words, code=2))
 
 
 class Platform(MirrorFleet):
-    def with_mount(self, mount: str) -> list[object]:
-        return [tool("unshare"), "--mount", "sh", "-c", f'mount {mount} && exec "$@"', "sh"]
-
     def test_the_mirror_serves_only_the_listed_networks_and_interfaces(self) -> None:
         def statuses() -> list[int]:
             return [self.request(host, "/v2/", server=(self.member.address, 9180))[0] for host in (self.member, self.origin, self.outsider)]
@@ -202,6 +307,13 @@ class Platform(MirrorFleet):
                 self.assertEqual(self.ask_mirror(self.member, "/v2/")[0], 401)
         for wrong in ("10.0.0.0/33", "10.0.0", "10.0.*", ""):
             self.assertIn("--mirror-clients", self.shoal(self.member, "daemon", "--check-config", "--mirror-upstream=*", "--mirror-clients", wrong, code=2))
+
+    def test_the_probes_and_the_mirror_answer_in_both_address_families(self) -> None:
+        both = [f"--{server}-listen={address}:{port}" for server, port in (("metrics", 9190), ("mirror", 9180)) for address in ("0.0.0.0", "[::]")]
+        self.start_mirror(self.member, "--mirror-upstream=*", *both)
+        for address in ("127.0.0.1", "::1"):
+            statuses = [self.request(self.member, path, server=(address, port))[0] for path, port in (("/livez", 9190), ("/v2/", 9180))]
+            self.assertEqual(statuses, [200, 401], address)
 
     def test_the_variables_of_services_are_no_options(self) -> None:
         self.environment = {name: "tcp://10.96.0.5:80" for name in ("SHOAL_PORT", "SHOAL_PUSH_PORT", "SHOAL_RPC_PORT", "SHOAL_DAEMON_NO_RPC_PORT")}
@@ -217,7 +329,7 @@ class Platform(MirrorFleet):
         (self.folder / "root").mkdir()
         for options, code, directory in (((), 0, f"state{self.member.number}/downloads"), (("--to", "."), 1, "root")):
             (self.folder / directory).mkdir(exist_ok=True)
-            done = run([*self.with_mount("-t tmpfs -o ro none root && cd root"), program("shoal"), "doctor", *options], self.member, **self.options("none"))
+            done = run([*with_mount("-t tmpfs -o ro none root && cd root"), program("shoal"), "doctor", *options], self.member, **self.options("none"))
             self.assertEqual(done.returncode, code, done.stdout)
             self.assertIn(f"free in {self.folder / directory}", done.stdout)
 
@@ -226,7 +338,7 @@ class Platform(MirrorFleet):
         (self.folder / "content").write_text("content")
         run([program("torrentgen"), "create", "content", "-a", "http://tracker.example:6969/announce", "-o", "a.torrent"], cwd=self.folder, check=True)
         hosts.write_text(f"{self.origin.address} tracker.example\n")
-        self.enterContext(Daemon("state", ".", host=self.member, prefix=self.with_mount(f"--bind {hosts} /etc/hosts"), **self.options("none")))
+        self.enterContext(Daemon("state", ".", host=self.member, prefix=with_mount(f"--bind {hosts} /etc/hosts"), **self.options("none")))
         self.shoal(self.member, "add", "a.torrent")
         for host in (self.origin, self.outsider):
             hosts.write_text(f"{host.address} tracker.example\n")
