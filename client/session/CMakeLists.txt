@@ -85,6 +85,7 @@ endif()
 set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_library(shoal_session STATIC
+  abuse/metadata_limit.cpp
   alert_translation.cpp
   discovery/dht_rejoin.cpp
   discovery/peer_search.cpp

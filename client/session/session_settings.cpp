@@ -16,6 +16,7 @@
 #include <limits>
 #include <string>
 
+#include "client/session/abuse/metadata_limit.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
@@ -29,6 +30,7 @@
 #include "common/base/version.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/posix/usable_cores.hpp"
+#include "manifest/ceiling.hpp"
 
 namespace shoal::client {
 namespace {
@@ -147,10 +149,15 @@ void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile&
 /// What strangers can fill. As libtorrent has it by default, but docs/security.md names these.
 void set_bounds(pack& s) {
     s.set_int(pack::max_peerlist_size, 3000);
-    s.set_int(pack::max_metadata_size, 30 * kMiB);
     s.set_int(pack::dht_max_torrents, 2000);
     s.set_int(pack::dht_max_peers, 500);
     s.set_int(pack::dht_max_dht_items, 700);
+}
+
+/// A magnet link carries every manifest that a file does. See also limit_metadata().
+void set_metadata_limits(pack& s) {
+    s.set_int(pack::max_metadata_size, static_cast<int>(manifest::kMaxManifestBytes));
+    s.set_int(pack::metadata_token_limit, manifest::kMaxManifestItems);
 }
 
 void set_idling(pack& s) {
@@ -200,6 +207,7 @@ pack make_settings(const SessionProfile& profile, const NetworkProfile& network)
     set_announcing(s, network);
     set_discovery(s, profile, network);
     set_bounds(s);
+    set_metadata_limits(s);
     set_idling(s);
     set_disk(s);
     set_alerts(s);
@@ -246,6 +254,7 @@ lt::session_params make_session_params(const SessionProfile& profile,
     if (!network.utp)
         params.extensions.push_back(
             std::make_shared<UtpRefusal>(finished_dial, network.incoming_percent, refused, may_dial));
+    limit_metadata(params);
     if (members) require_membership(params, members);
     return params;
 }

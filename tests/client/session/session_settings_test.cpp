@@ -35,7 +35,7 @@ TEST(SessionSettings, GivesLibtorrentTheDocumentedResourceLimits) {
     EXPECT_EQ(s.get_int(pack::max_peerlist_size), 3000);
     EXPECT_EQ(s.get_int(pack::max_allowed_in_request_queue), 10'000);
     EXPECT_EQ(s.get_int(pack::max_queued_disk_bytes), 8 << 20);
-    EXPECT_EQ(s.get_int(pack::max_metadata_size), 30 << 20);
+    EXPECT_EQ(s.get_int(pack::max_metadata_size), 256 << 20);
     EXPECT_EQ(s.get_int(pack::dht_max_torrents), 2000);
     EXPECT_EQ(s.get_int(pack::dht_max_peers), 500);
     EXPECT_EQ(s.get_int(pack::dht_max_dht_items), 700);
