@@ -14,13 +14,13 @@
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
 #include "common/posix/text_file.hpp"
+#include "manifest/ceiling.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kMostManifestBytes = 256u << 20;  // as large as a manifest may be
 constexpr std::chrono::seconds kSettled{2};
 constexpr std::size_t kAtOnce = 8;  // whoever waits for the caller's thread gets a turn in between
 
@@ -45,7 +45,7 @@ std::string only_entry(const fs::path& file, std::string_view what) {
 }
 
 std::string watched_content(const fs::path& file) {
-    if (file.extension() != ".magnet") return read_file(file, kMostManifestBytes);
+    if (file.extension() != ".magnet") return read_file(file, manifest::kMaxManifestBytes);
     const std::string entry = only_entry(file, "magnet link");
     const std::string link = client::as_magnet(entry);
     return link.empty() ? entry : link;

@@ -38,7 +38,6 @@ json add_alone(Rpc& client, const AddCall& call) {
 }
 
 json request_for(const AddOptions& options, const std::string& torrent) {
-    constexpr std::size_t kMaxBytes = 256u << 20;
     json arguments = json::object();
     std::error_code ignored;  // a magnet link may be longer than any file's name
     const bool local = std::filesystem::exists(torrent, ignored);
@@ -51,7 +50,7 @@ json request_for(const AddOptions& options, const std::string& torrent) {
                         "pass a local .torrent file instead of " + torrent);
         arguments["filename"] = magnet.empty() ? torrent : magnet;
     } else {
-        const std::string manifest = read_file(path, kMaxBytes);
+        const std::string manifest = read_file(path, manifest::kMaxManifestBytes);
         manifest::parse_manifest(manifest, torrent);  // the daemon does not know what it is called here
         if (!options.files.empty()) {
             const auto unwanted = unwanted_files(manifest, options, torrent);
