@@ -1,9 +1,8 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
-
-#include "manifest/manifest.hpp"
 
 /// The ceiling of every route: content is carried if its manifest stays within these limits. docs/limits.md
 /// gives them in terabytes and files.
@@ -13,6 +12,8 @@ struct CreateOptions;
 struct CreatePlan;
 struct Walk;
 
+/// 2 TB in pieces of 5 MiB have 8 MB of hashes and a chunk index of 19 MB. A million paths take about 100 MB.
+inline constexpr std::size_t kMaxManifestBytes = 256U << 20;
 /// Each string and number is an item, and so are the start and the end of each list and dictionary. A parser
 /// needs 8 bytes of memory for each.
 inline constexpr int kMaxManifestItems = 30'000'000;
