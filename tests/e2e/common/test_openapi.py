@@ -293,6 +293,7 @@ class Answers(DaemonTest):
                   "digest": self.digest, "checked_ago": 5, "head": base64.b64encode(self.head).decode()}
         self.validate({"$ref": "#/components/schemas/HostReport"}, report, "a report")
         self.assertEqual(self.check(port, "PUT", one + "?host", 200, json.dumps(report), **name)[1], {"send_release": self.digest})
+        self.check(port, "POST", one + "?recover", 413, headers={"Content-Length": str(17 << 20)}, **name)
         self.check(port, "POST", one + "?recover", 403, older, **name)
         self.check(port, "POST", one + "?recover", 201, newer, **name)
         status = self.check(port, "GET", one + "?status", 200, **name)[1]
