@@ -36,6 +36,8 @@ class ChildProcess {
     void add_to(Poller& poller, std::size_t owner = 0) const;
     /// False before Linux 5.3, where has_exited() must be polled.
     [[nodiscard]] bool exit_wakes_poller() const { return exit_event_.get() >= 0; }
+    /// Saves one descriptor. The exit then does not wake the poller.
+    void close_exit_event() { exit_event_.close(); }
     /// Closes the pipes and leaves the poller.
     void close();
 
