@@ -101,6 +101,10 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     trust(curl_.get(), authorities_of(request_));
     if (request_.netrc) set(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
     set(CURLOPT_NOSIGNAL, 1L);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    // Otherwise a request that times out or is stopped still waits for its name to be resolved.
+    set(CURLOPT_QUICK_EXIT, 1L);
+#endif
     set(CURLOPT_HTTPHEADER, headers_.get());
     if (request_.method == "HEAD") {
         set(CURLOPT_NOBODY, 1L);
