@@ -35,7 +35,8 @@ std::optional<std::string_view> below(std::string_view url, std::string_view end
 }
 
 bool has_type(std::string_view path) {
-    return path.starts_with("datasets/") || path.starts_with("models/") || path.starts_with("spaces/");
+    return path.starts_with("datasets/") || path.starts_with("models/") || path.starts_with("spaces/") ||
+           path.starts_with("kernels/");
 }
 
 /// Removes the rest of refs/pr/N or refs/convert/NAME from a path, and appends it to the revision.

@@ -8,9 +8,9 @@
 
 namespace shoal::sources {
 
-/// The parts of hf://[datasets/|spaces/]ORG/REPO[@REV][/PATH].
+/// The parts of hf://[datasets/|spaces/|kernels/]ORG/REPO[@REV][/PATH].
 struct HubLocation {
-    std::string type = "models";  ///< or "datasets" or "spaces"
+    std::string type = "models";  ///< or "datasets", "spaces" or "kernels"
     std::string owner;
     std::string repository;
     std::string revision = "main";
