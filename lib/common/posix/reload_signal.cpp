@@ -14,23 +14,19 @@ extern "C" void handle_reload_signal(int) {
     if (const WakeEvent* event = reload_event.load()) event->signal();
 }
 
-void set_reload_handler(void (*handler)(int)) {
-    struct sigaction action {};
-    action.sa_handler = handler;
-    sigemptyset(&action.sa_mask);
-    action.sa_flags = SA_RESTART;
-    ::sigaction(SIGHUP, &action, nullptr);
-}
-
 }  // namespace
 
 ReloadSignal::ReloadSignal() {
     reload_event.store(&event_);
-    set_reload_handler(handle_reload_signal);
+    struct sigaction action {};
+    action.sa_handler = handle_reload_signal;
+    sigemptyset(&action.sa_mask);
+    action.sa_flags = SA_RESTART;
+    ::sigaction(SIGHUP, &action, &previous_);
 }
 
 ReloadSignal::~ReloadSignal() {
-    set_reload_handler(SIG_DFL);
+    ::sigaction(SIGHUP, &previous_, nullptr);
     reload_event.store(nullptr);
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <csignal>
+
 #include "common/posix/wake_event.hpp"
 
 namespace shoal {
@@ -20,6 +22,7 @@ class ReloadSignal {
 
   private:
     WakeEvent event_;
+    struct sigaction previous_ {};
 };
 
 }  // namespace shoal

@@ -24,12 +24,22 @@ extern "C" void handle_stop_signal(int signal_number) {
     ask_to_stop();
 }
 
+// A closed terminal can send two of these, one from the shell and one from the kernel.
+extern "C" void handle_hang_up(int) {
+    ask_to_stop();
+}
+
 void set_stop_handler() {
     struct sigaction action {};
     action.sa_handler = handle_stop_signal;
     sigemptyset(&action.sa_mask);
     // No SA_RESTART: a command that waits in read(2) or accept(2) should wake up.
     for (const int signal_number : {SIGINT, SIGTERM}) ::sigaction(signal_number, &action, nullptr);
+    // nohup ignores the signal, and a ReloadSignal has its own handler.
+    struct sigaction hang_up {};
+    ::sigaction(SIGHUP, nullptr, &hang_up);
+    action.sa_handler = handle_hang_up;
+    if (hang_up.sa_handler == SIG_DFL) ::sigaction(SIGHUP, &action, nullptr);
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "common/posix/reload_signal.hpp"
+
 namespace shoal {
 namespace {
 
@@ -20,6 +22,40 @@ TEST(StopSignalDeathTest, LeavesAProgramThatIsEndingItsExitCode) {
 
 TEST(StopSignalDeathTest, StillEndsItAtTheSecondSignal) {
     EXPECT_EXIT(signal_after_the_command(2), testing::KilledBySignal(SIGTERM), "");
+}
+
+constexpr int kStopRequested = 7;
+
+[[noreturn]] void hang_up_twice(void (*inherited)(int)) {
+    std::signal(SIGHUP, inherited);
+    const StopSignal stop;
+    std::raise(SIGHUP);
+    std::raise(SIGHUP);
+    std::_Exit(stop.requested() ? kStopRequested : 0);
+}
+
+TEST(StopSignalDeathTest, StopsCleanlyAfterAnyNumberOfHangUps) {
+    EXPECT_EXIT(hang_up_twice(SIG_DFL), testing::ExitedWithCode(kStopRequested), "");
+}
+
+TEST(StopSignalDeathTest, LeavesAHangUpIgnoredUnderNohup) {
+    EXPECT_EXIT(hang_up_twice(SIG_IGN), testing::ExitedWithCode(0), "");
+}
+
+[[noreturn]] void hang_up_during_and_after_reloading() {
+    std::signal(SIGHUP, SIG_DFL);
+    const StopSignal stop;
+    {
+        ReloadSignal reload;
+        std::raise(SIGHUP);
+        if (!reload.take() || stop.requested()) std::_Exit(1);
+    }
+    std::raise(SIGHUP);
+    std::_Exit(stop.requested() ? kStopRequested : 0);
+}
+
+TEST(StopSignalDeathTest, LeavesAHangUpToAProgramWhileItReloads) {
+    EXPECT_EXIT(hang_up_during_and_after_reloading(), testing::ExitedWithCode(kStopRequested), "");
 }
 
 }  // namespace
