@@ -17,7 +17,7 @@ void print_error(std::string_view text) {
 }
 
 void print_warning(const std::string& warning) {
-    fmt::print(stderr, "shoal: warning: {}\n", warning);
+    write_to_stderr(fmt::format("shoal: warning: {}\n", warning));
 }
 
 std::string utc(std::int64_t at) {
