@@ -3,7 +3,7 @@ shoal_unit_test(source_tests
   SOURCES
     content_source_test.cpp
     file_digest_test.cpp
-    request_limit_test.cpp
+    rate_limit_test.cpp request_limit_test.cpp
     request_span_test.cpp
     retry_rule_test.cpp
     s3_credentials_test.cpp
