@@ -34,7 +34,7 @@ void add_rate_argument(CLI::App& command, const std::string& name, std::optional
 void run_job(const CommonOptions& common, const std::function<void(Job&)>& body, std::size_t torrents) {
     const StopSignal stop;
     Report report(common.json, common.quiet, torrents);
-    Job job{report, stop};
+    Job job{report, stop, {}, common.profile.limit_down};
     try {
         body(job);
     } catch (const Error& error) {

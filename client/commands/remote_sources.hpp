@@ -27,6 +27,7 @@ inline void add_remote_source_options(CLI::App& command, RemoteSourceOptions& op
 inline RemoteContent list_remote(std::shared_ptr<sources::ContentSource> source,
                                  manifest::CreateOptions& create, Job& job) {
     job.facts.name = source->name();
+    source->rate_limit().set_rate(job.limit_down);
     RemoteContent remote(std::move(source), create,
                          {[&job](const std::string& text) { job.report.tell(text); }, job.warn(),
                           [&job] { return job.stop.requested(); }});

@@ -97,7 +97,8 @@ class Report final : public GetListener {
 struct Job {
     Report& report;
     const StopSignal& stop;
-    ContentFacts facts{};  ///< as far as they are known yet
+    ContentFacts facts{};          ///< as far as they are known yet
+    std::uint64_t limit_down = 0;  ///< bytes a second, for a source on a server; 0: no limit
 
     /// A callback that reports a warning. Like the next one, it refers to this job.
     [[nodiscard]] auto warn() const {

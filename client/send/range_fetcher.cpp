@@ -155,6 +155,7 @@ void RangeFetcher::fetch(Request request) {
         if (!first_byte) first_byte = std::chrono::steady_clock::now() - start;
         bytes_received_ += bytes.size();
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
+        copy_->source().rate_limit().wait(bytes.size(), stopped_);
     };
     copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
     if (first_byte) {

@@ -11,6 +11,7 @@
 #include "hashing/stream_hasher.hpp"
 #include "manifest/content_walk.hpp"
 #include "sources/file_digest.hpp"
+#include "sources/rate_limit.hpp"
 
 namespace shoal::sources {
 
@@ -58,6 +59,12 @@ class ContentSource {
     /// Returns each message for the user once, about a server that makes list() or read() wait. Any thread
     /// may call it, also from a Stopped function.
     [[nodiscard]] virtual std::vector<std::string> take_notices() const { return {}; }
+
+    /// Whoever downloads the content applies this limit to the bytes that read() passes on.
+    [[nodiscard]] RateLimit& rate_limit() const { return rate_limit_; }
+
+  private:
+    mutable RateLimit rate_limit_;
 };
 
 /// Whether open_source() takes the location for a URL.
