@@ -79,7 +79,8 @@ RangeFetcher::Request RangeFetcher::claim_request() {
             next->position - oldest->position >= kMaxRangesAhead * range_size_)
             continue;
         std::size_t count = 0;
-        for (; std::cmp_less(count, span_.ranges()) && next_range_ < ranges_.size() &&
+        const bool takes_rest = copy_->source().has_replicas();
+        for (; (takes_rest || std::cmp_less(count, span_.ranges())) && next_range_ < ranges_.size() &&
                ranges_[next_range_].file == next->file;
              ++count)
             under_way_.insert(&ranges_[next_range_++]);

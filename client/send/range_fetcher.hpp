@@ -17,7 +17,8 @@
 namespace shoal::client {
 
 /// Fills a LocalCopy in the order of its files, with several ranges at a time, and checks the server's
-/// digests. A file whose server has no ranges is read as one stream. It starts at once. For any thread.
+/// digests. A file is read as one stream if its server has no ranges, or has replicas that differ. It starts
+/// at once. For any thread.
 class RangeFetcher {
   public:
     /// @param copy  is laid out, and is not used otherwise until finish() returns or this is destroyed

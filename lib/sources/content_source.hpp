@@ -51,6 +51,9 @@ class ContentSource {
     [[nodiscard]] virtual bool accepts_ranges(const manifest::WalkedFile&, const Stopped&) const {
         return true;
     }
+    /// Whether read() has met several servers that give one file different versions. Each request may then
+    /// take many attempts, so the rest of a file is best read in one.
+    [[nodiscard]] virtual bool has_replicas() const { return false; }
     /// After a mismatch, finds out whether an MD5 digest really describes the file's bytes. Throws Error.
     [[nodiscard]] virtual bool confirm_digest(const manifest::WalkedFile&, const Stopped&) const {
         return true;

@@ -12,11 +12,19 @@
 #include "common/text/text.hpp"
 #include "sources/hub_location.hpp"
 #include "sources/remote_listing.hpp"
+#include "sources/remote_request.hpp"
 #include "sources/web_address.hpp"
 
 namespace shoal::sources {
+namespace {
 
-HttpSource::HttpSource(const std::string& url, bool seeded) : url_(url), seeded_(seeded) {
+/// If each attempt reaches one of ten replicas at random, one search in a thousand fails.
+constexpr int kAttemptsAmongReplicas = 64;
+
+}  // namespace
+
+HttpSource::HttpSource(const std::string& url, bool seeded)
+    : url_(url), seeded_(seeded), max_attempts_(kAttemptsAmongReplicas) {
     const UrlText parts = split_url(url).value_or(UrlText{});
     if (parts.authority.empty())
         throw Error(ExitCode::kUsage, url, "the URL has no host", "use the form https://host/file");
@@ -140,16 +148,41 @@ manifest::Walk HttpSource::list(const manifest::WalkOptions& options, const Stop
     return {true, {file}, {}, access_.warnings};
 }
 
+void HttpSource::repeat_for_listed_version(const std::uint64_t& position,
+                                           const std::function<void()>& request) const {
+    for (int attempt = 1;; ++attempt) {
+        const std::uint64_t before = position;
+        try {
+            return request();
+        } catch (const OtherVersion&) {
+            if (position != before) attempt = 1;
+            if (attempt == max_attempts_) throw;
+        }
+        has_replicas_ = true;
+        if (access_.file.redirect) access_.file.redirect->set_target({});
+        RemoteRequest::close_idle_connections();
+    }
+}
+
 void HttpSource::read(const manifest::WalkedFile& file, std::uint64_t offset, std::uint64_t size,
                       const hashing::ByteSink& sink, const Stopped& stopped) const {
     if (file.version != version_.text())
         throw Error(ExitCode::kMismatch, access_.file.label, "the file has changed");
-    if (size > 0) download(access_.file, version_, offset, offset + size, sink, stopped);
+    const std::uint64_t end = offset + size;
+    const auto take = [&](std::string_view bytes) {
+        offset += bytes.size();
+        sink(bytes);
+    };
+    if (size > 0)
+        repeat_for_listed_version(offset,
+                                  [&] { download(access_.file, version_, offset, end, take, stopped); });
     // A response keeps its version to its end, but the web seed must still have it afterwards.
-    if (offset + size < file.size || file.web_seed.empty()) return;
+    if (end < file.size || file.web_seed.empty()) return;
     try {
-        require_same(access_.file, version_,
-                     version_of(access_.file, read_beginning(access_.web_seed, stopped).head));
+        repeat_for_listed_version(offset, [&] {
+            require_same(access_.file, version_,
+                         version_of(access_.file, read_beginning(access_.web_seed, stopped).head));
+        });
     } catch (const Refused& refused) {
         // A link that has just expired spoils no byte, and this machine serves them.
         if (!seeded_ || !refused.is_final()) throw;

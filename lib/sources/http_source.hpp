@@ -1,5 +1,7 @@
 #pragma once
 
+#include <atomic>
+
 #include "sources/remote_file.hpp"
 
 namespace shoal::sources {
@@ -20,6 +22,7 @@ class HttpSource : public ContentSource {
     [[nodiscard]] bool accepts_ranges(const manifest::WalkedFile&, const Stopped&) const override {
         return is_partial(access_.head);
     }
+    [[nodiscard]] bool has_replicas() const override { return has_replicas_; }
     [[nodiscard]] std::vector<std::string> take_notices() const override { return gate_->take_notices(); }
 
   protected:
@@ -47,10 +50,16 @@ class HttpSource : public ContentSource {
                                     const Stopped& stopped) const;
     /// Removes a web seed that clients could not use, or throws Error if nothing else would serve the file.
     void check_web_seed();
+    /// Repeats `request` while it throws OtherVersion, because the replicas behind one address may have
+    /// different ETags. Only the listed version is ever read, and it has changed if no attempt finds it.
+    /// @param position  of the download; the attempts are counted anew when it has moved
+    void repeat_for_listed_version(const std::uint64_t& position, const std::function<void()>& request) const;
 
     std::string url_;  ///< without a user and password
     std::string name_;
     bool seeded_;
+    int max_attempts_ = 1;  ///< to find the listed version; an object store has only one
+    mutable std::atomic<bool> has_replicas_ = false;
     std::string password_;  ///< "USER:PASSWORD" of the URL
     std::shared_ptr<RequestGate> gate_ = std::make_shared<RequestGate>();
     Access access_;  ///< of the last listing

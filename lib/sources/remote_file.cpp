@@ -171,10 +171,8 @@ std::optional<std::string> next_page_query(const fetch::HttpHead& head) {
 
 void require_same(const RemoteFile& file, const Version& before, const Version& now) {
     const auto changed = [&](const std::string& what, const std::string& old, const std::string& other) {
-        throw Error(ExitCode::kMismatch, file.label,
-                    fmt::format("the file changed while it was read: {} was {} and is now {}", what,
-                                printable(old), printable(other)),
-                    "try again when nothing is writing to it");
+        throw OtherVersion(file, fmt::format("the file changed while it was read: {} was {} and is now {}",
+                                             what, printable(old), printable(other)));
     };
     if (before.length != now.length)
         changed("its length", std::to_string(before.length), std::to_string(now.length));
@@ -190,8 +188,7 @@ void download(const RemoteFile& file, const Version& expected, std::uint64_t beg
     RemoteRequest(file, RemoteRequest::Kind::kContent, reader, stopped).run();
 } catch (const Refused& refused) {
     if (refused.status() != kPreconditionFailed && refused.status() != kNoRange) throw;
-    throw Error(ExitCode::kMismatch, file.label, "the file changed while it was read",
-                "try again when nothing is writing to it");
+    throw OtherVersion(file, "the file changed while it was read");
 }
 
 }  // namespace shoal::sources

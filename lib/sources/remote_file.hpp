@@ -78,6 +78,13 @@ struct Version {
     [[nodiscard]] std::string text() const { return etag + last_modified; }
 };
 
+/// The server has sent another version of the file, or has refused the expected one. The exit code is
+/// kMismatch.
+struct OtherVersion : Error {
+    OtherVersion(const RemoteFile& file, const std::string& why)
+        : Error(ExitCode::kMismatch, file.label, why, "try again when nothing is writing to it") {}
+};
+
 /// Asks for the first bytes of a file. The response has status 200 or 206, and its body may be longer or
 /// shorter. Throws Refused, and Error: kNoPeer if the server is unreachable, kFailed if the file is empty.
 fetch::HttpAnswer read_beginning(const RemoteFile& file, const Stopped& stopped, std::size_t bytes = 1);
@@ -103,7 +110,7 @@ fetch::HttpAnswer read_document(const RemoteFile& file, const Stopped& stopped);
 /// not get the credentials.
 std::optional<std::string> next_page_query(const fetch::HttpHead& head);
 
-/// Throws Error (kMismatch) where they differ.
+/// Throws OtherVersion where they differ.
 void require_same(const RemoteFile& file, const Version& before, const Version& now);
 
 /// Passes each byte from `begin` up to `end` to `take`, once and in order. Throws as read_head() and

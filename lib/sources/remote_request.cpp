@@ -15,6 +15,9 @@ bool seems_decompressed(const fetch::HttpHead& head) {
            (!head.length || head.field("x-goog-stored-content-encoding") == "gzip");
 }
 
+/// Each thread keeps its connections, so that ranges and small files need no new handshake.
+thread_local fetch::HttpConnection idle_connection;
+
 }  // namespace
 
 RemoteRequest::RemoteRequest(const RemoteFile& file, Kind kind, Reader& reader, const Stopped& stopped)
@@ -128,13 +131,15 @@ fetch::HttpAnswer RemoteRequest::send(std::string url) {
     return answer;
 }
 
-/// Each thread keeps its connections, so that ranges and small files need no new handshake.
+void RemoteRequest::close_idle_connections() {
+    idle_connection = {};
+}
+
 fetch::HttpHead RemoteRequest::send_reusing_connection(const fetch::HttpRequest& request,
                                                        const fetch::HttpSink& sink) const try {
-    thread_local fetch::HttpConnection idle;
-    fetch::HttpConnection connection = std::exchange(idle, {});  // the sink may send requests too
+    fetch::HttpConnection connection = std::exchange(idle_connection, {});  // the sink may send requests too
     fetch::HttpHead head = connection.send(request, sink);
-    idle = std::move(connection);
+    idle_connection = std::move(connection);
     return head;
 } catch (const Error& failure) {
     const std::string_view message = failure.what();

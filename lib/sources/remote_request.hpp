@@ -39,6 +39,8 @@ class RemoteRequest {
 
     /// Returns the head of the last response. Throws Refused, Error, and what the reader throws.
     fetch::HttpHead run();
+    /// Closes the calling thread's idle connections, so that a load balancer chooses a server again.
+    static void close_idle_connections();
 
   private:
     /// Makes one attempt, with its redirects. The answer has a body only if it is an error.
