@@ -1,6 +1,7 @@
 add_library(shoal_staging STATIC
   staging/finish_move.cpp
   staging/finish_tree.cpp
+  staging/flush_watch.cpp
   staging/legacy_staging.cpp
   staging/letter_case.cpp
   staging/link_check.cpp

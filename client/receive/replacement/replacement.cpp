@@ -436,7 +436,7 @@ void Replacement::move_into_place(const WorkDirectory& work, const StagingFolder
     // What stays must be private before files arrive in it, or the directory above it is opened.
     restrict_access(plan);
     // The copies in NAME.old must be as safe as the files that they stand for.
-    if (sync || (keep_old_ && !plan.merged.empty())) staging.sync();
+    if (sync || (keep_old_ && !plan.merged.empty())) staging.sync([this] { step(); });
     update.run(sync);
     for (const auto& [path, entry] : listing_) {
         if (!incoming[entry.number] || !plan.replaces(path)) continue;

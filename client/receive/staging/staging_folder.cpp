@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <fstream>
+#include <future>
 #include <mutex>
 #include <sstream>
 #include <system_error>
@@ -20,6 +21,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/private_directory.hpp"
+#include "client/receive/staging/flush_watch.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/receive/update/repair.hpp"
@@ -383,8 +385,19 @@ void StagingFolder::deliver_rest(const std::string& name) const {
     }
 }
 
-void StagingFolder::sync() const {
-    FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
+void StagingFolder::sync(const std::function<void()>& on_progress) const {
+    struct stat info {};
+    if (::fstat(lock_.descriptor(), &info) != 0) throw file_error(folder_.string(), errno);
+    FlushWatch watch(info.st_dev);
+    auto flush = std::async(std::launch::async, [this] {
+        FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
+    });
+    while (flush.wait_for(std::chrono::milliseconds(500)) != std::future_status::ready) {
+        if (!watch.has_advanced()) continue;
+        if (on_progress) on_progress();
+        progress_marker().touch();
+    }
+    flush.get();
 }
 
 void StagingFolder::remove() {

@@ -1,9 +1,11 @@
 #include "client/receive/staging/staging_folder.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/sysmacros.h>
 
 #include <fstream>
 
+#include "client/receive/staging/flush_watch.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -418,6 +420,40 @@ TEST(StagingFolder, RemovesWhatAKilledRunLeftAndNothingOfOneUnderWay) {
     next.remove_leftovers();
     EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
     next.remove_leftovers();
+}
+
+TEST(FlushWatch, CountsOnlyTheWritesOfItsBlockDevice) {
+    const test::TemporaryFolder root;
+    std::filesystem::create_directories(root / "sys/dev/block/8:1");
+    std::filesystem::create_directories(root / "proc");
+    std::ofstream(root / "sys/dev/block/8:1/stat") << "  1 0 8 0  5 0 100 9 0";
+    std::ofstream(root / "proc/vmstat") << "nr_dirty 50\n";
+    FlushWatch watch(makedev(8, 1), root.path());
+    std::ofstream(root / "sys/dev/block/8:1/stat") << "  2 0 16 0  5 0 100 12 1";
+    std::ofstream(root / "proc/vmstat") << "nr_dirty 10\n";
+    EXPECT_FALSE(watch.has_advanced());
+    std::ofstream(root / "sys/dev/block/8:1/stat") << "  2 0 16 0  6 0 108 12 0";
+    EXPECT_TRUE(watch.has_advanced());
+    EXPECT_FALSE(watch.has_advanced());
+}
+
+TEST(FlushWatch, NeedsEverFewerUnwrittenPagesWithoutABlockDevice) {
+    const test::TemporaryFolder root;
+    std::filesystem::create_directories(root / "proc");
+    const auto set_pages = [&](int dirty, int being_written) {
+        std::ofstream(root / "proc/vmstat")
+            << "nr_free_pages 7\nnr_dirty " << dirty << "\nnr_writeback " << being_written << '\n';
+    };
+    set_pages(100, 0);
+    FlushWatch watch(makedev(0, 40), root.path());
+    set_pages(0, 100);
+    EXPECT_FALSE(watch.has_advanced());
+    set_pages(0, 60);
+    EXPECT_TRUE(watch.has_advanced());
+    set_pages(30, 60);
+    EXPECT_FALSE(watch.has_advanced());
+    set_pages(0, 60);
+    EXPECT_FALSE(watch.has_advanced());
 }
 
 }  // namespace
