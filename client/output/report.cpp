@@ -133,14 +133,19 @@ void Report::metadata(const ContentFacts& content) {
 
 void Report::checking(const ContentFacts& content, std::uint64_t bytes_done, std::uint64_t bytes_total) {
     const auto now = std::chrono::steady_clock::now();
+    hashing_.update(bytes_done, bytes_total, now);
+    const auto left = hashing_.time_left();
     if (json_) {
         if (now - last_check_ < 1s) return;
         last_check_ = now;
-        return print(event("checking", content, {{"bytes_done", bytes_done}, {"bytes", bytes_total}}));
+        return print(event("checking", content,
+                           {{"bytes_done", bytes_done},
+                            {"bytes", bytes_total},
+                            {"eta", left ? Json(in_seconds(*left)) : Json()}}));
     }
     const double share = percent(bytes_done, bytes_total);
-    line_.draw(
-        fmt::format("{} {:3.0f}%  hashing  {}", progress_bar(share / 100, kBarWidth), share, content.name));
+    line_.draw(fmt::format("{} {:3.0f}%  hashing  {}{}", progress_bar(share / 100, kBarWidth), share,
+                           left ? format_duration(*left) + " left  " : "", content.name));
 }
 
 void Report::resumed(const ContentFacts& content, std::uint32_t pieces_have) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/output/work_meter.hpp"
 #include "client/receive/download/get_queue.hpp"
 #include "client/receive/download/progress_sum.hpp"
 #include "common/base/error.hpp"
@@ -90,6 +91,7 @@ class Report final : public GetListener {
     std::string network_;  ///< the one that was named last
     ProgressSum sum_;
     LiveLines line_;
+    WorkMeter hashing_;
     std::chrono::steady_clock::time_point last_check_{};
 };
 

@@ -10,6 +10,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "client/output/print.hpp"
@@ -70,6 +71,20 @@ double fraction_of(std::uint64_t done, std::uint64_t total) {
 
 std::uint64_t bytes_present(const HostStatus& host) {
     return host.state == HostState::kDownloading ? host.progress.bytes_done : host.progress.delivering;
+}
+
+/// An agent of version 0.4.0 reports no total.
+bool reports_check(const HostStatus& host) {
+    return host.state == HostState::kChecking && host.progress.bytes_to_check > 0 &&
+           host.progress.delivering == 0;
+}
+
+double fraction_checked(const HostStatus& host) {
+    return reports_check(host) ? fraction_of(host.progress.bytes_done, host.progress.bytes_to_check) : 0;
+}
+
+EventFields seconds_or_null(std::optional<std::chrono::milliseconds> time) {
+    return time ? EventFields(static_cast<double>(time->count()) / 1000) : EventFields();
 }
 
 std::string describe_result(const Done& done, bool dry_run) {
@@ -139,7 +154,7 @@ Totals add_up(const std::vector<HostStatus>& hosts, std::uint64_t content_bytes)
         if (!host.finished() && host.state != HostState::kQueued) totals.slowest.push_back(&host);
     }
     std::ranges::stable_sort(totals.slowest, {}, [](const HostStatus* host) {
-        return std::pair(host->state, bytes_present(*host));
+        return std::tuple(host->state, bytes_present(*host), fraction_checked(*host));
     });
     totals.slowest.resize(std::min(totals.slowest.size(), kSlowestShown));
     return totals;
@@ -158,6 +173,27 @@ double PushReport::seconds_at(Clock::time_point now) const {
     return static_cast<double>((now - started_) / std::chrono::milliseconds(1)) / 1000;
 }
 
+void PushReport::measure_preparations(const std::vector<HostStatus>& hosts, std::optional<double> hashed,
+                                      Clock::time_point now) {
+    constexpr std::uint64_t kSteps = 1'000'000'000;  // the size of the source may not be known yet
+    hashing_.update(static_cast<std::uint64_t>(hashed.value_or(0) * kSteps), kSteps, now);
+    for (const HostStatus& host : hosts)
+        if (reports_check(host))
+            checks_[host.name].update(host.progress.bytes_done, host.progress.bytes_to_check, now);
+}
+
+std::optional<PushReport::Preparation> PushReport::check_of(const HostStatus& host) const {
+    if (!reports_check(host)) return std::nullopt;
+    return Preparation{fraction_checked(host), checks_.at(host.name).time_left()};
+}
+
+std::string PushReport::describe_host(const HostStatus& host, Clock::time_point now) const {
+    const auto check = check_of(host);
+    if (!check || !host.is_responsive(now)) return host.activity(now);
+    return fmt::format("{} ({:.0f}%{})", host.activity(now), 100 * check->fraction,
+                       check->left ? ", " + format_duration(*check->left) + " left" : "");
+}
+
 void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<double> hashed,
                           Clock::time_point now) {
     const Totals totals = add_up(hosts, content_.bytes);
@@ -167,6 +203,7 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
         flush();
     if (totals.downloaded == 0) rate_ = RateMeter();  // the time before the first byte would lower the rate
     rate_.add(now, totals.downloaded);
+    measure_preparations(hosts, hashed, now);
     if (now < next_print_ || (style_.quiet && !style_.json)) return;
     if (!lines_.enabled()) next_print_ = now + (style_.json ? std::chrono::seconds(1) : kPlainLineEvery);
     auto left = rate_.time_left(totals.bytes - totals.bytes_done);
@@ -174,34 +211,45 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
         left = std::max(
             left, host->rate.time_left(content_.bytes - std::min(content_.bytes, bytes_present(*host))));
     const double fraction = fraction_of(totals.bytes_done, totals.bytes);
+    const auto hashing = hashed ? std::optional(Preparation{*hashed, hashing_.time_left()}) : std::nullopt;
     if (style_.json) {
+        const auto fields_of = [](const std::optional<Preparation>& work) {
+            return work ? EventFields{{"percent", 100 * work->fraction}, {"eta", seconds_or_null(work->left)}}
+                        : EventFields();
+        };
         EventFields slowest = EventFields::array();
         for (const HostStatus* host : totals.slowest)
             slowest.push_back({{"host", host->name},
                                {"state", name_of(host->state)},
                                {"bytes_done", bytes_present(*host)},
-                               {"reason", host->activity(now)}});
-        return print_event(
-            "progress", content_,
-            {{"percent", 100 * fraction},
-             {"hosts", hosts.size()},
-             {"done", totals.done},
-             {"failed", totals.failed},
-             {"downloaded", totals.downloaded},
-             {"rate", rate_.rate()},
-             {"eta", left ? EventFields(static_cast<double>(left->count()) / 1000) : EventFields()},
-             {"elapsed", seconds_at(now)},
-             {"slowest", slowest}});
+                               {"reason", host->activity(now)},
+                               {"checking", fields_of(check_of(*host))}});
+        return print_event("progress", content_,
+                           {{"percent", 100 * fraction},
+                            {"hosts", hosts.size()},
+                            {"done", totals.done},
+                            {"failed", totals.failed},
+                            {"downloaded", totals.downloaded},
+                            {"rate", rate_.rate()},
+                            {"eta", seconds_or_null(left)},
+                            {"hashing", fields_of(hashing)},
+                            {"elapsed", seconds_at(now)},
+                            {"slowest", slowest}});
     }
-    const bool hashing = hashed && totals.downloaded == 0;
-    const double shown = hashing ? *hashed : fraction;
+    // Until data flows, the headline shows the origin's hashing, or else the check of the slowest host.
+    std::optional<Preparation> awaited;
+    if (totals.downloaded == 0 && (hashing || !totals.slowest.empty()))
+        awaited = hashing ? hashing : check_of(*totals.slowest.front());
+    const bool counts_connected = awaited && hashing;
+    const double shown = awaited ? awaited->fraction : fraction;
     std::string headline = fmt::format("{:3.0f}%  ", 100 * shown);
-    if (hashing)
-        headline += "hashing  ";
+    if (awaited)
+        headline += fmt::format("{}  {}", hashing ? "hashing" : "checking",
+                                awaited->left ? format_duration(*awaited->left) + " left  " : "");
     else if (left)
         headline += fmt::format("{}  {} left  ", format_rate(rate_.rate()), format_duration(*left));
-    headline += fmt::format("{} of {} {}", hashing ? totals.connected : totals.done,
-                            count_of(hosts.size(), "host"), hashing ? "connected" : "done");
+    headline += fmt::format("{} of {} {}", counts_connected ? totals.connected : totals.done,
+                            count_of(hosts.size(), "host"), counts_connected ? "connected" : "done");
     // The reason is printed later, together with those of similar failures.
     if (totals.failed > 0)
         headline += fmt::format(", {} failed ({})", totals.failed,
@@ -210,8 +258,8 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
                                 })));
     if (!lines_.enabled()) {
         if (!totals.slowest.empty())
-            headline +=
-                fmt::format("; slowest: {}, {}", totals.slowest[0]->name, totals.slowest[0]->activity(now));
+            headline += fmt::format("; slowest: {}, {}", totals.slowest[0]->name,
+                                    describe_host(*totals.slowest[0], now));
         return write_to_stderr(printable(content_.name + ": " + headline) + "\n");
     }
     std::vector<std::string> lines{progress_bar(shown, 16) + " " + headline};
@@ -220,7 +268,7 @@ void PushReport::progress(const std::vector<HostStatus>& hosts, std::optional<do
     for (const HostStatus* host : totals.slowest)
         lines.push_back(fmt::format("  {:{}}  {:3.0f}%  {}", host->name, width,
                                     100 * fraction_of(bytes_present(*host), content_.bytes),
-                                    host->activity(now)));
+                                    describe_host(*host, now)));
     lines_.draw(lines);
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/content/content_facts.hpp"
+#include "client/output/work_meter.hpp"
 #include "client/push/origin/host_status.hpp"
 #include "client/swarm/card_use.hpp"
 #include "common/base/rate_meter.hpp"
@@ -45,6 +46,18 @@ class PushReport {
     void flush();
 
   private:
+    /// Hashing or checking, which comes before any transfer.
+    struct Preparation {
+        double fraction = 0;
+        std::optional<std::chrono::milliseconds> left{};
+    };
+
+    void measure_preparations(const std::vector<HostStatus>& hosts, std::optional<double> hashed,
+                              Clock::time_point now);
+    /// Returns nothing unless the host reports how much it has to check.
+    [[nodiscard]] std::optional<Preparation> check_of(const HostStatus& host) const;
+    /// Returns the host's activity, with the progress of its check.
+    [[nodiscard]] std::string describe_host(const HostStatus& host, Clock::time_point now) const;
     void print_results(const std::vector<HostStatus>& hosts) const;
     void warn_about_isolation(const std::vector<HostStatus>& hosts, std::uint64_t uploaded);
     [[nodiscard]] double seconds_at(Clock::time_point now) const;
@@ -55,6 +68,8 @@ class PushReport {
     std::optional<Clock::time_point> hashed_;
     LiveLines lines_;
     RateMeter rate_;
+    WorkMeter hashing_;
+    std::map<std::string, WorkMeter> checks_;  ///< by the name of the host
     Clock::time_point next_print_;
     std::map<std::string, std::vector<HostStatus>> failures_;  ///< not yet printed, by their common text
     Clock::time_point first_failure_;

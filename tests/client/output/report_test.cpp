@@ -48,5 +48,18 @@ TEST(Report, WritesValidJsonForANameThatIsNotUtf8) {
               "{\"event\":\"error\",\"name\":\"a\uFFFD\",\"code\":6,\"message\":\"x: y\"}\n");
 }
 
+TEST(WorkMeter, LeavesOutWhatWasDoneBeforeAndBeginsAgainWithOtherWork) {
+    using std::chrono::seconds;
+    const RateMeter::TimePoint start{std::chrono::hours(1)};
+    WorkMeter meter;
+    meter.update(0, 1000, start);
+    meter.update(800, 1000, start + seconds(1));
+    EXPECT_EQ(meter.time_left(), std::nullopt);
+    meter.update(820, 1000, start + seconds(3));
+    EXPECT_EQ(meter.time_left(), seconds(18));
+    meter.update(900, 5000, start + seconds(4));
+    EXPECT_EQ(meter.time_left(), std::nullopt);
+}
+
 }  // namespace
 }  // namespace shoal::client
