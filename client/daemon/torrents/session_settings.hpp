@@ -34,6 +34,8 @@ class SessionSettings {
 
     [[nodiscard]] const EngineOptions& options() const { return options_; }
     [[nodiscard]] const SessionView& view() const { return session_; }
+    /// Returns the bytes a second that the session may download at this time; 0 means no limit.
+    [[nodiscard]] std::uint64_t limit_down() const { return applied_ ? applied_->first.down : 0; }
     /// Both throw Error if the download directory cannot be created.
     void reconfigure(EngineOptions options);
     void change(const SessionChange& change);

@@ -52,6 +52,7 @@ class SwarmEngine : public Engine {
     [[nodiscard]] bool close_requested() const { return close_requested_; }
     /// Why the state folder is behind, for as long as it is; empty: it is not.
     [[nodiscard]] const std::string& state_trouble() const { return parts_.health.trouble(); }
+    [[nodiscard]] std::uint64_t limit_down() const { return parts_.settings.limit_down(); }
     [[nodiscard]] std::uint64_t state_failures() const { return parts_.health.failures(); }
 
     [[nodiscard]] std::vector<TorrentNumber> torrents() const override { return parts_.torrents.numbers(); }
