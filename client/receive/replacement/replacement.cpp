@@ -17,6 +17,7 @@
 #include "client/receive/replacement/destination_checks.hpp"
 #include "client/receive/replacement/replacement_plan.hpp"
 #include "client/receive/staging/finish_tree.hpp"
+#include "client/receive/staging/flush_watch.hpp"
 #include "client/receive/staging/mount_points.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
@@ -455,6 +456,7 @@ bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, cons
         listener_.wait(advanced);
     }
     markers_ = {marker, staging.progress_marker()};
+    const std::jthread watch = options.sync ? watch_flush(staging.folder(), listener_.step) : std::jthread();
     finish_earlier_deliveries(work);
     PresentEntries inspected = std::move(survey_.present);
     survey(ScannedEntry(destination_));
@@ -484,7 +486,6 @@ bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, cons
     }
     for (const std::string& path : plan.merged) require_stored_renames(path_below(destination_, path));
     require_stored_renames(place_.directory);
-
     for (const WorkDirectory::Moved& moved : work.finish_deliveries([this] { step(); })) {
         if (moved.is_old_version) continue;
         changes_.moved += moved.entries;

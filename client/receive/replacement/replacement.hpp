@@ -20,7 +20,8 @@ namespace shoal::client {
 class Replacement final : public DeliveryMethod {
   public:
     struct Listener {
-        std::function<void()> step;  ///< called for each entry that is read or changed
+        /// Is called for each entry that is read or changed, and on other threads while a flush advances.
+        std::function<void()> step;
         /// Sleeps briefly while another push delivers, and is told whether that has advanced. It throws to
         /// give up.
         std::function<void(bool advanced)> wait;

@@ -1,11 +1,17 @@
 #include "client/receive/staging/flush_watch.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include <cerrno>
+#include <condition_variable>
 #include <fstream>
+#include <mutex>
 #include <string>
 #include <utility>
+
+#include "common/base/error.hpp"
 
 namespace shoal::client {
 namespace {
@@ -44,6 +50,21 @@ bool FlushWatch::has_advanced() {
     if (unwritten >= fewest_unwritten_) return false;
     fewest_unwritten_ = unwritten;
     return true;
+}
+
+std::jthread watch_flush(const std::filesystem::path& directory, std::function<void()> on_progress) {
+    struct stat info {};
+    if (::stat(directory.c_str(), &info) != 0) throw file_error(directory.string(), errno);
+    return std::jthread(
+        [device = info.st_dev, on_progress = std::move(on_progress)](const std::stop_token& stop) {
+            FlushWatch watch(device);
+            std::mutex mutex;
+            std::unique_lock lock(mutex);
+            std::condition_variable_any stopped;
+            while (!stopped.wait_for(lock, stop, std::chrono::milliseconds(500),
+                                     [&] { return stop.stop_requested(); }))
+                if (watch.has_advanced()) on_progress();
+        });
 }
 
 }  // namespace shoal::client

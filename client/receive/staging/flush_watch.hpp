@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
+#include <thread>
 
 namespace shoal::client {
 
@@ -26,5 +28,10 @@ class FlushWatch {
     std::optional<std::uint64_t> sectors_written_;
     std::uint64_t fewest_unwritten_;
 };
+
+/// Starts a thread that calls `on_progress` about twice a second while the file system of `directory` writes
+/// its backlog, behind which any call into it may wait. The thread ends when the result is destroyed.
+[[nodiscard]] std::jthread watch_flush(const std::filesystem::path& directory,
+                                       std::function<void()> on_progress);
 
 }  // namespace shoal::client

@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <cstdio>
 #include <fstream>
-#include <future>
 #include <mutex>
 #include <sstream>
 #include <system_error>
@@ -386,18 +385,11 @@ void StagingFolder::deliver_rest(const std::string& name) const {
 }
 
 void StagingFolder::sync(const std::function<void()>& on_progress) const {
-    struct stat info {};
-    if (::fstat(lock_.descriptor(), &info) != 0) throw file_error(folder_.string(), errno);
-    FlushWatch watch(info.st_dev);
-    auto flush = std::async(std::launch::async, [this] {
-        FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
-    });
-    while (flush.wait_for(std::chrono::milliseconds(500)) != std::future_status::ready) {
-        if (!watch.has_advanced()) continue;
-        if (on_progress) on_progress();
+    const std::jthread watch = watch_flush(folder_, [&] {
         progress_marker().touch();
-    }
-    flush.get();
+        if (on_progress) on_progress();
+    });
+    FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
 }
 
 void StagingFolder::remove() {

@@ -98,7 +98,7 @@ class StagingFolder {
     /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
     [[nodiscard]] std::vector<std::string> noted_files() const;
     /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
-    /// @param on_progress  is called about twice a second while that advances; may be null
+    /// @param on_progress  is called on another thread while that advances; may be null
     void sync(const std::function<void()>& on_progress = nullptr) const;
     /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
