@@ -178,8 +178,10 @@ TEST(CreateManifest, NoticesContentThatChangesWhileItIsHashed) {
 TEST(CreateManifest, EndsAsInterruptedWhenProgressSaysStop) {
     TemporaryFolder folder;
     const auto path = folder / "sparse";
-    write(path, "x");
-    std::filesystem::resize_file(path, std::uint64_t{1} << 40);
+    // No piece is only a hole, so hashing outlasts the first report.
+    std::ofstream sparse(path, std::ios::binary);
+    for (std::streamoff offset = 0; offset < std::streamoff{32} << 30; offset += 4 << 20)
+        sparse.seekp(offset).put('x').flush();
     CreateOptions options;
     options.content = path;
     try {
