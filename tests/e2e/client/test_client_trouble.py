@@ -58,6 +58,12 @@ class Interrupted(ClientTest):
         self.assertEqual(code, 0)
         self.assertNotIn("checking", [event["event"] for event in events])
 
+    def test_a_hang_up_is_a_clean_stop(self):
+        self.assertEqual(self.stop_half_way(signal.SIGHUP), 130)
+        code, events, _ = self.get(self.torrent, self.target, "--peer", self.address)
+        self.assertEqual(code, 0)
+        self.assertNotIn("checking", [event["event"] for event in events])
+
     def damage(self):
         partial = self.partial()
         with open(partial, "r+b") as file:

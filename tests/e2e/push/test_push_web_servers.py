@@ -1,13 +1,16 @@
 """`shoal push` of a file on nginx, which is set up as real download servers are."""
 
 import hashlib
+import os
+import signal
 import unittest
 
 from client_support import MIB
+from push_support import events
 from remote_support import RemoteCase, noise
 from shoal_testing.content import read_files
 from shoal_testing.nginx import Nginx
-from shoal_testing.processes import run
+from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import tool
 
 
@@ -47,6 +50,38 @@ class FromNginx(RemoteCase):
         redirector = self.serve(f"if ($http_range = bytes=0-0) {{ return 302 {mirrors[0].url}$uri; }} return 302 {mirrors[1].url}$uri;")
         self.assert_delivers("a")
         self.assertEqual((len(redirector.requests()), mirrors[1].requests()), (1, []))
+
+    def serve_replicas(self, other: bytes) -> Nginx:
+        """Every second connection reaches a file with these bytes, and with another ETag and time."""
+        replica = self.folder / "served-replica/data.tar"
+        replica.parent.mkdir()
+        replica.write_bytes(other)
+        os.utime(replica, (1, 1))
+        return self.serve('set $replica ""; if ($connection ~ "[13579]$") { set $replica -replica; } '
+                          f"location / {{ root {self.served}$replica; }}")
+
+    def test_replicas_with_different_etags_send_the_rest_in_one_stream(self) -> None:
+        self.files["data.tar"] = noise(40 * MIB)
+        (self.served / "data.tar").write_bytes(self.files["data.tar"])
+        nginx = self.serve_replicas(self.files["data.tar"])
+        self.source += "?download=1"
+        self.assert_delivers("a")
+        self.assertIn(412, [status for status, _, _ in nginx.requests()])
+        self.assertGreater(max(size for _, size, _ in nginx.requests()), 20 * MIB)
+
+    def test_replicas_with_different_bytes_are_never_mixed(self) -> None:
+        other = noise(9 * MIB, seed=1)
+        self.serve_replicas(other)
+        self.push("a")
+        self.assertTrue((self.out("a") / "data.tar").read_bytes() in (self.files["data.tar"], other))
+
+    def test_the_download_limit_applies_to_the_server(self) -> None:
+        self.serve("")
+        push = self.start("a", "--limit-down", "20kB/s")
+        wait_until(lambda: len(events(push.output(), "progress")) >= 3, "the push has run for a while")
+        copy, = self.cache.glob("*/files/data.tar")
+        self.assertLess(copy.stat().st_blocks * 512, 5 * MIB)
+        self.assertEqual(push.stop(signal.SIGINT), 130, push.output())
 
     def test_a_renewed_link_resumes(self) -> None:
         nginx = self.serve('set $asked $arg_Signature$http_range; if ($asked ~ "^oldbytes=[5-9]\\d{6}") '
