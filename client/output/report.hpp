@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/output/work_meter.hpp"
 #include "client/receive/download/get_queue.hpp"
 #include "client/receive/download/progress_sum.hpp"
 #include "common/base/error.hpp"
@@ -90,6 +91,7 @@ class Report final : public GetListener {
     std::string network_;  ///< the one that was named last
     ProgressSum sum_;
     LiveLines line_;
+    WorkMeter hashing_;
     std::chrono::steady_clock::time_point last_check_{};
 };
 
@@ -97,7 +99,8 @@ class Report final : public GetListener {
 struct Job {
     Report& report;
     const StopSignal& stop;
-    ContentFacts facts{};  ///< as far as they are known yet
+    ContentFacts facts{};          ///< as far as they are known yet
+    std::uint64_t limit_down = 0;  ///< bytes a second, for a source on a server; 0: no limit
 
     /// A callback that reports a warning. Like the next one, it refers to this job.
     [[nodiscard]] auto warn() const {

@@ -79,7 +79,8 @@ RangeFetcher::Request RangeFetcher::claim_request() {
             next->position - oldest->position >= kMaxRangesAhead * range_size_)
             continue;
         std::size_t count = 0;
-        for (; std::cmp_less(count, span_.ranges()) && next_range_ < ranges_.size() &&
+        const bool takes_rest = copy_->source().has_replicas();
+        for (; (takes_rest || std::cmp_less(count, span_.ranges())) && next_range_ < ranges_.size() &&
                ranges_[next_range_].file == next->file;
              ++count)
             under_way_.insert(&ranges_[next_range_++]);
@@ -155,6 +156,7 @@ void RangeFetcher::fetch(Request request) {
         if (!first_byte) first_byte = std::chrono::steady_clock::now() - start;
         bytes_received_ += bytes.size();
         if (buffer.append(bytes).size() >= kFetchBufferBytes) write_buffer();
+        copy_->source().rate_limit().wait(bytes.size(), stopped_);
     };
     copy_->source().read(file.listed, first.begin, last.end - first.begin, take, stopped_);
     if (first_byte) {

@@ -36,6 +36,35 @@ void HashWorker::run(std::uint64_t end) {
         }
         hash_run(unread, group_end);
         if (job_.stopping()) return;
+        if (const auto& on_hashed = job_.options().on_hashed)
+            for (std::size_t piece = group->first; piece < group_end; ++piece)
+                on_hashed(piece, job_.result().sha1[piece]);
+    }
+}
+
+bool HashWorker::conclude_without_reading(std::size_t piece) {
+    const std::uint64_t start = job_.piece_start(piece);
+    const std::size_t bytes = job_.piece_bytes(piece);
+    if (job_.options().on_unreadable == OnUnreadable::kMark && holes_.is_missing(start, bytes)) {
+        job_.read_policy().errors[job_.content().file_at(start)] = ENOENT;
+        job_.mark_unreadable(piece);
+    } else if (!holes_.is_hole(start, bytes)) {
+        return false;
+    }
+    ZeroDigests& digests = job_.zero_digests();
+    if (job_.options().sha1) job_.result().sha1[piece] = digests.sha1(bytes);
+    if (job_.options().sha256)
+        job_.result().sha256[piece] = digests.root(job_.file_bytes(piece), job_.tree_width(piece));
+    job_.bytes_done.fetch_add(bytes, std::memory_order_relaxed);
+    return true;
+}
+
+void HashWorker::hash_run(std::size_t first, std::size_t end) {
+    while (first < end) {
+        // The best kernel for a part of a group may have fewer lanes than that part has pieces.
+        const std::size_t count = std::min(end - first, wanted(end - first));
+        hash_group({first, static_cast<unsigned>(count)});
+        first += count;
     }
 }
 

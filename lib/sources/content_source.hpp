@@ -11,6 +11,7 @@
 #include "hashing/stream_hasher.hpp"
 #include "manifest/content_walk.hpp"
 #include "sources/file_digest.hpp"
+#include "sources/rate_limit.hpp"
 
 namespace shoal::sources {
 
@@ -50,6 +51,9 @@ class ContentSource {
     [[nodiscard]] virtual bool accepts_ranges(const manifest::WalkedFile&, const Stopped&) const {
         return true;
     }
+    /// Whether read() has met several servers that give one file different versions. Each request may then
+    /// take many attempts, so the rest of a file is best read in one.
+    [[nodiscard]] virtual bool has_replicas() const { return false; }
     /// After a mismatch, finds out whether an MD5 digest really describes the file's bytes. Throws Error.
     [[nodiscard]] virtual bool confirm_digest(const manifest::WalkedFile&, const Stopped&) const {
         return true;
@@ -58,6 +62,12 @@ class ContentSource {
     /// Returns each message for the user once, about a server that makes list() or read() wait. Any thread
     /// may call it, also from a Stopped function.
     [[nodiscard]] virtual std::vector<std::string> take_notices() const { return {}; }
+
+    /// Whoever downloads the content applies this limit to the bytes that read() passes on.
+    [[nodiscard]] RateLimit& rate_limit() const { return rate_limit_; }
+
+  private:
+    mutable RateLimit rate_limit_;
 };
 
 /// Whether open_source() takes the location for a URL.

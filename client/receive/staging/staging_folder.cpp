@@ -20,6 +20,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/private_directory.hpp"
+#include "client/receive/staging/flush_watch.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/receive/update/repair.hpp"
@@ -383,7 +384,11 @@ void StagingFolder::deliver_rest(const std::string& name) const {
     }
 }
 
-void StagingFolder::sync() const {
+void StagingFolder::sync(const std::function<void()>& on_progress) const {
+    const std::jthread watch = watch_flush(folder_, [&] {
+        progress_marker().touch();
+        if (on_progress) on_progress();
+    });
     FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
 }
 
