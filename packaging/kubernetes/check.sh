@@ -11,12 +11,11 @@ die() { echo "check: $*" >&2; exit 1; }
 command -v helm >/dev/null || die "helm is not on PATH"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-quiet_helm() { helm "$@" 2>"$work/errors" || { cat "$work/errors" >&2; return 1; }; } # It logs each symbolic link of the chart.
 
 for pair in shoal=daemon shoal-tracker=tracker; do
     {
         echo "# Generated from packaging/helm/shoal with values.yaml, which explains how to apply this file. Do not edit it in the repository."
-        quiet_helm template shoal "$chart" --values "$here/values.yaml" --show-only "templates/${pair#*=}.yaml" |
+        helm template shoal "$chart" --values "$here/values.yaml" --show-only "templates/${pair#*=}.yaml" |
             sed '/^# Source: /d; /^$/d; s|image: registry.example/|image: |' | sed '1{/^---$/d}'
     } >"$work/${pair%=*}.yaml"
 done
@@ -27,7 +26,7 @@ fi
 for name in shoal shoal-tracker; do
     diff -u {"$here","$work"}/$name.yaml || die "$name.yaml is out of date: run $0 --update"
 done
-quiet_helm lint --quiet --strict "$chart" --values "$here/values.yaml"
+helm lint --quiet --strict "$chart" --values "$here/values.yaml"
 for wrong in image.registry= imgae.tag=1 mirror.cacheSize=large 'channels[0].name=No Name' 'preheat.models={org/model}' \
     'channels[0].name=a/b,channels[1].name=a-b'; do
     if helm template shoal "$chart" --values "$here/values.yaml" --set "$wrong" >/dev/null 2>&1; then die "the chart accepts $wrong"; fi

@@ -1,5 +1,5 @@
 # What Prometheus needs to know of a fleet. Copy the parts into /etc/prometheus/prometheus.yml; the rules and the dashboards
-# in packaging/grafana expect these two job names.
+# for Grafana expect these two job names.
 global:
   scrape_interval: 15s
 

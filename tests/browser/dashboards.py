@@ -63,7 +63,7 @@ class Fleet:
 
     def draw(self, dashboard, *options):
         page = self.folder / f"{dashboard}.html"
-        done = run([ROOT / "packaging" / "grafana" / "draw.py", ROOT / "packaging" / "grafana" / f"shoal-{dashboard}.json", "--last", "5m",
+        done = run([ROOT / "packaging" / "grafana" / "draw.py", ROOT / f"packaging/helm/shoal/files/grafana/shoal-{dashboard}.json", "--last", "5m",
                     *options], self.head)
         done.check_returncode()
         page.write_text(done.stdout)

@@ -190,7 +190,7 @@ class Installation(unittest.TestCase):
         alerts = [rule["alert"] for group in get("prometheusrule", "shoal")["spec"]["groups"] for rule in group["rules"]]
         self.assertEqual(alerts, re.findall(r"- alert: (\w+)", (ROOT / "packaging/prometheus/alerts.yml").read_text()))
         self.assertEqual({name: json.loads(text) for name, text in get("configmap", "shoal-dashboards")["data"].items()},
-                         {path.name: json.loads(path.read_text()) for path in ROOT.glob("packaging/grafana/*.json")})
+                         {path.name: json.loads(path.read_text()) for path in CHART.glob("files/grafana/*.json")})
 
     def test_09_doctor_works_in_the_pod(self) -> None:
         self.assertIn("free in /var/lib/shoal/downloads", shoal("node1", "doctor"))

@@ -98,8 +98,8 @@ class Packaging(unittest.TestCase):
 
     def test_examples_for_operators_come_along(self):
         examples = self.root / "usr/share/doc/shoal/examples"
-        for folder, pattern in (("grafana", "*.*"), ("prometheus", "*.yml"), ("python", "*.py")):
-            expected = {path.name: path.read_bytes() for path in (ROOT / "packaging" / folder).glob(pattern)}
+        for folder, pattern in (("grafana", "**/grafana/*.*"), ("prometheus", "prometheus/*.yml"), ("python", "python/*.py")):
+            expected = {path.name: path.read_bytes() for path in (ROOT / "packaging").glob(pattern)}
             self.assertGreater(len(expected), 1)
             self.assertEqual({path.name: path.read_bytes() for path in (examples / folder).iterdir()}, expected)
 

@@ -26,7 +26,7 @@ VARIABLES = {"$__rate_interval": "30s", "$torrent": ".*", "$instance": ".*"}
 
 
 def dashboards():
-    return sorted((PACKAGING / "grafana").glob("*.json"))
+    return sorted((PACKAGING / "helm/shoal/files/grafana").glob("*.json"))
 
 
 def panel_queries():
