@@ -1,4 +1,15 @@
 # Generated from packaging/helm/shoal with values.yaml, which explains how to apply this file. Do not edit it in the repository.
+# Outside kube-system, GKE admits a pod of a system class only if a quota names that class.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: shoal
+  labels: {app.kubernetes.io/name: shoal}
+spec:
+  hard: {pods: 1G}
+  scopeSelector:
+    matchExpressions: [{scopeName: PriorityClass, operator: In, values: [system-node-critical]}]
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,11 +18,12 @@ metadata:
 data:
   daemon.toml: |
     [daemon]
-    metrics-listen = ["0.0.0.0:9190"]
-    mirror-cache-size = "50GiB"
+    metrics-listen = ["0.0.0.0:9190","[::]:9190"]
     mirror-clients = ["lo","cni0","cbr0","kube-bridge","veth*","cali*","cilium_host","lxc*","eni*","gke*","azv*","antrea-gw0","ovn-k8s-mp0"]
-    mirror-listen = ["0.0.0.0:9180"]
+    mirror-listen = ["0.0.0.0:9180","[::]:9180"]
     mirror-upstream = ["*","https://huggingface.co"]
+    no-rpc-port = true
+    rpc-socket = "/var/lib/shoal/control/rpc.sock"
     watch-dir = "/var/lib/shoal/watch"
 ---
 # Each pod reaches the mirror of its own node, also while that node is still preheating.
@@ -43,7 +55,7 @@ spec:
       labels: {app.kubernetes.io/name: shoal}
       annotations:
         kubectl.kubernetes.io/default-container: daemon
-        checksum/configuration: 682ffdbee9206725644928b06e7240ababb70afcf3b896edff84d0d87597b0c4
+        checksum/configuration: 9bd37bc581fb8bfa1ce97cee8794892c7215b8bade0fa73d809c79c566101c3e
         prometheus.io/path: /metrics
         prometheus.io/port: "9190"
         prometheus.io/scrape: "true"
@@ -60,7 +72,28 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       priorityClassName: system-node-critical
-      nodeSelector: {"kubernetes.io/os":"linux"}
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: kubernetes.io/os
+                operator: In
+                values:
+                - linux
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+                - arm64
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
       tolerations: [{"operator":"Exists"}]
       # The daemon finishes running pulls for 60 s, and then saves its state.
       terminationGracePeriodSeconds: 90
@@ -74,6 +107,7 @@ spec:
             - node
             - prepare
             - /var/lib/shoal
+            - /var/lib/shoal/control
             - /var/lib/shoal/watch
             - /var/lib/shoal/downloads
           securityContext:
@@ -89,6 +123,7 @@ spec:
         - name: daemon
           image: shoal:0.4.0
           imagePullPolicy: IfNotPresent
+          command: [/usr/bin/shoal, daemon, --config, /etc/shoal/daemon.toml]
           args:
             - --rpc-host-name=shoal-mirror
             - --rpc-host-name=shoal-mirror.$(NAMESPACE)
@@ -96,7 +131,9 @@ spec:
             - --rpc-host-name=shoal-mirror.$(NAMESPACE).svc.cluster.local
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: SHOAL_RPC, value: "unix:/var/lib/shoal/control/rpc.sock"}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: SHOAL_MIRROR_FREE_PERCENT, value: "20"}
           ports:
             - {name: peers, containerPort: 6881, hostPort: 6881, protocol: TCP}
             - {name: mirror, containerPort: 9180, hostPort: 9180, protocol: TCP}
@@ -136,6 +173,8 @@ spec:
             - --node-name=$(NODE_NAME)
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: SHOAL_RPC, value: "unix:/var/lib/shoal/control/rpc.sock"}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: HF_ENDPOINT, value: "https://huggingface.co"}
           securityContext:
@@ -153,6 +192,8 @@ spec:
             limits: {memory: 256Mi}
           volumeMounts:
             - {name: status, mountPath: /run/shoal}
+            - {name: state, mountPath: /var/lib/shoal}
+            - {name: configuration, mountPath: /etc/shoal, readOnly: true}
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
       volumes:

@@ -1,5 +1,5 @@
 # The chart's values for shoal.yaml and shoal-tracker.yaml. Those files suit clusters that were set up without Helm: they keep the
-# tracker on one node, with a volume, and do not change containerd's files. For other settings, use `helm template`.
+# tracker on one node, with a volume, do not change containerd's files, and know no zones. For other settings, use `helm template`.
 #
 # Put your registry before the images' names in both files, and then run:
 #   kubectl label node NODE shoal-tracker=true
@@ -14,6 +14,8 @@ fleet:
   existingSecret: shoal-fleet
 containerd:
   enabled: false
+node:
+  zone: false
 daemon:
   podAnnotations: {prometheus.io/scrape: "true", prometheus.io/port: "9190", prometheus.io/path: /metrics}
 tracker:

@@ -8,6 +8,8 @@ image:
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
+  # Those for which you have built the images. Other nodes get no pod.
+  architectures: [amd64, arm64]
 
 fleet:
   # A Secret with the `fleet.toml` of `shoal init`, and with `read.token` for the ServiceMonitor. By default the chart generates the
@@ -22,9 +24,12 @@ extraCaCerts: ""
 mirror:
   # The model hub. Every registry with HTTPS is mirrored without being listed.
   hub: https://huggingface.co
-  # More hubs, and registries that need HTTP or another server, each as URL or NAME=URL.
+  # More hubs, and registries that need HTTP or another server, each as URL or NAME=URL, such as docker.io=https://harbor.example/v2/PROJECT.
   upstreams: []
-  cacheSize: 50GiB
+  # Such as 200GiB. By default the cache takes at most half of the space that other files leave.
+  cacheSize: ""
+  # The cache shrinks to keep this much of its disk free. By default the kubelet deletes images below 15 %, and evicts pods below 10 %.
+  freePercent: 20
   # Besides containerd, the mirror serves only these networks, and the clients behind these interfaces of its node. The defaults are
   # the node itself, and the interfaces through which common network plugins connect a node's pods.
   clients: [lo, cni0, cbr0, kube-bridge, "veth*", "cali*", cilium_host, "lxc*", "eni*", "gke*", "azv*", antrea-gw0, ovn-k8s-mp0]
@@ -33,7 +38,9 @@ containerd:
   # Add the mirror to containerd's hosts.toml files. Turn this off for another container runtime.
   enabled: true
   hostsDir: /etc/containerd/certs.d
-  # A pod is not ready until this file names hostsDir as its config_path. "" skips that check.
+  # Later directories of containerd's config_path. The registries that they configure bypass the mirror.
+  otherHostsDirs: [/etc/docker/certs.d]
+  # The agent reads this file for its advice while containerd has not used the mirror. "" turns that off.
   configFile: /etc/containerd/config.toml
 
 # Every node follows these channels. Each of the namespaces, which must exist, gets a read-only claim, here shoal-llm-prod.
@@ -49,8 +56,10 @@ preheat:
   pullSecret: ""
   hubTokenSecret: ""
 
-# Each of these two lets the agent change its own Node.
 node:
+  # Give each daemon its node's label topology.kubernetes.io/zone, so that little traffic crosses between zones.
+  zone: true
+  # The next two let the agent change its own Node.
   # The key of a taint with which new nodes register. It is removed once the node has everything in `preheat` and `channels`.
   startupTaint: ""
   # Label each node with its release of each channel, as in channel.shoal/llm-prod=7.
@@ -63,9 +72,15 @@ daemon:
   config: {}
   # More variables, such as https_proxy.
   env: []
+  # With Default, the daemon resolves names as its node does. ClusterFirstWithHostNet also finds Services, but depends on the cluster's DNS.
+  # "" chooses the latter if a URL in `mirror`, `daemon.config` or `daemon.env` has ".svc", or if containerd.enabled is false.
+  dnsPolicy: ""
+  # For a system class, the chart adds the ResourceQuota that GKE requires.
   priorityClassName: system-node-critical
   tolerations: [{operator: Exists}]
-  nodeSelector: {kubernetes.io/os: linux}
+  nodeSelector: {}
+  # Every affinity applies in addition to the chart's own, which excludes the nodes that cannot run the pod.
+  affinity: {}
   podAnnotations: {}
   maxUnavailable: 10%
   resources:
@@ -86,6 +101,7 @@ tracker:
   nodePort: 0
   tolerations: []
   nodeSelector: {}
+  affinity: {}
   podAnnotations: {}
   resources:
     requests: {cpu: 100m, memory: 64Mi}
@@ -94,6 +110,11 @@ tracker:
 # If channels are listed, this pod has the operator's keys, and you run `shoal publish` in it.
 publisher:
   enabled: true
+  # When a CronJob renews the channels' heads, which expire after seven days, and their roots. "" turns it off.
+  renewSchedule: "17 3 * * *"
+  # To read S3 with a role: an existing ServiceAccount that has it, and the full name of an image with /usr/bin/shoal and `aws`.
+  serviceAccountName: ""
+  image: ""
   # For example, a claim with the content to publish.
   volumes: []
   volumeMounts: []
@@ -101,6 +122,7 @@ publisher:
   env: []
   tolerations: []
   nodeSelector: {}
+  affinity: {}
   resources:
     requests: {cpu: 10m, memory: 64Mi}
 

@@ -1,8 +1,10 @@
-{{/* The argument is (list $ NAME). */}}
+{{/* `helm upgrade --reuse-values` omits the values that the earlier chart lacked, so the templates repeat their defaults with `dig`. */}}
+
+{{/* The argument is (list $ NAME). Flux appends "+COMMIT" to the version of a chart from Git. */}}
 {{- define "shoal.image" -}}
 {{- $root := first . -}}
 {{- $registry := required "set image.registry to the location of the images shoal and shoal-tracker" $root.Values.image.registry -}}
-{{ $registry }}/{{ last . }}:{{ $root.Values.image.tag | default $root.Chart.Version }}
+{{ $registry }}/{{ last . }}:{{ $root.Values.image.tag | default ($root.Chart.Version | splitList "+" | first) }}
 {{- end }}
 
 {{/* Settings of every pod. */}}
@@ -31,10 +33,45 @@ dnsPolicy: ClusterFirstWithHostNet
 {{ include "shoal.pod" . }}
 {{- end }}
 
-{{/* Where the tracker or the publisher runs. The argument is (list $ ITS-VALUES). */}}
+{{/*
+Is empty if the daemon uses the cluster's DNS. A new node needs images before it reaches that, so by default the daemon uses the
+node's resolver, and the agent writes the tracker's address to the pod's /etc/hosts.
+*/}}
+{{- define "shoal.usesNodeResolver" -}}
+{{- $namesService := list .Values.mirror .Values.daemon.config .Values.daemon.env | toJson | regexMatch "://[^/\"]+\\.svc\\b" }}
+{{- $default := ternary "Default" "" (and .Values.containerd.enabled (not $namesService)) }}
+{{- if eq (.Values.daemon.dnsPolicy | default $default) "Default" }}true{{ end }}
+{{- end }}
+
+{{/* Is empty if the agent does not read its Node. */}}
+{{- define "shoal.readsNode" -}}
+{{- if or (dig "zone" true .Values.node) .Values.node.startupTaint .Values.node.releaseLabels }}true{{ end }}
+{{- end }}
+
+{{/* An affinity that also excludes the nodes which lack an image, or have no network or disk of their own. The argument is (list $ AFFINITY). */}}
+{{- define "shoal.affinity" -}}
+{{- $ours := list
+  (dict "key" "kubernetes.io/os" "operator" "In" "values" (list "linux"))
+  (dict "key" "kubernetes.io/arch" "operator" "In" "values" (dig "architectures" (list "amd64" "arm64") (first .).Values.image))
+  (dict "key" "eks.amazonaws.com/compute-type" "operator" "NotIn" "values" (list "fargate"))
+  (dict "key" "type" "operator" "NotIn" "values" (list "virtual-kubelet")) }}
+{{- $affinity := last . | default dict | deepCopy }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- /* A node must match only one of the terms, so each gets the expressions. */}}
+{{- $terms := dig "nodeAffinity" $required "nodeSelectorTerms" list $affinity | default (list dict) }}
+{{- range $terms }}
+{{- $_ := set . "matchExpressions" (concat $ours (.matchExpressions | default list)) }}
+{{- end }}
+{{- dict "nodeAffinity" (dict $required (dict "nodeSelectorTerms" $terms)) | mergeOverwrite $affinity | toYaml }}
+{{- end }}
+
+{{/* Where a pod runs. The argument is (list $ ITS-VALUES). */}}
 {{- define "shoal.placement" -}}
-nodeSelector: {{ (last .).nodeSelector | default (dict "kubernetes.io/os" "linux") | toJson }}
-{{- $tolerations := (last .).tolerations }}
+affinity: {{- include "shoal.affinity" (list (first .) (last .).affinity) | nindent 2 }}
+{{- with (last .).nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- $tolerations := (last .).tolerations | default list }}
 {{- /* Nodes cannot lose their start-up taint without these pods. */}}
 {{- with (first .).Values.node.startupTaint }}
 {{- $tolerations = append $tolerations (dict "key" . "operator" "Exists") }}
@@ -88,14 +125,26 @@ securityContext:
 {{- end -}}
 {{- end }}
 
+{{/* The daemon has no control port, because other programs on a node use 9091. */}}
+{{- define "shoal.socket" -}}
+{{ get .Values.daemon.config "rpc-socket" | default "/var/lib/shoal/control/rpc.sock" }}
+{{- end }}
+
 {{- define "shoal.daemonConfig" -}}
 {{- $config := dict
   "watch-dir" "/var/lib/shoal/watch"
-  "metrics-listen" (list "0.0.0.0:9190")
+  "rpc-socket" (include "shoal.socket" .)
+  "no-rpc-port" (not (hasKey .Values.daemon.config "rpc-listen"))
+  "metrics-listen" (list "0.0.0.0:9190" "[::]:9190")
   "mirror-upstream" (concat (list "*" .Values.mirror.hub) .Values.mirror.upstreams)
-  "mirror-listen" (list "0.0.0.0:9180")
-  "mirror-clients" .Values.mirror.clients
-  "mirror-cache-size" .Values.mirror.cacheSize -}}
+  "mirror-listen" (list "0.0.0.0:9180" "[::]:9180")
+  "mirror-clients" .Values.mirror.clients }}
+{{- with .Values.mirror.cacheSize }}
+{{- $_ := set $config "mirror-cache-size" . }}
+{{- end }}
+{{- if dig "zone" true .Values.node }}
+{{- $_ := set $config "zone-file" "/var/lib/shoal/control/zone" }}
+{{- end -}}
 [daemon]
 {{- include "shoal.toml" (mergeOverwrite $config .Values.daemon.config) }}
 {{- end }}

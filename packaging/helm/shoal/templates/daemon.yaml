@@ -1,6 +1,21 @@
 {{- $image := include "shoal.image" (list . "shoal") }}
 {{- $containerd := .Values.containerd }}
-{{- $changesNode := or .Values.node.startupTaint .Values.node.releaseLabels -}}
+{{- $otherHostsDirs := without (dig "otherHostsDirs" (list "/etc/docker/certs.d") $containerd) $containerd.hostsDir }}
+{{- $usesNodeResolver := include "shoal.usesNodeResolver" . }}
+{{- $usesApi := or $usesNodeResolver (include "shoal.readsNode" .) }}
+{{- if hasPrefix "system-" (.Values.daemon.priorityClassName | default "") -}}
+# Outside kube-system, GKE admits a pod of a system class only if a quota names that class.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: shoal
+  labels: {app.kubernetes.io/name: shoal}
+spec:
+  hard: {pods: 1G}
+  scopeSelector:
+    matchExpressions: [{scopeName: PriorityClass, operator: In, values: [{{ .Values.daemon.priorityClassName }}]}]
+{{- end }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -47,15 +62,16 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      {{- include "shoal.hostPod" . | nindent 6 }}
-      {{- if $changesNode }}
+      hostNetwork: true
+      dnsPolicy: {{ if $usesNodeResolver }}Default{{ else }}ClusterFirstWithHostNet{{ end }}
+      {{- include "shoal.pod" . | nindent 6 }}
+      {{- if $usesApi }}
       serviceAccountName: shoal
       {{- end }}
       {{- with .Values.daemon.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      nodeSelector: {{ toJson .Values.daemon.nodeSelector }}
-      tolerations: {{ toJson .Values.daemon.tolerations }}
+      {{- include "shoal.placement" (list . .Values.daemon) | nindent 6 }}
       # The daemon finishes running pulls for 60 s, and then saves its state.
       terminationGracePeriodSeconds: 90
       initContainers:
@@ -68,6 +84,7 @@ spec:
             - node
             - prepare
             - /var/lib/shoal
+            - /var/lib/shoal/control
             - /var/lib/shoal/watch
             - /var/lib/shoal/downloads
             {{- range .Values.channels }}
@@ -80,6 +97,7 @@ spec:
         - name: daemon
           image: {{ $image }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [/usr/bin/shoal, daemon, --config, /etc/shoal/daemon.toml]
           args:
             - --rpc-host-name=shoal-mirror
             - --rpc-host-name=shoal-mirror.$(NAMESPACE)
@@ -90,10 +108,12 @@ spec:
             {{- end }}
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: SHOAL_RPC, value: "unix:{{ include "shoal.socket" . }}"}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             {{- if .Values.extraCaCerts }}
             - {name: SSL_CERT_FILE, value: /etc/shoal/ca.crt}
             {{- end }}
+            - {name: SHOAL_MIRROR_FREE_PERCENT, value: {{ dig "freePercent" 20 .Values.mirror | quote }}}
             {{- range .Values.daemon.env }}
             - {{ toJson . }}
             {{- end }}
@@ -148,18 +168,29 @@ spec:
             {{- if .Values.node.releaseLabels }}
             - --labels
             {{- end }}
+            {{- if dig "zone" true .Values.node }}
+            - --zone-file=/var/lib/shoal/control/zone
+            {{- end }}
+            {{- if $usesNodeResolver }}
+            - --tracker-service=$(NAMESPACE)/shoal-tracker
+            {{- end }}
             - --node-name=$(NODE_NAME)
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
+            - {name: SHOAL_RPC, value: "unix:{{ include "shoal.socket" . }}"}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: HF_ENDPOINT, value: {{ quote .Values.mirror.hub }}}
+            {{- if .Values.extraCaCerts }}
+            - {name: SSL_CERT_FILE, value: /etc/shoal/ca.crt}
+            {{- end }}
             {{- with .Values.preheat.hubTokenSecret }}
             - {name: HF_TOKEN, valueFrom: {secretKeyRef: {name: {{ . }}, key: token}}}
             {{- end }}
             {{- if .Values.preheat.pullSecret }}
             - {name: REGISTRY_AUTH_FILE, value: /run/registries/.dockerconfigjson}
             {{- end }}
-          {{- include (ternary "shoal.root" "shoal.unprivileged" $containerd.enabled) . | nindent 10 }}
+          {{- include (ternary "shoal.root" "shoal.unprivileged" (or $containerd.enabled (ne $usesNodeResolver ""))) . | nindent 10 }}
           # The pod's events show this command's output, which says what the node waits for.
           readinessProbe:
             exec:
@@ -171,6 +202,8 @@ spec:
             limits: {memory: 256Mi}
           volumeMounts:
             - {name: status, mountPath: /run/shoal}
+            - {name: state, mountPath: /var/lib/shoal}
+            - {name: configuration, mountPath: /etc/shoal, readOnly: true}
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
             {{- if $containerd.enabled }}
@@ -178,11 +211,14 @@ spec:
             - {name: containerd, mountPath: {{ dir . }}, readOnly: true}
             {{- end }}
             - {name: containerd-hosts, mountPath: {{ $containerd.hostsDir }}}
+            {{- range $index, $path := $otherHostsDirs }}
+            - {name: other-hosts-{{ $index }}, mountPath: {{ $path }}, readOnly: true}
+            {{- end }}
             {{- end }}
             {{- if .Values.preheat.pullSecret }}
             - {name: registries, mountPath: /run/registries, readOnly: true}
             {{- end }}
-            {{- if $changesNode }}
+            {{- if $usesApi }}
             - {name: service-account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
             {{- end }}
       volumes:
@@ -202,12 +238,16 @@ spec:
         {{- end }}
         - name: containerd-hosts
           hostPath: {path: {{ $containerd.hostsDir }}, type: DirectoryOrCreate}
+        {{- range $index, $path := $otherHostsDirs }}
+        - name: other-hosts-{{ $index }}
+          hostPath: {path: {{ $path }}, type: DirectoryOrCreate}
+        {{- end }}
         {{- end }}
         {{- with .Values.preheat.pullSecret }}
         - name: registries
           secret: {secretName: {{ . }}, defaultMode: 0440}
         {{- end }}
-        {{- if $changesNode }}
+        {{- if $usesApi }}
         # Only the agent gets the token.
         - name: service-account
           projected:

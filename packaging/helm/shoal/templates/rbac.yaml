@@ -1,10 +1,33 @@
-{{- if or .Values.node.startupTaint .Values.node.releaseLabels }}
+{{- $changesNode := or .Values.node.startupTaint .Values.node.releaseLabels }}
+{{- if or (include "shoal.readsNode" .) (include "shoal.usesNodeResolver" .) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: shoal
   labels: {app.kubernetes.io/name: shoal}
 automountServiceAccountToken: false
+{{- end }}
+{{- if include "shoal.usesNodeResolver" . }}
+---
+# The agent looks up the tracker's address.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: shoal
+  labels: {app.kubernetes.io/name: shoal}
+rules:
+  - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: shoal
+  labels: {app.kubernetes.io/name: shoal}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shoal}
+subjects:
+  - {kind: ServiceAccount, name: shoal, namespace: {{ quote .Release.Namespace }}}
+{{- end }}
+{{- if include "shoal.readsNode" . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -12,7 +35,7 @@ metadata:
   name: shoal
   labels: {app.kubernetes.io/name: shoal}
 rules:
-  - {apiGroups: [""], resources: [nodes], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [nodes], verbs: [get{{ if $changesNode }}, patch{{ end }}]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -22,7 +45,7 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: shoal}
 subjects:
   - {kind: ServiceAccount, name: shoal, namespace: {{ quote .Release.Namespace }}}
-{{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}
+{{- if and $changesNode (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 ---
 # RBAC cannot limit a patch to one node or to some fields.
 apiVersion: admissionregistration.k8s.io/v1

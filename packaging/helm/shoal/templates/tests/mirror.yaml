@@ -7,23 +7,24 @@ metadata:
   name: shoal-test-pull
   annotations: {helm.sh/hook: test}
 spec:
-  {{- include "shoal.hostPod" . | nindent 2 }}
+  {{- include "shoal.pod" . | nindent 2 }}
   restartPolicy: Never
-  nodeSelector: {{ toJson .Values.daemon.nodeSelector }}
-  tolerations: {{ toJson .Values.daemon.tolerations }}
+  {{- include "shoal.placement" (list . .Values.daemon) | nindent 2 }}
   containers:
     - name: test
       image: {{ $image }}
       imagePullPolicy: Always
       command: [/usr/bin/shoal, node, test, /run/start]
+      env:
+        - {name: SHOAL_RPC, value: "unix:{{ include "shoal.socket" . }}"}
       {{- include "shoal.unprivileged" . | nindent 6 }}
       volumeMounts:
         - {name: start, mountPath: /run/start, readOnly: true}
-        - {name: secrets, mountPath: /run/credentials, readOnly: true}
+        - {name: state, mountPath: /var/lib/shoal, readOnly: true}
   volumes:
     - {name: start, emptyDir: {}}
-    - name: secrets
-      secret: {secretName: shoal, optional: true, defaultMode: 0440}
+    - name: state
+      hostPath: {path: {{ .Values.daemon.hostPath }}, type: Directory}
 {{- end }}
 ---
 # An ordinary pod must be able to use the Service. A refusal names the interface that mirror.clients lacks.
@@ -35,8 +36,7 @@ metadata:
 spec:
   {{- include "shoal.pod" . | nindent 2 }}
   restartPolicy: Never
-  nodeSelector: {{ toJson .Values.daemon.nodeSelector }}
-  tolerations: {{ toJson .Values.daemon.tolerations }}
+  {{- include "shoal.placement" (list . .Values.daemon) | nindent 2 }}
   containers:
     - name: test
       image: {{ $image }}
