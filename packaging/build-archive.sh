@@ -14,6 +14,10 @@ pack() {
     cd build/archive/usr/local
     bin/shoal portable --output ../portable.tar.gz >/dev/null
     tar -xzf ../portable.tar.gz
+    # The images' health check runs curl, which needs no other libraries.
+    cp /usr/bin/curl lib/shoal/programs/
+    lib/shoal/loader/shoal --list --inhibit-cache --library-path lib/shoal:lib/shoal/curl lib/shoal/programs/curl >../curl.libraries
+    if grep '=> /' ../curl.libraries; then echo "curl needs these libraries, which the archive lacks" >&2; exit 1; fi
     # `shoal portable` finds only shared libraries. These are compiled into the programs.
     for directory in /usr/share/doc/{libboost[0-9]*,libcli11,libsqlitecpp,libtomlplusplus,nlohmann-json3}-dev; do
         cp "$directory/copyright" "lib/shoal/licenses/${directory##*/}.copyright"
@@ -36,13 +40,13 @@ if [ "$1" = x86_64 ]; then
     # test-on-debian.sh uses the same system and build.
     make_root "$root" "$archive_suite" --variant=apt --include=mount
     copy_tree "$root/root/shoal"
-    in_root "$root" packaging/install-deps.sh
+    in_root "$root" packaging/install-deps.sh --archive
 else
     root+=-arm64
     # Two packages have only headers, and so no architecture.
     libraries=$(grep -oE '[a-z0-9-]+-dev\b' "$repo/packaging/debian/control" | sed '/cli11\|json/!s/$/:arm64/')
     make_root "$root" "$archive_suite" --variant=apt --architectures=amd64,arm64 \
-        "--include=mount g++-aarch64-linux-gnu cmake ninja-build ccache python3 libgmock-dev:arm64 ${libraries//$'\n'/ }"
+        "--include=mount g++-aarch64-linux-gnu cmake ninja-build ccache python3 curl:arm64 libgmock-dev:arm64 ${libraries//$'\n'/ }"
     copy_tree "$root/root/shoal"
     emulate_arm64  # The programs write their own manual pages and archive.
     options+=(-DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++)

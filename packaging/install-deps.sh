@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs what shoal needs on Debian 12 or later, and only what is missing.
 #   packaging/install-deps.sh           what the build needs
+#   packaging/install-deps.sh --archive also curl, which packaging/build-archive.sh packs
 #   packaging/install-deps.sh --quickstart also aria2, which examples/quickstart.sh runs
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
@@ -33,7 +34,7 @@ command -v npm >/dev/null || interop+=(nodejs npm)
 kubernetes=(etcd-server containernetworking-plugins busybox-static iptables)
 bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
-images=(ca-certificates tzdata umoci runc)
+images=(ca-certificates tzdata skopeo umoci runc)
 roles=(ansible yamllint)
 release=(git minisign ca-certificates tzdata nginx-light openssl)
 ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt-14-dev xz-utils)
@@ -41,6 +42,7 @@ ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt
 wanted=("${build[@]}")
 case "${1:-}" in
     "") ;;
+    --archive) wanted+=(curl) ;;
     --quickstart) wanted+=(aria2) ;;
     --tests) wanted+=("${tests[@]}") ;;
     --browser) wanted+=("${tests[@]}" "${browser[@]}") ;;
@@ -52,7 +54,7 @@ case "${1:-}" in
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
     --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--quickstart|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--archive|--quickstart|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac
 
 give_up() {

@@ -54,9 +54,13 @@ build_packages() {
 }
 
 build_images() {
-    "$repo/packaging/image/build-images.sh" --archive "$files/shoal-$version-linux-x86_64.tar.gz" --out "$repo/build/debs"
+    "$repo/packaging/image/build-images.sh" --out "$repo/build/debs" \
+        --archive "$files/shoal-$version-linux-x86_64.tar.gz" --archive "$files/shoal-$version-linux-aarch64.tar.gz"
     for name in shoal shoal-tracker; do
-        cp "$repo/build/debs/images/$name.tar" "$files/$name-$version-image-x86_64.tar"
+        tar --sort=name --owner=0 --group=0 -cf "$files/$name-$version-image-oci.tar" -C "$repo/build/debs/images/$name" blobs index.json oci-layout
+        for architecture in x86_64 aarch64; do
+            cp "$repo/build/debs/images/$name-$architecture.tar" "$files/$name-$version-image-$architecture.tar"
+        done
     done
 }
 

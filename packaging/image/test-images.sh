@@ -2,7 +2,7 @@
 # Runs the images of build-images.sh with runc as a cluster would: an account without rights, a root that cannot be written to, no
 # capabilities; a tracker, an origin and a follower that move a file.
 #   packaging/image/test-images.sh [--out DIR]
-# DIR (build/debs) is that of build-images.sh. Needs root, and installs umoci and runc.
+# DIR (build/debs) is that of build-images.sh. Needs root, and installs skopeo, umoci and runc.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -60,7 +60,9 @@ wait_for() { # TEXT COMMAND...: for a minute
 start() { # NAME IMAGE STATE-DIR ADDRESS
     local name=$1 image=$2 state=$3 address=$4
     add_lan_host "$name" "$address"
-    umoci unpack --image "$images/$image:$version" "$work/$name" >/dev/null 2>&1
+    # umoci cannot choose an architecture from an index.
+    skopeo --insecure-policy copy --quiet "oci:$images/$image:$version" "oci:$work/native:$image"
+    umoci unpack --image "$work/native:$image" "$work/$name" >/dev/null 2>&1
     mkdir -p "$work/$name.state"
     chown 65532:65532 "$work/$name.state"
     python3 - "$work/$name" "$work/$name.state" "$state" "/run/netns/$network-$name" <<'END'
@@ -90,12 +92,12 @@ in_container() { runtime exec "$@"; }
 create_private_lan "$network"
 # Of the archives, whose format can hold it: the command that tells whether a container is well.
 health() { # IMAGE
-    tar -xOf "$images/$1.tar" manifest.json | python3 -c '
+    tar -xOf "$images/$1-$(uname -m).tar" manifest.json | python3 -c '
 import json, sys, tarfile
 archive = tarfile.open(sys.argv[1])
 config = json.load(archive.extractfile(json.load(sys.stdin)[0]["Config"]))["config"]
 print(config["Healthcheck"]["Test"][-1] if config["Healthcheck"]["Test"][0] == "CMD-SHELL" else " ".join(config["Healthcheck"]["Test"][1:]))
-' "$images/$1.tar"
+' "$images/$1-$(uname -m).tar"
 }
 
 step "Tracker"
@@ -136,7 +138,7 @@ for name in follower origin tracker; do
     wait_for "$name ended" sh -c "runc --root $work/state state $name | grep -q '\"status\": \"stopped\"'"
 done
 for name in shoal-tracker shoal; do
-    printf '%-14s %s MiB unpacked, %s MiB to transfer\n' "$name" "$(du -sm "$work/$([ $name = shoal ] && echo origin || echo tracker)/rootfs" | cut -f 1)" \
+    printf '%-14s %s MiB unpacked, %s MiB in all\n' "$name" "$(du -sm "$work/$([ $name = shoal ] && echo origin || echo tracker)/rootfs" | cut -f 1)" \
         "$(du -sm "$images/$name" | cut -f 1)"
 done
 echo "All checks passed."
