@@ -97,19 +97,24 @@ def push_workload(name: str, size: int, programs: Iterable[pathlib.Path] = ()) -
     return f"other.example/{name}"
 
 
-def push_shoal(name: str, tag: str = "") -> None:
-    """Pushes an image of build-images.sh. With another tag it gets another configuration blob, which nodes must download."""
+def push_shoal(images: pathlib.Path, location: str) -> None:
+    """Pushes both images of build-images.sh, as the guide does."""
+    for name in ("shoal", "shoal-tracker"):
+        version = json.loads((images / name / "index.json").read_text())["manifests"][0]["annotations"]["org.opencontainers.image.ref.name"]
+        command("skopeo", "--insecure-policy", "copy", "--all", f"oci:{images / name}", f"docker://{location}/{name}:{version}")
+
+
+def push_variant(name: str, tag: str) -> None:
+    """Pushes one of shoal's images with another configuration blob, which nodes must download."""
     with tempfile.TemporaryDirectory() as directory:
-        layout = KUBE / "images" / name
-        version = json.loads((layout / "index.json").read_text())["manifests"][0]["annotations"]["org.opencontainers.image.ref.name"]
-        command("skopeo", "--insecure-policy", "--tmpdir", directory, "copy", f"oci:{layout}", f"dir:{directory}/image")
+        command("skopeo", "--insecure-policy", "--tmpdir", directory, "copy", f"oci:{KUBE}/images/{name}", f"dir:{directory}/image")
         image = pathlib.Path(directory, "image")
         manifest = json.loads((image / "manifest.json").read_text())
         config = (image / manifest["config"]["digest"].removeprefix("sha256:")).read_bytes() + b" " * len(tag)
         (image / hashlib.sha256(config).hexdigest()).write_bytes(config)
         manifest["config"].update(digest=f"sha256:{hashlib.sha256(config).hexdigest()}", size=len(config))
         (image / "manifest.json").write_text(json.dumps(manifest))
-        command("skopeo", "--insecure-policy", "copy", f"dir:{image}", f"docker://registry.example/infra/{name}:{tag or version}")
+        command("skopeo", "--insecure-policy", "copy", f"dir:{image}", f"docker://registry.example/infra/{name}:{tag}")
 
 
 class WorkloadRegistry(MockServer):

@@ -1,15 +1,18 @@
 #!/usr/bin/env bash
-# Tests the Helm chart, with images of build/release/bin, on a real Kubernetes cluster in private namespaces, and removes everything.
-#   tests/kubernetes/run.sh               runs test_kubernetes.py; HF_ENVIRONMENT is a directory with bin/hf
+# Tests the Helm chart on real Kubernetes clusters in private namespaces, and removes everything.
+#   tests/kubernetes/run.sh               runs test_kubernetes.py, test_zones.py and test_upgrade.py, each on a new cluster
+#   tests/kubernetes/run.sh test_NAME     runs one of them
 #   tests/kubernetes/run.sh COMMAND...    runs COMMAND on the control host instead
+# SHOAL_BIN (build/release/bin) has the programs, SHOAL_RELEASED_BIN those of 0.4.0, and HF_ENVIRONMENT is a directory with bin/hf.
 # NODES (3, at most 9) is the number of nodes. The exit code is the command's, or 2 if the start failed. It needs root, and these on PATH:
 #   micromamba create -y -p ENV -c conda-forge kubernetes-server kubernetes-client kubernetes-helm coredns huggingface_hub
-#   apt-get install --no-install-recommends containerd runc etcd-server containernetworking-plugins docker-registry busybox-static iptables skopeo
-# CNI_PATH (/usr/lib/cni) has the network plugins.
+#   apt-get install --no-install-recommends containerd runc etcd-server containernetworking-plugins docker-registry busybox-static iptables jq skopeo
+# CNI_PATH (/usr/lib/cni) has the network plugins. containerd may be 1.6 to 2.1, and Helm 3 or 4.
 # Nodes have their own /etc, /run and /var, so the programs and TMPDIR must be elsewhere.
 #
 # The control host is 10.0.0.1, and node N is nodeN at 10.0.0.(10+N), with pods in 10.244.N.0/24. There is no default route. The
 # machine's root is read-only, its sysctls are unchanged, and all runs below one new cgroup. Pods' resource limits are NOT enforced.
+# The cluster's DNS is at 10.0.0.1. The nodes' own resolver, at 10.0.0.4, knows no Services. System priorities need a quota, as on GKE.
 # COMMAND has kubectl and helm set up, and these commands:
 #   on NODE COMMAND...                       runs a command on a node
 #   add_node N [KUBELET-FLAG...]             starts one more node
@@ -21,7 +24,7 @@
 # shellcheck disable=SC2030,SC2031 # the stages are separate processes
 set -euo pipefail
 needs=(etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns containerd runc docker-registry
-    busybox iptables ip openssl curl unshare nsenter setpriv findmnt)
+    busybox iptables ip jq openssl curl unshare nsenter setpriv findmnt)
 namespaces=(--net --mount --pid --uts --ipc --cgroup --mount-proc --kill-child)
 self=$(realpath "$0")
 # shellcheck source=tests/support/lan.sh
@@ -80,7 +83,8 @@ END
 }
 
 control() {
-    local origin=$PWD name n
+    local origin=$PWD name n runc
+    runc=$(command -v runc)
     trap 'exit 2' EXIT
     chmod 755 "$KUBE"
     mount --bind "$KUBE" "$KUBE"
@@ -96,8 +100,18 @@ control() {
     protect_kernel
     hostname control
     ip link set lo up
-    create_lan 10.0.0.{1,2,3}
+    create_lan 10.0.0.{1,2,3,4}
     for name in on add_node push_image; do printf '#!/bin/sh\nexec bash "%s" --%s "$@"\n' "$self" $name >bin/$name; done
+    # The cluster's cgroup has no controllers, and containerd 2 cannot be told to leave out the limits.
+    cat >bin/runc <<END
+#!/bin/sh
+previous=
+for word; do
+    [ "\$previous" != --bundle ] || (cd "\$word" && jq '.linux.resources |= {devices}' config.json >new.json && mv new.json config.json)
+    previous=\$word
+done
+exec $runc "\$@"
+END
     chmod +x bin/*
 
     local new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7 -config /dev/null)
@@ -112,11 +126,22 @@ control() {
     done
 
     start etcd etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
+    cat >admission.yml <<END
+apiVersion: apiserver.config.k8s.io/v1
+kind: AdmissionConfiguration
+plugins:
+  - name: ResourceQuota
+    configuration:
+      apiVersion: apiserver.config.k8s.io/v1
+      kind: ResourceQuotaConfiguration
+      limitedResources: [{resource: pods, matchScopes: [{scopeName: PriorityClass, operator: In, values: [system-node-critical]}]}]
+END
     start apiserver kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 10.0.0.1 --bind-address 10.0.0.1 \
         --tls-cert-file tls.crt --tls-private-key-file tls.key --token-auth-file tokens.csv --authorization-mode Node,RBAC \
         --enable-admission-plugins NodeRestriction --allow-privileged --service-cluster-ip-range 10.96.0.0/16 \
         --service-account-key-file tls.crt --service-account-signing-key-file tls.key \
-        --service-account-issuer https://kubernetes.default.svc --kubelet-preferred-address-types InternalIP
+        --service-account-issuer https://kubernetes.default.svc --kubelet-preferred-address-types InternalIP \
+        --admission-control-config-file admission.yml
     cat >registry.yml <<END
 {version: 0.1, log: {level: warn}, storage: {filesystem: {rootdirectory: $KUBE/registry}},
  http: {addr: "10.0.0.1:443", tls: {certificate: $KUBE/tls.crt, key: $KUBE/tls.key}}}
@@ -132,7 +157,8 @@ END
     start controller-manager kube-controller-manager --kubeconfig admin.conf --leader-elect=false --secure-port 0 \
         --service-account-private-key-file tls.key --root-ca-file ca.crt --flex-volume-plugin-dir "$KUBE/tmp/flex"
     start scheduler kube-scheduler --kubeconfig admin.conf --leader-elect=false --secure-port 0
-    printf '%s\n' '. {' 'bind 10.0.0.1' 'hosts {' fallthrough '}' 'kubernetes cluster.local {' "kubeconfig $KUBECONFIG c" '}' '}' >Corefile
+    printf '%s\n' '. {' 'bind 10.0.0.1' 'hosts {' fallthrough '}' 'kubernetes cluster.local {' "kubeconfig $KUBECONFIG c" '}' '}' \
+        '. {' 'bind 10.0.0.4' hosts '}' >Corefile
     start coredns coredns -conf Corefile
     for n in $(seq "${NODES:-3}"); do add_node "$n"; done
     for n in $(seq "${NODES:-3}"); do await kubectl wait --for condition=Ready --timeout 1s "node/node$n"; done
@@ -153,14 +179,15 @@ add_node() {
     cp -a etc "$name/"
     mkdir -p "$name"/etc/{containerd/certs.d,cni/net.d}
     openssl rand -hex 16 >"$name/etc/machine-id"
-    # restrict_oom_score_adj makes CAP_SYS_RESOURCE unnecessary, and disable_cgroup does the same for cgroup controllers.
+    echo '127.0.0.1 localhost' >"$name/etc/hosts"
+    echo 'nameserver 10.0.0.4' >"$name/etc/resolv.conf"
+    # restrict_oom_score_adj makes CAP_SYS_RESOURCE unnecessary.
     cat >"$name/etc/containerd/config.toml" <<END
 version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt"]
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "registry.example/pause:1"
 restrict_oom_score_adj = true
-disable_cgroup = true
 disable_apparmor = true
 cni.bin_dir = "$CNI_PATH"
 registry.config_path = "/etc/containerd/certs.d"
@@ -249,12 +276,23 @@ push_image() {
     rm -r "$work"
 }
 
+check_inputs() { # TEST...
+    local program
+    [[ $* != *test_kubernetes* || -x ${HF_ENVIRONMENT:-}/bin/hf ]] || die "set HF_ENVIRONMENT to a directory with bin/hf"
+    [[ $* != *test_upgrade* || -x ${SHOAL_RELEASED_BIN:-}/shoal ]] || die "set SHOAL_RELEASED_BIN to a directory with the programs of 0.4.0"
+    for program in helm skopeo; do command -v $program >/dev/null || die "$program is not on PATH"; done
+}
+
+declare -A nodes_of_test=([test_kubernetes]=3 [test_zones]=5 [test_upgrade]=2)
 case "${1:-}" in
     '')
-        [ -x "${HF_ENVIRONMENT:-}/bin/hf" ] || die "set HF_ENVIRONMENT to a directory with bin/hf"
-        for program in helm skopeo; do command -v $program >/dev/null || die "$program is not on PATH"; done
-        export PYTHONPATH=${self%/*}:${self%/*}/../support PYTHONDONTWRITEBYTECODE=1
-        outside python3 -m unittest --verbose --failfast test_kubernetes ;;
+        check_inputs "${!nodes_of_test[@]}"
+        for test in "${!nodes_of_test[@]}"; do "$self" "$test"; done ;;
+    test_kubernetes | test_zones | test_upgrade)
+        check_inputs "$1"
+        SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-${self%/*}/../../build/release/bin}")
+        export SHOAL_BIN NODES=${nodes_of_test[$1]} PYTHONPATH=${self%/*}:${self%/*}/../support PYTHONDONTWRITEBYTECODE=1
+        outside python3 -m unittest --verbose --failfast "$@" ;;
     -h | --help) sed -n '2,/^$/s/^# \?//p' "$self" ;;
     --control | --node | --on | --add_node | --push_image)
         [ -n "${KUBE:-}" ] || die "$1 is for use inside the cluster"

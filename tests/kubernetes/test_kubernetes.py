@@ -8,73 +8,44 @@ import pathlib
 import re
 import shutil
 import signal
-import subprocess
 import sys
-import unittest
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from cluster import (KUBE, ROOT, Json, WorkloadRegistry, command, containerd_files, create, get, is_ready, output_of, pod, push_shoal,
-                     push_workload, shoal, shoal_pods, static_volume)
-from shoal_testing.hub import Hub
+from cluster import (KUBE, ROOT, Json, command, containerd_files, create, get, is_ready, output_of, pod, push_variant, push_workload, shoal,
+                     shoal_pods, static_volume)
+from installation import (CHART, SIZE, VALUES, ClusterTest, helm_install, helm_test, provide_tracker_volume, publisher, release_label, secrets,
+                          upstream_values, with_read_token)
 from shoal_testing.processes import wait_until
 
-CHART = ROOT / "packaging/helm/shoal"
 NODES = ("node1", "node2", "node3")
-SIZE = 32 << 20
 TAINT = "shoal/not-ready"
 ENDPOINT = "http://shoal-mirror.shoal.svc/hub.example"
-VALUES: Json = {"image": {"registry": "registry.example/infra"}}
+CLUSTER_DNS = ("OUTPUT", "-d", "10.0.0.1", "-p", "udp", "--dport", "53", "-j", "DROP")
 
 
-def helm_install(**values: Any) -> list[str]:
-    """The command that installs or upgrades the release, with these values added to the earlier ones."""
-    VALUES.update(values)
-    (KUBE / "values.json").write_text(json.dumps(VALUES))
-    return ["helm", "upgrade", "--install", "shoal", str(CHART), "-n", "shoal", "-f", str(KUBE / "values.json"), "--wait", "--timeout", "8m"]
-
-
-def helm_test(fails: bool = False) -> str:
-    return command("helm", "test", "shoal", "-n", "shoal", "--logs", fails=fails)
-
-
-def publisher(*words: str) -> str:
-    return command("kubectl", "-n", "shoal", "exec", "deploy/shoal-publisher", "--", "shoal", *words)
-
-
-def secrets() -> list[Json]:
-    return [get("secret", name)["data"] for name in ("shoal-fleet", "shoal-operator")]
-
-
-def with_read_token(url: str) -> str:
-    return command("curl", "-fsS", "--oauth2-bearer", base64.b64decode(secrets()[0]["read.token"]).decode(), url)
-
-
-def release_label(node: str) -> str:
-    return str(get("node", node)["metadata"]["labels"].get("channel.shoal/llm-prod", ""))
+def agent_status(node: str) -> str:
+    return shoal(node, "node", "status", container="agent")
 
 
 def taints(node: str) -> set[str]:
     return {taint["key"] for taint in get("node", node)["spec"].get("taints", [])}
 
 
-class Installation(unittest.TestCase):
-    registry: WorkloadRegistry
-    hub: Hub
+class Installation(ClusterTest):
     files_before: dict[str, Any]
     first_secrets: list[Json]
     preheated: str
 
     @classmethod
     def setUpClass(cls) -> None:
-        command(ROOT / "packaging/image/build-images.sh", "--out", KUBE)
-        for name in ("shoal", "shoal-tracker"):
-            push_shoal(name)
-        cls.registry = WorkloadRegistry()
-        cls.hub = Hub(("10.0.0.2", 8000))
-        cls.addClassCleanup(cls.hub.close)
-        for namespace in ("shoal", "work"):
-            command("kubectl", "create", "namespace", namespace)
-        command("kubectl", "label", "namespace", "work", "pod-security.kubernetes.io/enforce=baseline")
+        super().setUpClass()
+        # As on a new node, which has no network plugin yet. This lasts until the first shared pull.
+        for node in NODES:
+            command("on", node, "iptables", "-A", *CLUSTER_DNS)
+        command("on", "node2", "sh", "-c", "busybox httpd -p 9091 >/dev/null 2>&1")  # as Calico does
+        command("kubectl", "create", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "fargate", "labels": {
+            "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64", "eks.amazonaws.com/compute-type": "fargate"}}}))
         command("kubectl", "taint", "node", "node3", "gpu=true:NoSchedule")
         create("Service", "shoal", {"ports": [{"port": 80}]}, "shoal")
         # One node has a hosts.toml with a mirror of its own, one has only a certificate, and one has nothing.
@@ -86,14 +57,6 @@ class Installation(unittest.TestCase):
         (first / "hosts.toml").chmod(0o640)
         os.chown(first / "hosts.toml", 1, 1)
         cls.files_before = {node: containerd_files(node) for node in NODES}
-
-    def run(self, result: Any = None) -> Any:
-        result = super().run(result)
-        if not result.wasSuccessful():
-            for words in ("get pods -A -o wide", "get events -A --field-selector type=Warning",
-                          "-n shoal logs -l app.kubernetes.io/name --all-containers --prefix --tail 25 --ignore-errors --max-log-requests 20"):
-                subprocess.run(["kubectl", *words.split()], stdout=sys.stderr)
-        return result
 
     def assert_one_copy(self, name: str) -> None:
         """Of a new image, for a Deployment with one pod on each node."""
@@ -115,15 +78,16 @@ class Installation(unittest.TestCase):
 
     def test_01_the_location_of_the_images_is_enough_to_become_ready(self) -> None:
         self.assertEqual(get("storageclasses")["items"], [])
-        command(*helm_install())
+        helm_install()
         self.assertTrue(all(is_ready(one) for one in (*shoal_pods().values(), *shoal_pods("shoal-tracker").values())))
         images = {container["image"] for one in get("pods")["items"] for container in one["spec"]["containers"] + one["spec"].get("initContainers", [])}
         self.assertEqual({image.partition(":")[0] for image in images}, {"registry.example/infra/shoal", "registry.example/infra/shoal-tracker"})
         type(self).first_secrets = secrets()
 
-    def test_02_a_tainted_node_has_a_daemon(self) -> None:
+    def test_02_a_tainted_node_has_a_daemon_but_a_virtual_one_has_none(self) -> None:
         self.assertIn("gpu", taints("node3"))
         self.assertEqual(set(shoal_pods()), set(NODES))
+        command("kubectl", "delete", "node", "fargate")
 
     def test_03_a_service_named_shoal_does_no_harm(self) -> None:
         spec = pod("", image=shoal_pods()["node1"]["spec"]["containers"][0]["image"], command=["shoal", "daemon", "--check-config"])
@@ -139,14 +103,16 @@ class Installation(unittest.TestCase):
         for node in NODES[:2]:  # containerd falls back to the registry, with the certificate that the node's directory had before.
             command("on", node, "env", "SSL_CERT_FILE=/dev/null", "SSL_CERT_DIR=/none", "ctr", "images", "pull", "--hosts-dir=/etc/containerd/certs.d",
                     "other.example/busybox:1")
-        command(*helm_install(extraCaCerts=(KUBE / "ca.crt").read_text(), mirror={"hub": "http://hub.example:8000"}))
+        helm_install(**upstream_values())
         self.assertEqual(secrets(), self.first_secrets)
         passed = helm_test()
         self.assertIn("containerd pulled through this node's mirror", passed)
         self.assertIn("with the status 200", passed)
 
-    def test_05_a_cold_deployment_from_an_unlisted_registry_takes_one_copy(self) -> None:
+    def test_05_an_unlisted_registry_sends_one_copy_without_the_dns_of_the_cluster(self) -> None:
         self.assert_one_copy("cold")
+        for node in NODES:
+            command("on", node, "iptables", "-D", *CLUSTER_DNS)
 
     def test_06_ordinary_pods_download_a_model_with_the_real_hf(self) -> None:
         weights = os.urandom(SIZE)
@@ -174,7 +140,7 @@ class Installation(unittest.TestCase):
                 "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"kind": kind, "plural": f"{kind.lower()}s"}, "versions": [
                     {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}}))
         command("kubectl", "wait", "--for", "condition=Established", "crd", "--all")
-        command(*helm_install(monitoring={"serviceMonitor": True, "alerts": True, "dashboards": True}))
+        helm_install(monitoring={"serviceMonitor": True, "alerts": True, "dashboards": True})
         monitor = get("servicemonitor", "shoal")["spec"]
         (endpoint,) = monitor["endpoints"]
         credentials = endpoint["authorization"]["credentials"]
@@ -195,15 +161,16 @@ class Installation(unittest.TestCase):
     def test_09_doctor_works_in_the_pod(self) -> None:
         self.assertIn("free in /var/lib/shoal/downloads", shoal("node1", "doctor"))
 
-    def test_10_a_node_whose_containerd_ignores_the_directory_says_what_to_set(self) -> None:
+    def test_10_the_status_has_advice_until_containerd_has_used_the_mirror(self) -> None:
         config = KUBE / "node2/etc/containerd/config.toml"
         original = config.read_text()
         config.write_text(re.sub(r"registry\.config_path.*", "", original))
-        advice = 'set config_path = "/etc/containerd/certs.d" in the table [plugins."io.containerd.grpc.v1.cri".registry]'
-        wait_until(lambda: any(advice in event["message"] for event in get("events")["items"]), "an event has the advice")
-        wait_until(lambda: not is_ready(shoal_pods()["node2"]), "the pod is not ready")
+        command("kubectl", "-n", "shoal", "delete", "pod", shoal_pods()["node2"]["metadata"]["name"])
+        wait_until(lambda: "node2" in (pods := shoal_pods()) and is_ready(pods["node2"]), "the new pod is ready all the same")
+        self.assertRegex(agent_status("node2"), 'unknown  containerd: has not pulled through the mirror yet; .*config_path')
         config.write_text(original)
-        wait_until(lambda: is_ready(shoal_pods()["node2"]), "the pod is ready again")
+        create("Pod", "first-pull", pod("true", "node2", push_workload("first-pull:1", 0)))
+        wait_until(lambda: "ready    containerd: has pulled through the mirror" in agent_status("node2"), "the status has the pull")
 
     def test_11_a_frozen_daemon_does_not_block_a_pull(self) -> None:
         image = push_workload("frozen:1", SIZE)
@@ -236,18 +203,18 @@ class Installation(unittest.TestCase):
 
     def test_13_an_upgrade_lets_a_pull_finish_and_does_not_need_the_mirror(self) -> None:
         for name in ("shoal", "shoal-tracker"):
-            push_shoal(name, "next")
+            push_variant(name, "next")
         image = push_workload("upgrade:1", SIZE)
         self.registry.paused.clear()
         self.registry.flowing.clear()
         create("Pod", "upgrade", pod("echo started", "node1", image))
         self.assertTrue(self.registry.paused.wait(180))
         old = shoal_pods()["node1"]["metadata"]["name"]
-        install = helm_install(image={**VALUES["image"], "tag": "next"}, daemon={"maxUnavailable": "100%"})
-        with subprocess.Popen(install, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as upgrade:
+        with ThreadPoolExecutor() as executor:
+            upgrade = executor.submit(helm_install, image={**VALUES["image"], "tag": "next"}, daemon={"maxUnavailable": "100%"})
             wait_until(lambda: "waiting for the mirror's running pulls" in command("kubectl", "-n", "shoal", "logs", old), "the old daemon stops")
             self.registry.flowing.set()
-        self.assertEqual(upgrade.returncode, 0)
+            upgrade.result()
         self.assertIn("started", output_of("upgrade"))
         self.assertEqual(self.registry.blob_bytes(image, to_mirrors=False), 0)
         self.assertEqual(get("events", "--field-selector", "involvedObject.name=upgrade,type=Warning", namespace="work")["items"], [])
@@ -264,8 +231,8 @@ class Installation(unittest.TestCase):
                     "--docker-password=password")
         command("kubectl", "-n", "shoal", "create", "secret", "generic", "hub", f"--from-literal=token={self.hub.token}")
         # The tracker restarts together with the daemons, as it does in a first installation.
-        command(*helm_install(preheat={"images": [image], "models": ["hf://org/private"], "pullSecret": "login", "hubTokenSecret": "hub"},
-                              tracker={"config": {"interval": "20s"}}))
+        helm_install(preheat={"images": [image], "models": ["hf://org/private"], "pullSecret": "login", "hubTokenSecret": "hub"},
+                     tracker={"config": {"interval": "20s"}})
         create("Pod", "anonymous", pod("true", "node1", image))
         create("Pod", "alice", {**pod("echo started", "node2", image), "imagePullSecrets": [{"name": "login"}]})
         self.assertIn("started", output_of("alice"))
@@ -277,13 +244,11 @@ class Installation(unittest.TestCase):
         early["volumes"] = [{"name": "data", "hostPath": {"path": "/var/lib/shoal/downloads/llm-prod/current", "type": "DirectoryOrCreate"}}]
         create("Pod", "host-path", early, "default")
         output_of("host-path", "default")
-        (KUBE / "tracker-state").mkdir()
-        os.chown(KUBE / "tracker-state", 65532, 65532)
-        static_volume("tracker", KUBE / "tracker-state", "shoal-tracker", "shoal")
+        provide_tracker_volume()
         type(self).preheated = push_workload("inference:1", SIZE)
-        command(*helm_install(channels=[{"name": "llm/prod", "namespaces": ["work"]}], node={"startupTaint": TAINT, "releaseLabels": True},
-                              preheat={"images": [self.preheated], "models": ["hf://org/model"]}))
-        self.assertIn("absent   llm/prod: nothing has been published", shoal("node1", "node", "status", container="agent"))
+        helm_install(channels=[{"name": "llm/prod", "namespaces": ["work"]}], node={"startupTaint": TAINT, "releaseLabels": True},
+                     preheat={"images": [self.preheated], "models": ["hf://org/model"]})
+        self.assertIn("absent   llm/prod: nothing has been published", agent_status("node1"))
         create("Pod", "early", pod("cat /data/version", "node1", claim="shoal-llm-prod", mount={"subPath": "current"}))
         wait_until(lambda: "CreateContainerConfigError" in json.dumps(get("pod", "early", namespace="work")["status"]), "the pod waits for a release")
         self.hub.commit("org/llm", {"version": b"first", "weights.bin": os.urandom(SIZE)})
@@ -306,7 +271,18 @@ class Installation(unittest.TestCase):
             self.assertEqual(command(*in_reader, "cat", "/data/current/version"), version)
         command("kubectl", "-n", "work", "delete", "pod", "reader")
 
-    def test_17_the_agent_may_change_only_its_labels_and_taint_on_its_node(self) -> None:
+    def test_17_the_cron_job_renews_the_head(self) -> None:
+        def head() -> Json:
+            return dict(json.loads(publisher("channel", "latest", "llm/prod", "--json")))
+
+        before = head()
+        command("kubectl", "-n", "shoal", "create", "job", "renew", "--from", "cronjob/shoal-renew")
+        (job,) = wait_until(lambda: get("pods", "-l", "job-name=renew")["items"], "the job has a pod")
+        self.assertIn("renewed: llm/prod release 1", output_of(job["metadata"]["name"], "shoal"))
+        self.assertGreater(head()["expires"], before["expires"])
+        command("kubectl", "-n", "shoal", "delete", "job", "renew")
+
+    def test_18_the_agent_may_change_only_its_labels_and_taint_on_its_node(self) -> None:
         token = command("kubectl", "-n", "shoal", "create", "token", "shoal", "--bound-object-kind", "Pod", "--bound-object-name",
                         shoal_pods()["node3"]["metadata"]["name"]).strip()
         for refusal, words in (("only the node on which it runs", "label node node1 channel.shoal/other=1"), ("only its own labels", "label node node3 team=a"),
@@ -315,12 +291,13 @@ class Installation(unittest.TestCase):
                                ("forbidden", "get nodes"), ("forbidden", "-n shoal get secrets")):
             self.assertIn(refusal, command("kubectl", "--token", token, *words.split(), fails=True))
 
-    def test_18_a_new_node_is_ready_before_its_work_while_the_upstreams_are_down(self) -> None:
+    def test_19_a_new_node_is_ready_before_its_work_while_the_upstreams_are_down(self) -> None:
         self.registry.close()
         self.hub.close()
         script = f"cat /data/current/version; wget -qO- {ENDPOINT}/org/model/resolve/main/config.json"
         create("Pod", "new-node", pod(script, "node4", self.preheated, "shoal-llm-prod"))
         command("add_node", "4", f"--register-with-taints={TAINT}=:NoSchedule,gpu=true:NoSchedule")
+        command("on", "node4", "iptables", "-A", *CLUSTER_DNS)
         self.files_before["node4"] = containerd_files("node4")
         rules = [(chain, "-p", "tcp", "--dport", "6881:6882", "-j", "REJECT", "--reject-with", "tcp-reset") for chain in ("INPUT", "OUTPUT")]
         for rule in rules:
@@ -335,23 +312,24 @@ class Installation(unittest.TestCase):
         self.assertEqual((taints("node4"), release_label("node4")), ({"gpu"}, "1"))
         self.assertEqual(get("events", "--field-selector", "involvedObject.name=new-node,reason=Failed", namespace="work")["items"], [])
 
-    def test_19_an_uninstall_restores_the_files_of_containerd(self) -> None:
+    def test_20_an_uninstall_restores_the_files_of_containerd(self) -> None:
         command("kubectl", "-n", "work", "delete", "pods", "--all")
         for node, before in self.files_before.items():
             self.assertNotEqual(containerd_files(node), before)
+        command("on", "node4", "iptables", "-D", *CLUSTER_DNS)
         command("helm", "uninstall", "shoal", "-n", "shoal", "--wait", "--cascade", "foreground")
         self.assertEqual(shoal_pods(), {})
         self.assertEqual({node: containerd_files(node) for node in self.files_before}, self.files_before)
 
-    def test_20_a_second_installation_continues_the_channel(self) -> None:
-        command(*helm_install(preheat={}))
+    def test_21_a_second_installation_continues_the_channel(self) -> None:
+        helm_install(preheat={})
         self.assertEqual(secrets(), self.first_secrets)
         publisher("rollout", "llm/prod", "2", "--waves", "100%", "--soak", "1s")
         wait_until(lambda: [release_label(node) for node in self.files_before] == ["2"] * 4, "all nodes have release 2")
         command("helm", "uninstall", "shoal", "-n", "shoal", "--wait", "--cascade", "foreground")
 
-    def test_21_the_plain_manifests_are_current_and_become_ready(self) -> None:
-        command(ROOT / "packaging/kubernetes/check.sh")
+    def test_22_the_plain_manifests_are_current_and_become_ready(self) -> None:
+        command(ROOT / "packaging/kubernetes/check.sh", os.environ["SHOAL_BIN"])
         command("kubectl", "label", "node", "node1", "shoal-tracker=true")
         for path in ROOT.glob("packaging/kubernetes/shoal*.yaml"):
             command("kubectl", "-n", "shoal", "apply", "-f", "-", text=path.read_text().replace("image: shoal", "image: registry.example/infra/shoal"))
