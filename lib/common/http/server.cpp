@@ -1,9 +1,13 @@
 #include "common/http/server.hpp"
 
+#include <fcntl.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <memory>
 #include <utility>
 
+#include "common/base/error.hpp"
 #include "common/base/mutex.hpp"
 #include "common/http/listen.hpp"
 #include "common/http/tls_context.hpp"
@@ -31,7 +35,14 @@ Server::Server(ServerOptions options, Handler handler) : impl_(std::make_unique<
         }
         impl_->addresses.push_back(endpoint);
     }
-    for (const auto& path : set.listen_paths) impl_->workers.front()->add_listener(listen_on_path(path));
+    for (const auto& path : set.listen_paths) {
+        const FileDescriptor socket(listen_on_path(path));
+        for (const auto& worker : impl_->workers) {
+            const int copy = ::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0);
+            if (copy < 0) throw file_error(path.string(), errno);
+            worker->add_listener(copy);
+        }
+    }
 }
 
 Server::~Server() {
