@@ -21,6 +21,8 @@ constexpr auto kLingerTime = std::chrono::seconds(2);
 constexpr auto kForever = std::chrono::hours(24 * 365);
 // Of a body: a longer one gets more time as it arrives.
 constexpr std::size_t kTimedAtOnce = std::size_t{1} << 20;
+// Of an answer: the same as it is sent.
+constexpr std::size_t kWrittenAtOnce = std::size_t{64} << 10;
 // A client of a channel that lets this many events wait is not reading.
 constexpr std::size_t kMostFrames = 32;
 
@@ -36,6 +38,7 @@ template <class Stream>
 Connection<Stream>::~Connection() {
     if (channel_) channel_->unsubscribe(subscription_);
     std::ignore = hold(0);
+    buffers_->response.clear_body();
     worker_.return_buffers(std::move(buffers_));
     worker_.remove(*this);
 }
@@ -97,7 +100,7 @@ void Connection<Stream>::run() {
             case Parsed::kContinue:
                 continued_ = true;
                 buffers_->head = "HTTP/1.1 100 Continue\r\n\r\n";
-                buffers_->response.body.clear();
+                buffers_->response.clear_body();
                 if (!write()) return;
                 read();
                 return;
@@ -194,35 +197,54 @@ template <class Stream>
 void Connection<Stream>::prepare(bool keep_alive, bool with_body) {
     Response& response = buffers_->response;
     const int version = parser_->is_header_done() ? buffers_->storage.version : 11;
-    const auto length = response.events ? std::nullopt : std::optional<std::uint64_t>(response.body.size());
+    const std::uint64_t size = response.body.size() + response.shared.bytes.size();
+    const auto length = response.events ? std::nullopt : std::optional(size);
     write_response_head(response, length, version, keep_alive, worker_.date(), buffers_->head);
     // To HEAD the headers are those of a GET, its Content-Length included.
     if (!with_body) {
-        response.body.clear();
+        response.clear_body();
         response.events.reset();
     }
+    if (response.shared.owner) buffers_->head += response.body;
     channel_ = std::move(response.events);
     keep_alive_ = keep_alive;
 }
 
 template <class Stream>
+std::string_view Connection<Stream>::body() const {
+    const Response& response = buffers_->response;
+    return response.shared.owner ? response.shared.bytes : std::string_view(response.body);
+}
+
+template <class Stream>
 bool Connection<Stream>::write() {
-    std::string& head = buffers_->head;
-    const std::string& body = buffers_->response.body;
+    const std::string& head = buffers_->head;
     error_code ec;
-    const std::size_t sent = stream_.try_write({boost::asio::buffer(head), boost::asio::buffer(body)}, ec);
+    const std::size_t sent = stream_.try_write({boost::asio::buffer(head), boost::asio::buffer(body())}, ec);
     if (ec) {
         stream_.close();
         return false;
     }
-    if (sent == head.size() + body.size()) return true;
-    set_deadline(worker_.now() + worker_.shared().options.write_timeout);
-    const Parts rest{boost::asio::buffer(head) + sent,
-                     boost::asio::buffer(body) + (sent > head.size() ? sent - head.size() : 0)};
-    stream_.async_write(rest, [self = this->shared_from_this()](error_code failed, std::size_t) {
-        self->on_written(failed);
-    });
+    if (sent == head.size() + body().size()) return true;
+    write_from(sent);
     return false;
+}
+
+template <class Stream>
+void Connection<Stream>::write_from(std::size_t sent) {
+    const std::string& head = buffers_->head;
+    set_deadline(worker_.now() + worker_.shared().options.write_timeout);
+    const std::size_t of_body = sent > head.size() ? sent - head.size() : 0;
+    const Parts next{boost::asio::buffer(head) + sent,
+                     boost::asio::buffer(body().substr(of_body, kWrittenAtOnce))};
+    const std::size_t all = head.size() + body().size();
+    stream_.async_write(next, [self = this->shared_from_this(), sent, all](error_code ec, std::size_t more) {
+        if (ec || sent + more == all) {
+            self->on_written(ec);
+        } else {
+            self->write_from(sent + more);
+        }
+    });
 }
 
 template <class Stream>
@@ -238,6 +260,7 @@ void Connection<Stream>::on_written(error_code ec) {
 
 template <class Stream>
 bool Connection<Stream>::finish() {
+    buffers_->response.clear_body();
     if (channel_) {
         stream_events();
         return false;

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/http/event_channel.hpp"
@@ -88,6 +89,9 @@ class Connection final : public ConnectionBase, public std::enable_shared_from_t
     void prepare(bool keep_alive, bool with_body);
     /// True where all of the answer is out; otherwise on_written() follows.
     bool write();
+    /// Writes the answer from byte `sent` on. Each part that goes out moves the deadline.
+    void write_from(std::size_t sent);
+    [[nodiscard]] std::string_view body() const;
     void on_written(error_code error);
     /// After an answer. True where the next request can be parsed.
     bool finish();

@@ -16,10 +16,17 @@ void Request::header_lines(std::string_view name, std::vector<std::string_view>&
     }
 }
 
+void Response::clear_body() {
+    constexpr std::size_t kMaxKeptBytes = 8U << 10;
+    body.clear();
+    if (body.capacity() > kMaxKeptBytes) body.shrink_to_fit();
+    shared = {};
+}
+
 void Response::clear() {
     status = 200;
     content_type = "text/plain; charset=utf-8";
-    body.clear();
+    clear_body();
     headers.clear();
     close = false;
     events.reset();

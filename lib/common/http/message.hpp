@@ -40,6 +40,12 @@ struct Response {
     int status = 200;
     std::string content_type = "text/plain; charset=utf-8";
     std::string body;
+    /// Large bytes that follow `body` without being copied. They must stay valid for as long as `owner`,
+    /// which is released once they are sent.
+    struct Shared {
+        std::shared_ptr<const void> owner{};
+        std::string_view bytes{};
+    } shared;
     std::vector<std::pair<std::string, std::string>> headers;
     bool close = false;  ///< say `Connection: close` and hang up after this answer
     /// Server-sent events: after `body` (what a new client should know) the connection stays and gets
@@ -50,6 +56,8 @@ struct Response {
     std::function<void(FileDescriptor)> take_over;
 
     void clear();
+    /// Also frees a large buffer, which an idle connection would otherwise keep.
+    void clear_body();
 };
 
 }  // namespace shoal::http

@@ -32,7 +32,7 @@ void RequestStorage::clear() {
     method_size = 0;
     target_size = 0;
     body.clear();
-    if (body.capacity() > kSpareBody) body = {};
+    if (body.capacity() > kSpareBody) body.shrink_to_fit();
     headers.clear();
     version = 11;
     expects_continue = false;

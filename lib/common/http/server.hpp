@@ -47,8 +47,8 @@ struct ServerOptions {
     /// From the first byte of a request, or from the connect, to the end of the request; a long body has this
     /// much time for each MiB.
     std::chrono::milliseconds request_timeout = std::chrono::seconds(10);
-    std::chrono::milliseconds idle_timeout = std::chrono::seconds(60);  ///< between two requests
-    std::chrono::milliseconds write_timeout = std::chrono::seconds(30);
+    std::chrono::milliseconds idle_timeout = std::chrono::seconds(60);   ///< between two requests
+    std::chrono::milliseconds write_timeout = std::chrono::seconds(30);  ///< without progress
     std::chrono::milliseconds drain_timeout = std::chrono::seconds(5);
 };
 
