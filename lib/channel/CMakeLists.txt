@@ -5,6 +5,7 @@ add_library(shoal_channel STATIC
   expiry.cpp
   head.cpp
   minisign.cpp
+  package_torrent.cpp
   publication.cpp
   ratchet.cpp
   release.cpp

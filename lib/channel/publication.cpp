@@ -72,14 +72,20 @@ std::string write_package(const SignedRelease& release, std::string_view manifes
 }
 
 Package read_package(std::string_view bytes, const Root& root, std::size_t most_manifest,
-                     std::string_view source) {
+                     std::string_view source, ChunkIndexIs index) {
     BencodeReader in(bytes, std::string(source));
     in.begin_dict();
     Package package = read_release_part(in, root, most_manifest, source);
-    if (const std::string problem = manifest_problem(package.release.release, package.manifest);
+    if (const std::string problem = manifest_problem(package.release.release, package.manifest, index);
         !problem.empty())
         throw Error(ExitCode::kRefused, source, problem, "try another tracker");
     return package;
+}
+
+std::string_view manifest_in_package(std::string_view package) {
+    BencodeReader in(package, "the release");
+    in.begin_dict();
+    return in.string_of("manifest", package.size());
 }
 
 std::string write_bundle(const Bundle& bundle) {

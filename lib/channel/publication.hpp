@@ -7,6 +7,7 @@
 
 #include "channel/head.hpp"
 #include "channel/release.hpp"
+#include "channel/release_manifest.hpp"
 #include "channel/root.hpp"
 
 namespace shoal::channel {
@@ -38,7 +39,10 @@ std::string write_package(const SignedRelease& release, std::string_view manifes
 /// Checks that a publish key of the root has signed it, and that the manifest is the release's. Throws Error
 /// (kRefused).
 Package read_package(std::string_view bytes, const Root& root, std::size_t most_manifest,
-                     std::string_view source);
+                     std::string_view source, ChunkIndexIs index = ChunkIndexIs::kRequired);
+
+/// Returns the bytes of a package's manifest. Throws Error (kRefused).
+std::string_view manifest_in_package(std::string_view package);
 
 /// What a machine without a network needs of a channel, as one file. Nothing of it is believed for being in
 /// there.

@@ -18,7 +18,7 @@ void describe(std::string_view manifest, Release& release) {
     release.chunk_index = index.empty() ? std::nullopt : std::optional(sha256(index));
 }
 
-std::string manifest_problem(const Release& release, std::string_view manifest) {
+std::string manifest_problem(const Release& release, std::string_view manifest, ChunkIndexIs index) {
     Release described = release;
     try {
         describe(manifest, described);
@@ -28,6 +28,7 @@ std::string manifest_problem(const Release& release, std::string_view manifest) 
     if (described.info_hash_v1 != release.info_hash_v1 || described.info_hash_v2 != release.info_hash_v2)
         return "the manifest's info-hash does not match the release";
     if (described.size != release.size) return "the manifest's content size does not match the release";
+    if (!described.chunk_index && index == ChunkIndexIs::kOptional) return {};
     if (described.chunk_index != release.chunk_index)
         return "the manifest's chunk index does not match the release";
     return {};

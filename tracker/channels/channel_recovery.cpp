@@ -63,7 +63,7 @@ bool ChannelRecovery::may_ask_for_release(std::string_view channel, std::int64_t
     return true;
 }
 
-void ChannelRecovery::release_taken(std::string_view channel, std::int64_t now) {
+void ChannelRecovery::end_request(std::string_view channel, std::int64_t now) {
     const Lock lock(mutex_);
     asked_at_.insert_or_assign(std::string(channel), now - kAskInterval);
 }

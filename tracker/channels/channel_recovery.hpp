@@ -31,8 +31,8 @@ class ChannelRecovery {
     /// True at most once in a few seconds, so that not every follower uploads the manifest.
     bool may_ask_for_release(std::string_view channel, std::int64_t now);
     [[nodiscard]] bool has_asked_for_release(std::string_view channel, std::int64_t now) const;
-    /// The next missing release may be asked for at once.
-    void release_taken(std::string_view channel, std::int64_t now);
+    /// A follower has answered, so a missing release may be asked for at once.
+    void end_request(std::string_view channel, std::int64_t now);
 
   private:
     using Times = std::map<std::string, std::int64_t, std::less<>>;

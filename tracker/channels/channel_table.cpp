@@ -102,14 +102,14 @@ ChannelAnswer ChannelTable::put_root(std::string_view file) {
     entry.view.root_expires = root.root.expires;
     entry.view.head_lifetime = root.root.lifetime;
     entry.ratchet = channel::Ratchet(root.root, entry.ratchet, "its ratchet").write();
-    if (entry.view.publication) {
+    if (entry.view.package) {
         try {
-            channel::read_publication(*entry.view.publication, root.root, kMaxReleaseManifestBytes, "it");
+            channel::read_publication(entry.view.publication(), root.root, kMaxReleaseManifestBytes, "it");
         } catch (const Error&) {
             entry.view.withdraw_publication();
         }
     }
-    if (!entry.view.publication)
+    if (!entry.view.package)
         entry.view.sequence = channel::Ratchet(root.root, entry.ratchet, "its ratchet").highest();
     drop_foreign_releases(entry, root.root);
     entry.root = std::move(root);
@@ -123,7 +123,7 @@ ChannelAnswer ChannelTable::publish(std::string_view name, std::string_view publ
     const Lock lock(mutex_);
     const auto found = entries_.find(name);
     if (found == entries_.end()) return unknown(name);
-    if (found->second.view.publication && *found->second.view.publication == publication)
+    if (found->second.view.package && found->second.view.publication() == publication)
         return {Outcome::kKnown, {}};
     try {
         return take_publication(found->second,
@@ -164,7 +164,7 @@ ChannelAnswer ChannelTable::recover(std::string_view name, std::string_view head
         // An expired head still shows which numbers were used, and followers check the expiry themselves.
         const channel::Decision decision = ratchet.offer(signed_head, 0);
         if (decision.verdict == channel::Verdict::kKnown) {
-            if (!entry.view.publication) entry.view.awaited = signed_head;
+            if (!entry.view.package) entry.view.awaited = signed_head;
             return {Outcome::kKnown, {}};
         }
         if (decision.verdict != channel::Verdict::kNew) return {Outcome::kRefused, decision.why};
@@ -221,7 +221,7 @@ ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Public
         case channel::Verdict::kNew:
             break;
         case channel::Verdict::kKnown:
-            if (!entry.view.publication) break;  // recover() has taken the head alone
+            if (!entry.view.package) break;  // recover() has taken the head alone
             // The head is there, then, with another manifest: the first one stays.
             return {Outcome::kBehind, "this head was already published with a different manifest"};
         case channel::Verdict::kOlder:
@@ -236,7 +236,7 @@ ChannelAnswer ChannelTable::take_publication(Entry& entry, const channel::Public
         !problem.empty())
         return {Outcome::kRefused, std::move(problem)};
     entry.ratchet = ratchet.write();
-    entry.view.show(publication, channel::write_publication(publication));
+    entry.view.show(publication);
     keep(entry, publication, now);
     changed_.insert(entry.view.name);
     return {};
@@ -255,7 +255,7 @@ void ChannelTable::keep(Entry& entry, const channel::Publication& publication, c
         std::rotate(known, known + 1, releases.end());
         return;
     }
-    releases.push_back(kept_release(publication.release, publication.manifest, now));
+    releases.push_back(kept_release(publication.release, entry.view.package, now));
     changed_releases_.emplace(entry.view.name, name.digest);
     drop_old_releases(entry, entry.view.needed_beside());
 }
@@ -297,7 +297,7 @@ ChannelAnswer ChannelTable::offer(std::string_view name, std::string_view packag
         // The one that was named last stays at the end.
         const bool any_named = view.sequence > 0 && !view.releases.empty();
         view.releases.insert(view.releases.end() - (any_named ? 1 : 0),
-                             kept_release(offered.release, offered.manifest, published_at));
+                             kept_release(offered.release, shared_bytes(std::string(package)), published_at));
         changed_releases_.emplace(view.name, one.digest);
         view.used.add(one.number, 0);
         changed_.insert(view.name);
@@ -366,10 +366,10 @@ bool ChannelTable::merge(const ChannelRecord& record, const std::vector<ReleaseR
     channel::UnixSeconds published_at = 0;
     for (const ReleaseRecord& release : releases) {
         note(offer(view.name, release.package, release.published_at));
-        if (view.publication && release.digest == channel::view(view.releases.back().name.digest))
+        if (view.package && release.digest == channel::view(view.releases.back().name.digest))
             published_at = release.published_at;
     }
-    if (view.publication) note(publish(view.name, record.publication, published_at));
+    if (view.package) note(publish(view.name, record.publication, published_at));
     const Lock lock(mutex_);
     const auto here = entries_.find(view.name);
     if (here == entries_.end()) return false;
@@ -378,7 +378,7 @@ bool ChannelTable::merge(const ChannelRecord& record, const std::vector<ReleaseR
     ours.used.add(view.used.release, view.used.sequence);
     if (ours.used != before) changed_.insert(view.name);
     const bool newer_root = ours.root_version > view.root_version;
-    const bool newer_head = ours.publication && (!view.publication || ours.sequence > view.sequence);
+    const bool newer_head = ours.package && (!view.package || ours.sequence > view.sequence);
     if (newer_root || newer_head) touch(view.name);
     return news;
 }
@@ -420,9 +420,8 @@ void ChannelTable::take_changes(Changes& changes) {
             continue;
         }
         const ChannelView& view = found->second.view;
-        changes.channels.push_back({name, *view.root, view.publication ? *view.publication : std::string(),
-                                    found->second.ratchet, write_files(view.earlier_roots), view.used.release,
-                                    view.used.sequence});
+        changes.channels.push_back({name, *view.root, view.publication(), found->second.ratchet,
+                                    write_files(view.earlier_roots), view.used.release, view.used.sequence});
     }
 }
 
@@ -443,8 +442,8 @@ void ChannelTable::restore(const ChannelRecord& record) {
     if (!record.publication.empty()) {
         const auto publication = channel::read_publication(record.publication, entry.root.root,
                                                            kMaxReleaseManifestBytes, record.name);
-        entry.view.show(publication, record.publication);
-        entry.view.releases.push_back(kept_release(publication.release, publication.manifest, 0));
+        entry.view.show(publication);
+        entry.view.releases.push_back(kept_release(publication.release, entry.view.package, 0));
     }
     const Lock lock(mutex_);
     entries_.insert_or_assign(entry.view.name, std::move(entry));
@@ -458,10 +457,12 @@ void ChannelTable::restore(const ReleaseRecord& record) {
         channel::read_package(record.package, found->second.root.root, kMaxReleaseManifestBytes,
                               fmt::format("a release of '{}'", record.channel));
     std::vector<KeptRelease>& releases = found->second.view.releases;
-    KeptRelease release = kept_release(package.release, package.manifest, record.published_at);
+    const auto& current = found->second.view.package;
+    auto bytes = current && *current == record.package ? current : shared_bytes(record.package);
+    KeptRelease release = kept_release(package.release, std::move(bytes), record.published_at);
     found->second.view.used.add(release.name.number, 0);
     // The current one is there already, and last, though it may be an older one again.
-    if (!found->second.view.publication)
+    if (!found->second.view.package)
         releases.push_back(std::move(release));
     else if (releases.back().name == release.name)
         releases.back() = std::move(release);

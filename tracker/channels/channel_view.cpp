@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "common/text/bencode_writer.hpp"
+
 namespace shoal::tracker {
 
-KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at) {
-    return {release.name(),
-            at,
-            release.release.size,
-            release.release.note,
-            shared_bytes(channel::write_package(release, manifest)),
-            swarms_of_release(release.release)};
+KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,
+                         std::int64_t at) {
+    return {release.name(),       at,
+            release.release.size, release.release.note,
+            std::move(package),   swarms_of_release(release.release)};
 }
 
 std::vector<InfoHash> swarms_of_release(const channel::Release& release) {
@@ -31,10 +31,23 @@ std::shared_ptr<const std::string> ChannelView::root_of(std::int64_t version) co
     return back > earlier_roots.size() ? nullptr : earlier_roots[earlier_roots.size() - back];
 }
 
-void ChannelView::show(const channel::Publication& next, std::string_view bytes) {
-    publication = shared_bytes(std::string(bytes));
+std::string ChannelView::publication_start() const {
+    std::string bytes;
+    BencodeWriter out(bytes);
+    out.begin_dict();
+    out.entry("head", *head);
+    return bytes;
+}
+
+std::string ChannelView::publication() const {
+    return package ? publication_start().append(publication_rest()) : std::string();
+}
+
+void ChannelView::show(const channel::Publication& next) {
+    package = shared_bytes(channel::write_package(next.release, next.manifest));
+    for (const KeptRelease& kept : releases)
+        if (*kept.package == *package) package = kept.package;
     head = shared_bytes(channel::write_head(next.head));
-    manifest = shared_bytes(next.manifest);
     release_bytes = shared_bytes(next.release.bytes);
     signature = shared_bytes(channel::write_signature(next.release.signature));
     sequence = next.head.head.sequence;
@@ -49,7 +62,7 @@ void ChannelView::show(const channel::Publication& next, std::string_view bytes)
 }
 
 void ChannelView::withdraw_publication() {
-    publication = head = manifest = nullptr;
+    package = head = nullptr;
     head_expires = 0;
     release = {};
     wave.reset();

@@ -28,7 +28,8 @@ struct KeptRelease {
     std::vector<InfoHash> info_hashes{};
 };
 
-KeptRelease kept_release(const channel::SignedRelease& release, std::string_view manifest, std::int64_t at);
+KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,
+                         std::int64_t at);
 
 /// Returns the info-hashes that peers announce, v1 first.
 std::vector<InfoHash> swarms_of_release(const channel::Release& release);
@@ -39,9 +40,8 @@ struct ChannelView {
     std::shared_ptr<const std::string> root;  ///< the `.channel` file
     /// Those before it, the oldest first, without a gap: for who knows an older one.
     std::vector<std::shared_ptr<const std::string>> earlier_roots;
-    std::shared_ptr<const std::string> publication;    ///< null: nothing was published
+    std::shared_ptr<const std::string> package;        ///< the publication's; null: nothing was published
     std::shared_ptr<const std::string> head;           ///< the publication's
-    std::shared_ptr<const std::string> manifest;       ///< the publication's .torrent
     std::shared_ptr<const std::string> release_bytes;  ///< what a publisher has signed of it
     std::shared_ptr<const std::string> signature;      ///< minisign's, of those bytes
     std::int64_t root_version = 0;
@@ -61,8 +61,12 @@ struct ChannelView {
 
     /// Null: it is not here.
     [[nodiscard]] std::shared_ptr<const std::string> root_of(std::int64_t version) const;
-    /// @param bytes  the same publication, as it is sent
-    void show(const channel::Publication& next, std::string_view bytes);
+    /// The bytes of the publication are these two in a row, so that it needs no copy of the manifest.
+    [[nodiscard]] std::string publication_start() const;
+    [[nodiscard]] std::string_view publication_rest() const { return std::string_view(*package).substr(1); }
+    /// Empty: nothing was published.
+    [[nodiscard]] std::string publication() const;
+    void show(const channel::Publication& next);
     void withdraw_publication();
     /// The releases beside the current one that a rollback leads to, and that new hosts may have to download.
     [[nodiscard]] std::vector<channel::Sha256> needed_beside() const;

@@ -67,19 +67,30 @@ bool is_there(const ChannelAnswer& answer) {
            answer.outcome == ChannelAnswer::Outcome::kKnown;
 }
 
-void signed_bytes(http::Response& response, const std::string& bytes) {
+void signed_bytes(http::Response& response, http::Response::Shared bytes) {
     response.content_type = "application/octet-stream";
     response.headers.emplace_back("Cache-Control", "no-store");
-    response.body = bytes;
+    response.shared = std::move(bytes);
 }
 
-/// Null for a query that names no part of a publication.
-std::shared_ptr<const std::string> part_of(const ChannelView& view, std::string_view query) {
-    if (query.empty()) return view.publication;
-    if (query == "part=head") return view.head;
-    if (query == "part=manifest") return view.manifest;
-    if (query == "part=release") return view.release_bytes;
-    return query == "part=signature" ? view.signature : nullptr;
+void signed_bytes(http::Response& response, const std::shared_ptr<const std::string>& bytes) {
+    signed_bytes(response, http::Response::Shared{bytes, *bytes});
+}
+
+/// @param query  names a part of the publication; empty: all of it
+void answer_publication(const ChannelView& view, std::string_view query, http::Response& response) {
+    if (query == "part=head") return signed_bytes(response, view.head);
+    if (query == "part=release") return signed_bytes(response, view.release_bytes);
+    if (query == "part=manifest")
+        return signed_bytes(
+            response, http::Response::Shared{view.package, channel::manifest_in_package(*view.package)});
+    if (query == "part=signature") {
+        signed_bytes(response, view.signature);
+        response.content_type = "text/plain";
+        return;
+    }
+    response.body = view.publication_start();
+    signed_bytes(response, http::Response::Shared{view.package, view.publication_rest()});
 }
 
 std::string event_data(const ChannelView& view, std::int64_t now) {
@@ -183,7 +194,7 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (of_hosts && !calls_.allows(request, Role::kRead, response)) return;
     const auto view = channels_.table.find(name);
     if (!view) return answer_error(response, 404, "there is no such channel");
-    if (query == "part=root") return signed_bytes(response, *view->root);
+    if (query == "part=root") return signed_bytes(response, view->root);
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
     if (query.starts_with("events")) return listen(*view, query == "events", response);
     if (query == "status") {
@@ -206,24 +217,51 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
             out["events"].push_back({{"at", event.at}, {"from", event.from}, {"what", event.what}});
         return answer_json(response, dump_json(out));
     }
-    if (one_release) return read_release(*view, query.substr(kRelease.size()), response);
-    if (!view->publication) return answer_error(response, 404, "this channel has no release yet");
-    signed_bytes(response, *part_of(*view, query));
-    if (query == "part=signature") response.content_type = "text/plain";
+    if (one_release) return read_release(request, *view, response);
+    if (!view->package) return answer_error(response, 404, "this channel has no release yet");
+    answer_publication(*view, query, response);
 }
 
 void ChannelRoutes::read_root(const ChannelView& view, std::string_view version, http::Response& response) {
     const auto number = parse_number<std::int64_t>(version);
     if (!number) return answer_error(response, 400, "the root's version is not a number");
-    if (const auto root = view.root_of(*number)) return signed_bytes(response, *root);
+    if (const auto root = view.root_of(*number)) return signed_bytes(response, root);
     answer_error(response, 404, "the tracker does not have this root");
 }
 
-void ChannelRoutes::read_release(const ChannelView& view, std::string_view digest, http::Response& response) {
-    for (const KeptRelease& release : view.releases)
-        if (hex(channel::view(release.name.digest)) == digest)
-            return signed_bytes(response, *release.package);
-    answer_error(response, 404, "the tracker does not have this release");
+void ChannelRoutes::read_release(const http::Request& request, const ChannelView& view,
+                                 http::Response& response) {
+    const auto release = std::ranges::find_if(view.releases, [&](const KeptRelease& kept) {
+        return hex(channel::view(kept.name.digest)) == request.query.substr(kRelease.size());
+    });
+    if (release == view.releases.end())
+        return answer_error(response, 404, "the tracker does not have this release");
+    const std::string_view form = request.header(channel::kPackageHeader);
+    if (form != channel::kWholePackage && form != channel::kPackageWithoutIndex)
+        return signed_bytes(response, release->package);
+    const auto count_hosts = [&] {
+        std::size_t hosts = 0;
+        channels_.hosts.visit(view.name, [&](const HostRecord&) { ++hosts; });
+        return hosts;
+    };
+    const bool stalled = !request.header(channel::kStalledHeader).empty();
+    const PackageHandout::Answer answer =
+        handout_.answer(*release, {form == channel::kWholePackage, stalled}, calls_.now(), count_hosts);
+    for (const channel::PackageTorrent& torrent : answer.swarms) {
+        // It is registered like a release that no channel keeps, and so lasts only while it has peers.
+        channel::Release swarm;
+        swarm.channel = view.name + " manifest";
+        swarm.number = release->name.number;
+        swarm.info_hash_v1 = torrent.info_hash();
+        swarm.size = static_cast<std::int64_t>(torrent.size);
+        calls_.published(swarm);
+    }
+    if (answer.torrent) {
+        response.status = channel::kPackageTorrentStatus;
+        return signed_bytes(response, shared_bytes(answer.torrent->info()));
+    }
+    if (!answer.swarms.empty()) response.headers.emplace_back(channel::kPackageHeader, channel::kSeedPackage);
+    signed_bytes(response, answer.package);
 }
 
 void ChannelRoutes::publish(const http::Request& request, std::string_view name, http::Response& response) {
@@ -239,7 +277,7 @@ void ChannelRoutes::publish(const http::Request& request, std::string_view name,
 void ChannelRoutes::published(const http::Request& request, std::string_view name,
                               const ChannelAnswer& answer, std::string_view remark) {
     const auto view = channels_.table.find(name);
-    if (!view || !view->publication) return;
+    if (!view || !view->package) return;
     if (answer.outcome == ChannelAnswer::Outcome::kTaken) note(request, name, words_of(*view).append(remark));
     calls_.published(view->release);
     tell(*view);
@@ -278,7 +316,7 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
         if (!view) return has_head ? recovery_.report_refused(name, now) : void();
         // A host that has only just got its head does not send it yet, but will with its next report.
         const bool is_ahead = host.sequence > view->sequence;
-        if (!head.empty() && (is_ahead || (!view->publication && host.sequence == view->sequence))) {
+        if (!head.empty() && (is_ahead || (!view->package && host.sequence == view->sequence))) {
             const ChannelAnswer answer = channels_.table.recover(name, head);
             if (answer.outcome == ChannelAnswer::Outcome::kTaken)
                 published(request, name, answer, kRecovered);
@@ -311,10 +349,12 @@ bool ChannelRoutes::accepts_recovery(const http::Request& request) const {
 void ChannelRoutes::recover_release(const http::Request& request, std::string_view name,
                                     http::Response& response) {
     const auto before = channels_.table.find(name);
+    // A follower that lacks the release, or its chunk index, sends nothing.
+    if (before && request.body.empty()) recovery_.end_request(name, calls_.now());
     const ChannelAnswer answer = channels_.table.complete(name, request.body, calls_.now());
     if (!before || !is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
-    recovery_.release_taken(name, calls_.now());
-    if (before->publication)
+    recovery_.end_request(name, calls_.now());
+    if (before->package)
         calls_.published(release_of_package(*before, request.body).release);
     else
         published(request, name, answer, kRecovered);
@@ -394,6 +434,7 @@ void ChannelRoutes::tell(std::string_view name) {
 }
 
 void ChannelRoutes::remind() {
+    handout_.expire(calls_.now());
     constexpr unsigned kEvery = 15;
     if (++seconds_ < kEvery) return;
     seconds_ = 0;

@@ -13,6 +13,7 @@
 #include "tracker/access/access_lists.hpp"
 #include "tracker/channels/channel_recovery.hpp"
 #include "tracker/channels/channels.hpp"
+#include "tracker/channels/package_handout.hpp"
 #include "tracker/model/record.hpp"
 
 namespace shoal::tracker {
@@ -55,7 +56,7 @@ class ChannelRoutes {
     void put_root(const http::Request& request, http::Response& response);
     void read(const http::Request& request, std::string_view name, http::Response& response);
     static void read_root(const ChannelView& view, std::string_view version, http::Response& response);
-    static void read_release(const ChannelView& view, std::string_view digest, http::Response& response);
+    void read_release(const http::Request& request, const ChannelView& view, http::Response& response);
     void publish(const http::Request& request, std::string_view name, http::Response& response);
     void take_release(const http::Request& request, std::string_view name, http::Response& response);
     void note(const http::Request& request, std::string_view channel, std::string what);
@@ -77,6 +78,7 @@ class ChannelRoutes {
     Channels& channels_;
     Calls calls_;
     ChannelRecovery recovery_;
+    PackageHandout handout_;
     Mutex mutex_;
     std::map<std::string, std::shared_ptr<http::EventChannel>, std::less<>> listeners_
         SHOAL_GUARDED_BY(mutex_);

@@ -18,7 +18,7 @@ nlohmann::ordered_json summary(const ChannelView& view) {
     out["highest_release"] = view.used.release;
     out["highest_sequence"] = view.used.sequence;
     out["head_lifetime"] = view.head_lifetime;
-    if (!view.publication) {
+    if (!view.package) {
         out["release"] = nullptr;
         return out;
     }

@@ -11,6 +11,8 @@ add_library(shoal_follow STATIC
   kept_releases.cpp
   linked_tree.cpp
   local_releases.cpp
+  package_fetch.cpp
+  package_swarm.cpp
   release_fetch.cpp
   release_folders.cpp
   release_marker.cpp

@@ -16,16 +16,12 @@
 #include "client/receive/staging/finish_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
-#include "common/text/hex.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t kMostPackage = client::kMaxManifestOfRelease + (std::size_t{64} << 10);
-constexpr long kFound = 200;
 
 std::string what_of(const std::exception_ptr& failure) {
     try {
@@ -41,8 +37,10 @@ ChannelFollowers::ChannelFollowers(Engine& engine, client::Swarm& swarm, const f
                                    std::string host_name, std::function<double()> random,
                                    client::FleetAccess fleet)
     : engine_(engine),
+      swarm_(swarm),
       items_(swarm, engine, random),
       store_(state_folder),
+      packages_(state_folder / "packages"),
       host_name_(std::move(host_name)),
       host_(store_.host_id(host_name_)),
       random_(std::move(random)),
@@ -69,6 +67,7 @@ ChannelFollowers::Followed& ChannelFollowers::insert(FollowRecord record, Follow
     FollowerCalls& calls = *this;
     one.follower = std::make_unique<Follower>(std::move(record), std::move(hooks), host_, calls);
     const std::string name = one.follower->name();
+    one.package = std::make_unique<PackageFetch>(name, http_, swarm_, packages_);
     Followed& inserted = followed_.insert_or_assign(name, std::move(one)).first->second;
     listen(inserted);
     return inserted;
@@ -77,16 +76,16 @@ ChannelFollowers::Followed& ChannelFollowers::insert(FollowRecord record, Follow
 void ChannelFollowers::listen(Followed& one) {
     one.feeds.clear();
     one.roots.clear();
-    one.urls.clear();
+    std::vector<std::string> urls;
     one.trackers = fleet_.channel_trackers(one.follower->root().trackers);
     for (const std::string& tracker : one.trackers) {
-        one.urls.push_back(client::channels_url(tracker) + "/" + one.follower->name());
-        one.feeds.push_back(std::make_unique<client::HeadFeed>(http_, one.urls.back(), random_));
+        urls.push_back(client::channels_url(tracker) + "/" + one.follower->name());
+        one.feeds.push_back(std::make_unique<client::HeadFeed>(http_, urls.back(), random_));
         one.feeds.back()->tick(std::chrono::steady_clock::now());
-        one.roots.push_back(std::make_unique<client::RootFeed>(http_, one.urls.back()));
+        one.roots.push_back(std::make_unique<client::RootFeed>(http_, urls.back()));
     }
-    one.reports = std::make_unique<client::HostReports>(http_, one.urls, random_);
-    if (one.release_request != 0) ask_for_release(*one.follower, *one.wish);
+    one.reports = std::make_unique<client::HostReports>(http_, urls, random_);
+    one.package->use_trackers(one.trackers);
 }
 
 bool ChannelFollowers::update_trackers(Followed& one) {
@@ -123,6 +122,9 @@ void ChannelFollowers::work(Time now) {
             log::warning("cannot delete an old release", {{"why", what_of(ended.failure)}});
     }
     for (auto& [name, one] : followed_) {
+        // The release may have come by another route, or be wanted no longer.
+        if (!one.follower->asks_for(one.package->release())) one.package->cancel();
+        take_package(one, one.package->poll(now));
         one.follower->look();
         report(one, now, false);
     }
@@ -165,7 +167,7 @@ void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Ti
         one.reports->send_release_if_asked(std::bind_front(&Follower::package, one.follower.get()));
         return;
     }
-    if (news.id == one.release_request) return take_release(one, news);
+    if (one.package->owns(news.id)) return take_package(one, one.package->take(news, now));
     for (std::size_t i = 0; i < one.feeds.size(); ++i) {
         if (one.roots[i]->owns(news.id)) return take_root(one, i, news, now);
         if (!one.feeds[i]->owns(news.id)) continue;
@@ -219,35 +221,22 @@ void ChannelFollowers::help(Followed& one) {
     Follower& follower = *one.follower;
     if (one.bundled && follower.asks_for(one.bundled->release.name())) {
         const channel::Publication given = std::move(*std::exchange(one.bundled, std::nullopt));
-        http_.cancel(std::exchange(one.release_request, 0));
+        one.package->cancel();
         return follower.take_package(channel::write_package(given.release, given.manifest), "the bundle",
                                      one.bundled_content);
     }
     // A tracker's manifest has the chunk index, which saves bytes: peers have none.
-    if (one.released && one.release_request == 0) follower.take_release(*one.released, one.peers);
+    if (one.released && !one.package->is_active()) follower.take_release(*one.released, one.peers);
 }
 
-void ChannelFollowers::take_release(Followed& one, const fetch::HttpLoop::News& news) {
-    one.release_request = 0;
-    if (!news.error && news.head.status == kFound)
-        return one.follower->take_package(news.body, url_to_ask(one));
-    std::string why =
-        news.error ? news.error->what() : fmt::format("{} answers {}", url_to_ask(one), news.head.reason);
-    if (++one.asked % one.urls.size() != one.first) return ask_tracker(one);
-    one.follower->package_failed(why);
+void ChannelFollowers::take_package(Followed& one, const std::optional<PackageFetch::Result>& result) {
+    if (!result) return;
+    if (result->failure.empty()) return one.follower->take_package(result->package, result->source);
+    one.follower->package_failed(result->failure);
     help(one);
     const auto& head = one.follower->head();
-    if (head && one.follower->asks_for(*one.wish)) items_.ask_for_release(*head, *one.wish);
-}
-
-const std::string& ChannelFollowers::url_to_ask(const Followed& one) {
-    return one.urls[one.asked % one.urls.size()];
-}
-
-void ChannelFollowers::ask_tracker(Followed& one) {
-    const std::string digest = hex(channel::view(one.wish->digest));
-    one.release_request =
-        http_.ask(fetch::tracker_request(url_to_ask(one) + "?release=" + digest), kMostPackage);
+    const channel::ReleaseName& wanted = one.package->release();
+    if (head && one.follower->asks_for(wanted)) items_.ask_for_release(*head, wanted);
 }
 
 FollowHooks ChannelFollowers::hooks_for(const FollowRequest& request, const channel::SignedRoot& root,
@@ -302,7 +291,7 @@ void ChannelFollowers::stop(Followed& one) {
     one.leaving = true;
     one.follower->leave();
     items_.pass_on(one.follower->name(), {});
-    http_.cancel(one.release_request);
+    one.package->cancel();
 }
 
 void ChannelFollowers::unfollow(std::string_view channel) {
@@ -391,12 +380,8 @@ void ChannelFollowers::changed(const Follower& follower) {
 }
 
 void ChannelFollowers::ask_for_release(const Follower& follower, const channel::ReleaseName& name) {
-    Followed& one = of(follower);
-    if (one.release_request != 0) http_.cancel(one.release_request);
-    one.wish = name;
-    // With another one each time: what the first one gives may be of no use.
-    one.first = ++one.asked % one.urls.size();
-    ask_tracker(one);
+    const bool may_reuse = !follower.record().releases.all().empty();
+    of(follower).package->start(name, may_reuse);
 }
 
 void ChannelFollowers::run(const Follower& follower, HookJob job) {

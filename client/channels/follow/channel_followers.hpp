@@ -15,6 +15,7 @@
 #include "client/channels/follow/follow_store.hpp"
 #include "client/channels/follow/follower.hpp"
 #include "client/channels/follow/item_exchange.hpp"
+#include "client/channels/follow/package_fetch.hpp"
 #include "client/channels/tracker_api/head_feed.hpp"
 #include "client/channels/tracker_api/host_reports.hpp"
 #include "client/channels/tracker_api/root_feed.hpp"
@@ -66,15 +67,11 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
         std::vector<std::unique_ptr<client::HeadFeed>> feeds;
         std::vector<std::unique_ptr<client::RootFeed>> roots;
         std::vector<std::string> trackers;  ///< announce URLs
-        std::vector<std::string> urls;      ///< of the channel
         std::unique_ptr<client::HostReports> reports;
         bool changed = true;   ///< there may be something to report
         bool fetches = false;  ///< that is to be reported, where it lasts
-        fetch::HttpLoop::Id release_request = 0;
-        std::size_t asked = 0;                     ///< which tracker, counted on and on
-        std::size_t first = 0;                     ///< the one that was asked first for it
-        std::optional<channel::ReleaseName> wish;  ///< that it is asked for
-        std::int64_t hook = 0;                     ///< number of the program that runs for it
+        std::unique_ptr<PackageFetch> package;
+        std::int64_t hook = 0;  ///< number of the program that runs for it
         std::string hook_event;
         std::int64_t file_job = 0;
         bool leaving = false;  ///< nothing of it is saved any more
@@ -99,9 +96,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     bool update_trackers(Followed& one);
     Followed& of(const Follower& follower) { return followed_.at(follower.name()); }
     void take(Followed& one, const fetch::HttpLoop::News& news, Time now);
-    void take_release(Followed& one, const fetch::HttpLoop::News& news);
-    void ask_tracker(Followed& one);
-    static const std::string& url_to_ask(const Followed& one);
+    void take_package(Followed& one, const std::optional<PackageFetch::Result>& result);
     /// @param all  also that it fetches a release: who has it within a second says that alone
     void report(Followed& one, Time now, bool all);
     [[nodiscard]] static bool is_deaf(const Followed& one);
@@ -124,8 +119,10 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void delete_later(const std::filesystem::path& folder) override;
 
     Engine& engine_;
+    client::Swarm& swarm_;
     ItemExchange items_;
     FollowStore store_;
+    PackageDirectory packages_;
     std::string host_name_;
     std::string host_;
     std::function<double()> random_;

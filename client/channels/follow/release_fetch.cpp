@@ -104,7 +104,8 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
     if (asking == nullptr) return false;
     channel::Package package;
     try {
-        package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source);
+        package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source,
+                                        channel::ChunkIndexIs::kOptional);
         const channel::ReleaseName name = package.release.name();
         if (name.digest != asking->name.digest ||
             (asking->name.number != 0 && name.number != asking->name.number))

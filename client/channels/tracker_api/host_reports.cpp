@@ -118,8 +118,8 @@ void HostReports::send_release_if_asked(
         request.method = "POST";
         request.body = package_of(*wanted);
         request.headers = {"Content-Type: application/octet-stream"};
-        if (request.body.empty()) continue;
-        tracker.uploaded = wanted;
+        // An empty body lets the tracker ask another follower at once.
+        if (!request.body.empty()) tracker.uploaded = wanted;
         tracker.upload = http_.ask(std::move(request), kMostAnswer);
     }
 }

@@ -86,7 +86,7 @@ TEST_F(ChannelFeedTest, ANewRootTakesAwayWhatItsKeysHaveNotSigned) {
     ASSERT_EQ(two.channels.table.put_root(file_of(next, {key(1)})).outcome, Outcome::kTaken);
     exchange();
     EXPECT_EQ(one.channels.table.find(kName)->root_version, 2);
-    EXPECT_EQ(one.channels.table.find(kName)->publication, nullptr);
+    EXPECT_EQ(one.channels.table.find(kName)->package, nullptr);
 }
 
 TEST_F(ChannelFeedTest, TheLaterReportOfAHostCounts) {

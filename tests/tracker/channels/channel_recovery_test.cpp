@@ -48,7 +48,7 @@ class RestoredTracker : public testing::Test {
 
 TEST_F(RestoredTracker, TakesAFollowersHeadAndThenItsReleaseAndThePreviousOne) {
     EXPECT_EQ(recover(3, 3), Result::kTaken);
-    EXPECT_EQ(view().publication, nullptr) << "new hosts must not get the outdated release";
+    EXPECT_EQ(view().package, nullptr) << "new hosts must not get the outdated release";
     EXPECT_EQ(view().used, (channel::UsedNumbers{3, 3}));
     EXPECT_EQ(table_.publish(kName, whole(2, 2), channel::test::kNow).outcome, Result::kBehind);
     EXPECT_EQ(complete(3), Result::kTaken);

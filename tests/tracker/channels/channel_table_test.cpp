@@ -26,12 +26,12 @@ TEST(ChannelTable, HandsOnWhatItWasGiven) {
     ChannelTable table;
     EXPECT_EQ(table.put_root(first_file()).outcome, Outcome::kTaken);
     EXPECT_EQ(table.put_root(first_file()).outcome, Outcome::kKnown);
-    EXPECT_EQ(table.find(kName)->publication, nullptr);
+    EXPECT_EQ(table.find(kName)->package, nullptr);
     EXPECT_EQ(table.publish(kName, publication(1), kNow).outcome, Outcome::kTaken);
     EXPECT_EQ(table.publish(kName, publication(1), kNow).outcome, Outcome::kKnown);
     const auto view = table.find(kName);
     EXPECT_EQ(*view->root, first_file());
-    EXPECT_EQ(*view->publication, publication(1));
+    EXPECT_EQ(view->publication(), publication(1));
     EXPECT_EQ(view->sequence, 1);
     EXPECT_EQ(view->release.size, 1000);
     EXPECT_EQ(table.all().size(), 1u);
@@ -47,7 +47,7 @@ TEST(ChannelTable, OfTwoPublishersTheSecondIsTold) {
     EXPECT_EQ(same.outcome, Outcome::kBehind);
     EXPECT_EQ(same.why, "a different head also has sequence 5");
     EXPECT_EQ(table.publish(kName, publication(4, 2000), kNow).outcome, Outcome::kBehind);
-    EXPECT_EQ(*table.find(kName)->publication, publication(5));
+    EXPECT_EQ(table.find(kName)->publication(), publication(5));
     EXPECT_EQ(table.publish(kName, publication(6, 2000), kNow).outcome, Outcome::kTaken);
 }
 
@@ -60,7 +60,7 @@ TEST(ChannelTable, BelievesOnlyTheRootsKeys) {
     EXPECT_THAT(table.publish(kName, publication(1), kNow + 1000).why, HasSubstr("expired"));
     EXPECT_EQ(table.publish(kName, "", kNow).outcome, Outcome::kRefused);
     EXPECT_EQ(table.publish(kName, publication(1) + "e", kNow).outcome, Outcome::kRefused);
-    EXPECT_EQ(table.find(kName)->publication, nullptr);
+    EXPECT_EQ(table.find(kName)->package, nullptr);
 }
 
 TEST(ChannelTable, AManifestIsThatOfItsRelease) {
@@ -143,12 +143,12 @@ TEST(ChannelTable, ANewRootTakesAStolenKeysHeadAway) {
     root.version = 2;
     root.head_keys = {key(3).public_key()};
     table.put_root(file_of(root, {key(1)}));
-    EXPECT_EQ(table.find(kName)->publication, nullptr);
+    EXPECT_EQ(table.find(kName)->package, nullptr);
     EXPECT_EQ(table.find(kName)->head, nullptr);
     EXPECT_EQ(table.publish(kName, publication(1, 1000, key(3)), kNow).outcome, Outcome::kTaken);
     root.version = 3;
     table.put_root(file_of(root, {key(1)}));
-    EXPECT_NE(table.find(kName)->publication, nullptr) << "what the new root allows as well stays";
+    EXPECT_NE(table.find(kName)->package, nullptr) << "what the new root allows as well stays";
 }
 
 TEST(ChannelTable, HoldsNoMoreThanItMay) {
@@ -171,7 +171,7 @@ TEST(ChannelTable, RemembersOverARestart) {
     ASSERT_EQ(changes.channels.size(), 1u);
     ChannelTable again;
     again.restore(changes.channels.front());
-    EXPECT_EQ(*again.find(kName)->publication, publication(5));
+    EXPECT_EQ(again.find(kName)->publication(), publication(5));
     EXPECT_EQ(again.publish(kName, publication(4, 2000), kNow).outcome, Outcome::kBehind);
     Changes none;
     again.take_changes(none);
@@ -269,7 +269,7 @@ TEST(ChannelTable, KeepsAReleaseForAHeadThatComesLater) {
     EXPECT_EQ(table.offer(kName, package(1, 2000)).outcome, Outcome::kBehind) << "two builds at once";
     EXPECT_EQ(table.offer(kName, package(2, 2000, key(3))).outcome, Outcome::kRefused);
     EXPECT_EQ(table.offer("camera/other", package(1, 1000)).outcome, Outcome::kUnknown);
-    EXPECT_EQ(table.find(kName)->publication, nullptr);
+    EXPECT_EQ(table.find(kName)->package, nullptr);
     const auto published_at = [&] { return table.find(kName)->releases.front().published_at; };
     EXPECT_EQ(published_at(), 0) << "it waits";
     const channel::ReleaseName first = table.find(kName)->releases.front().name;
@@ -414,7 +414,7 @@ TEST(HostTable, KeepsTheFieldsThatAnOlderTrackerDoesNotRepeat) {
 
 TEST(HostList, AHostIsHealthyOnlyOnTheCurrentReleaseAndWhileItReports) {
     ChannelView view;
-    view.publication = std::make_shared<const std::string>();
+    view.package = std::make_shared<const std::string>();
     view.release.number = view.sequence = 1;
     HostRecord host = report_of("a", "node1", "");
     host.interval = 15;
@@ -428,7 +428,7 @@ TEST(HostList, AHostIsHealthyOnlyOnTheCurrentReleaseAndWhileItReports) {
 
 TEST(HostList, AHostThatWaitsForItsWaveNeedsNoAttention) {
     ChannelView view;
-    view.publication = std::make_shared<const std::string>();
+    view.package = std::make_shared<const std::string>();
     view.release.number = view.sequence = 2;
     view.wave = channel::Wave{0, {"canary"}, channel::ReleaseName{}};
     HostRecord host{"camera", "a", "node1", "", "fetched", "", 1, 2, 2, 0, 100};
