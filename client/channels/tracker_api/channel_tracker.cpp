@@ -86,6 +86,11 @@ std::string ChannelTracker::publication(const std::string& name) const {
     refuse(answer);
 }
 
+bool ChannelTracker::has_head(const std::string& name, std::string_view head) const {
+    const Answer answer = call("GET", "/" + name + "?part=head", {});
+    return answer.head.status == 200 && answer.body == head;
+}
+
 std::string ChannelTracker::ask(const std::string& name, const std::string& what) const {
     Answer answer = call("GET", "/" + name + "?" + what, {});
     if (answer.head.status != 200) refuse(answer);

@@ -37,6 +37,8 @@ class ChannelTracker {
     /// where the tracker cannot be reached, kRefused where it refuses a signature or a sequence, kUsage for a
     /// wrong token, kFailed with its words for all else.
     [[nodiscard]] std::string publication(const std::string& name) const;
+    /// Whether these are the bytes of the current head.
+    [[nodiscard]] bool has_head(const std::string& name, std::string_view head) const;
     /// What the tracker tells of the channel, as JSON: see docs/openapi.yaml.
     /// @param what  "status", "hosts" or "log"
     [[nodiscard]] std::string ask(const std::string& name, const std::string& what) const;

@@ -55,11 +55,13 @@ void ChannelTrackers::each(const std::function<void(const ChannelTracker&)>& ask
 std::optional<channel::Publication> ChannelTrackers::current() const {
     std::optional<channel::Publication> current;
     each([&](const ChannelTracker& tracker) {
-        const std::string bytes = tracker.publication(root_.name);
-        if (bytes.empty()) return;
-        channel::Publication one =
-            channel::read_publication(bytes, root_, kMaxManifestOfRelease, tracker.url());
-        if (!current || one.head.head.sequence > current->head.head.sequence) current = std::move(one);
+        std::optional<channel::Publication>& last = *last_;
+        if (!last || !tracker.has_head(root_.name, channel::write_head(last->head))) {
+            const std::string bytes = tracker.publication(root_.name);
+            if (bytes.empty()) return;
+            last = channel::read_publication(bytes, root_, kMaxManifestOfRelease, tracker.url());
+        }
+        if (!current || last->head.head.sequence > current->head.head.sequence) current = last;
     });
     return current;
 }
@@ -218,6 +220,7 @@ void ChannelTrackers::report_watcher(std::string_view problem, bool stopped) con
 void ChannelTrackers::publish(const channel::Publication& publication) const {
     const std::string bytes = channel::write_publication(publication);
     each([&](const ChannelTracker& tracker) { tracker.send_publication(root_.name, bytes); });
+    *last_ = publication;
 }
 
 void ChannelTrackers::offer(const channel::SignedRelease& release, std::string_view manifest) const {

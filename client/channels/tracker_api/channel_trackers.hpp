@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -96,6 +97,10 @@ class ChannelTrackers {
     std::vector<std::string> announce_urls_;
     std::vector<ChannelTracker> trackers_;
     std::function<void(const std::string&)> warn_;
+    /// The publication that was read or sent last, so that its manifest is not downloaded again. Copies of
+    /// this object share it, and only one thread may call current() and publish().
+    std::shared_ptr<std::optional<channel::Publication>> last_ =
+        std::make_shared<std::optional<channel::Publication>>();
 };
 
 }  // namespace shoal::client
