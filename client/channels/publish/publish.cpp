@@ -10,10 +10,10 @@
 
 #include "channel/release_manifest.hpp"
 #include "client/channels/publish/channel_state.hpp"
+#include "client/channels/publish/release_layout.hpp"
 #include "client/receive/reuse/chunk_reuse.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_mounts.hpp"
-#include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "sources/local_source.hpp"
@@ -200,28 +200,6 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
     return wait;
 }
 
-bool has_padding(const std::string& manifest) {
-    const auto files = manifest::parse_manifest(manifest, "the release").files;
-    return std::any_of(files.begin(), files.end(), [](const manifest::FileEntry& file) { return file.pad; });
-}
-
-/// Returns the manifest of `release` if it has the created content, and otherwise an empty string.
-/// @param manifest  of `release`; empty: unknown
-std::string manifest_if_same(const channel::Release& release, const std::string& manifest,
-                             const PrepareOptions& options, const Seed& created) {
-    if (static_cast<std::uint64_t>(release.size) != created.facts.bytes) return {};
-    const bool known = !manifest.empty() && channel::manifest_problem(release, manifest).empty();
-    // The chunk index may differ, because its sizes depend on earlier releases.
-    if (release.info_hash_v1 == from_hex<20>(created.facts.info_hash))
-        return known ? manifest : std::string();
-    if (!has_padding(created.manifest) || (known && has_padding(manifest))) return {};
-    const auto create =
-        created.snapshot ? options_for_snapshot(options.create, *created.snapshot) : options.create;
-    const manifest::Walk walk = manifest::walk_content(create.content, manifest::walk_options(create));
-    std::string unpadded = manifest::create_manifest(create, walk, options.progress).bytes;
-    return channel::manifest_problem(release, unpadded).empty() ? std::move(unpadded) : std::string();
-}
-
 }  // namespace
 
 manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
@@ -232,27 +210,6 @@ manifest::CreateOptions release_options(const Publisher& publisher, const Publis
     for (const char* ending : {".said", ".seen", ".back", ".hashes", ".mounts"})
         create.ignore.push_back(publisher.beside(ending));
     return create;
-}
-
-Seed seed_to_publish(const Publisher& publisher, const PrepareOptions& options, Prepared prepared,
-                     bool offline_too) {
-    for (const std::string& warning : prepared.warnings) options.warn(warning);
-    Seed seed = std::move(prepared.seed);
-    if (seed.facts.bytes <= manifest::kDefaultPieceSize) return seed;  // it has only one layout
-    std::string same;
-    const auto current = publisher.current();
-    if (current && current->said.release && (offline_too || !current->manifest.empty()))
-        same = manifest_if_same(current->said.release->release, current->manifest, options, seed);
-    if (same.empty() && !publisher.signs_heads()) {
-        if (const auto kept = publisher.history().releases; !kept.empty()) {
-            const channel::Package newest = publisher.trackers().package(kept.back());
-            same = manifest_if_same(newest.release.release, newest.manifest, options, seed);
-        }
-    }
-    if (same.empty()) return seed;
-    seed.facts = facts_of(manifest::parse_manifest(same, seed.facts.name));
-    seed.manifest = std::move(same);
-    return seed;
 }
 
 Announced announce_release(const Publisher& publisher, const PublishOptions& options, ReleaseContent& content,
@@ -290,14 +247,15 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     const manifest::CreateOptions create = release_options(publisher, options);
     job.facts.name = sources::LocalSource(create.content).name();
     SourceRecord record(publisher.beside(".hashes"));
-    const PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
+    PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
+    manifest::Walk listed = list_checked(prepare);
+    const auto current = publisher.current_without_warnings();
+    prepare.create.piece_size = release_piece_size(listed, current ? current->manifest : "");
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
-        const auto current = publisher.current();
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
     };
     SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
-    manifest::Walk listed = list_checked(prepare);
     if (!copy && !listed.single_file) mounts.require_present();
     const auto take_snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
@@ -316,7 +274,8 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
         job.report.warning(job.facts,
                            fmt::format("{}: the next release will hash all files again", failure.what()));
     }
-    ReleaseContent content(create.content, seed_to_publish(publisher, prepare, std::move(prepared), true),
+    ReleaseContent content(create.content,
+                           seed_to_publish(publisher, current, prepare, std::move(prepared), true),
                            job.warn(), [&] { return publisher.local_daemon(); });
     const Announced announced = announce_release(publisher, options, content, job);
     mounts.save();

@@ -37,12 +37,6 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
 /// The options with which a release of this channel is created.
 manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options);
 
-/// Returns the prepared content. It has the manifest of the channel's last release if that has the same
-/// content in another layout, as earlier versions created it.
-/// @param offline_too  also compare, by hashing everything, if no tracker can supply that release's manifest
-Seed seed_to_publish(const Publisher& publisher, const PrepareOptions& options, Prepared prepared,
-                     bool offline_too);
-
 struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it

@@ -55,21 +55,21 @@ std::optional<LocalDaemon> Publisher::local_daemon() const {
     });
 }
 
-std::optional<CurrentHead> Publisher::current() const {
+std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& trackers, const Warn& warn) const {
     constexpr std::size_t kMostSaid = std::size_t{16} << 10;
     std::optional<SaidHead> said;
     if (is_there(said_path()))
         said = read_said(read_file(said_path(), kMostSaid), root(), said_path().string());
     try {
-        auto newest = trackers_.current();
+        auto newest = trackers.current();
         if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence))
             return CurrentHead{{newest->head, std::move(newest->release)}, true, std::move(newest->manifest)};
         // Others have published since, and the last of them by a key that was revoked.
-        if (!newest && said && said->head.head.sequence < trackers_.history().sequence) return std::nullopt;
+        if (!newest && said && said->head.head.sequence < trackers.history().sequence) return std::nullopt;
     } catch (const Error& failure) {
         if (failure.code() != ExitCode::kNoPeer || !said) throw;
-        warn_(fmt::format("{}: continuing from the last head signed on this host, release {}", failure.what(),
-                          said->head.head.release));
+        warn(fmt::format("{}: continuing from the last head signed on this host, release {}", failure.what(),
+                         said->head.head.release));
     }
     if (!said) return std::nullopt;
     return CurrentHead{std::move(*said), false, {}};

@@ -86,7 +86,13 @@ class Publisher final : public ChannelControl {
     /// False: others say which release is the current one.
     [[nodiscard]] bool signs_heads() const { return head_key_.has_value(); }
 
-    [[nodiscard]] std::optional<CurrentHead> current() const override;
+    [[nodiscard]] std::optional<CurrentHead> current() const override {
+        return read_current(trackers_, warn_);
+    }
+    /// The same for a step after which current() is called anyway.
+    [[nodiscard]] std::optional<CurrentHead> current_without_warnings() const {
+        return read_current(trackers_.without_warnings(), [](const std::string&) {});
+    }
     [[nodiscard]] ChannelTrackers::History history() const override { return trackers_.history(); }
     [[nodiscard]] std::int64_t current_sequence() const override;
     [[nodiscard]] std::vector<HostStatus> hosts() const override;
@@ -116,6 +122,8 @@ class Publisher final : public ChannelControl {
                                            const std::optional<channel::InfoHash>& torrent) const;
 
   private:
+    [[nodiscard]] std::optional<CurrentHead> read_current(const ChannelTrackers& trackers,
+                                                          const Warn& warn) const;
     /// Keeps it for current(), and gives it to the daemon of this machine. False where there is none.
     bool tell_others(const SaidHead& said) const;
     [[nodiscard]] std::filesystem::path said_path() const { return beside(".said"); }

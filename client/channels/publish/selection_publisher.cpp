@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "client/channels/publish/release_layout.hpp"
 #include "client/channels/publish/selection_snapshot.hpp"
 #include "common/base/error.hpp"
 #include "common/text/printable.hpp"
@@ -47,6 +48,10 @@ void SelectionPublisher::publish_selection(const SettledSelection& selection) {
     std::set<std::string> copied = files_to_copy(directory, selection);
     PrepareOptions prepare{scanner_.create_options(), std::ref(warnings_), job_.on_hashed()};
     prepare.create.trackers = {signer.trackers().announce_urls()};  // a new root may name others
+    const auto current = signer.current_without_warnings();
+    const bool at_trackers = current && !current->manifest.empty();
+    prepare.create.piece_size =
+        release_piece_size(selection.walk, at_trackers ? current->manifest : upkeep_.last_manifest());
     const auto take_snapshot = [&](const manifest::Walk&) {
         auto snapshot = snapshot_selection(directory, selection, record_, copied, copied_);
         require_unwritten(selection, *snapshot);
@@ -57,7 +62,7 @@ void SelectionPublisher::publish_selection(const SettledSelection& selection) {
     copied_ = std::move(copied);
     releases_->prepare(prepared.seed, selection, copied_);
     const bool first = !upkeep_.has_released();
-    ReleaseContent content(directory, seed_to_publish(signer, prepare, std::move(prepared), first),
+    ReleaseContent content(directory, seed_to_publish(signer, current, prepare, std::move(prepared), first),
                            std::ref(warnings_), [&] { return signer.local_daemon(); });
     const Seed& seed = content.seed();
     if (first && seed.snapshot->folder().parent_path() == directory)

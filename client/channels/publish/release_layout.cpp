@@ -1,0 +1,102 @@
+#include "client/channels/publish/release_layout.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "channel/release_manifest.hpp"
+#include "common/text/hex.hpp"
+#include "manifest/piece_size.hpp"
+
+namespace shoal::client {
+namespace {
+
+struct ReleaseLayout {
+    std::uint64_t piece_size = 0;
+    bool padded = false;
+
+    bool operator==(const ReleaseLayout&) const = default;
+};
+
+ReleaseLayout layout_of_release(const manifest::Manifest& release) {
+    return {release.piece_size, std::ranges::any_of(release.files, &manifest::FileEntry::pad)};
+}
+
+std::map<std::string_view, std::uint64_t> file_sizes(const manifest::Manifest& release) {
+    std::map<std::string_view, std::uint64_t> sizes;
+    for (const manifest::FileEntry& file : release.files)
+        if (!file.pad) sizes[file.path] = file.size;
+    return sizes;
+}
+
+manifest::CreatedManifest create_in_layout(const ReleaseLayout& layout, const PrepareOptions& options,
+                                           const Seed& seed) {
+    auto create = seed.snapshot ? options_for_snapshot(options.create, *seed.snapshot) : options.create;
+    create.piece_size = layout.piece_size;
+    const manifest::Walk walk = manifest::walk_content(create.content, manifest::walk_options(create));
+    manifest::HashCache empty;
+    return manifest::create_manifest(create, walk, options.progress, layout.padded ? &empty : nullptr);
+}
+
+/// Returns the manifest of `release` if it has the prepared content, and otherwise an empty string.
+/// @param manifest  of `release`; empty: unknown
+std::string manifest_if_same(const channel::Release& release, const std::string& manifest,
+                             const PrepareOptions& options, const Prepared& prepared) {
+    const Seed& seed = prepared.seed;
+    if (static_cast<std::uint64_t>(release.size) != seed.facts.bytes) return {};
+    const bool known = !manifest.empty() && channel::manifest_problem(release, manifest).empty();
+    // The chunk index may differ, because its sizes depend on earlier releases.
+    if (release.info_hash_v1 == from_hex<20>(seed.facts.info_hash)) return known ? manifest : std::string();
+    const ReleaseLayout ours = layout_of_release(prepared.manifest);
+    if (known) {
+        const manifest::Manifest last = manifest::parse_manifest(manifest, "the release");
+        const ReleaseLayout theirs = layout_of_release(last);
+        if (theirs == ours || file_sizes(last) != file_sizes(prepared.manifest)) return {};
+        return create_in_layout(theirs, options, seed).info_hash_v1 == last.info_hash_v1 ? manifest : "";
+    }
+    // These are the layouts of earlier versions.
+    for (const bool padded : {false, true}) {
+        const ReleaseLayout earlier{manifest::kDefaultPieceSize, padded};
+        if (earlier == ours || (padded && !ours.padded)) continue;
+        std::string created = create_in_layout(earlier, options, seed).bytes;
+        if (channel::manifest_problem(release, created).empty()) return created;
+    }
+    return {};
+}
+
+}  // namespace
+
+std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest) {
+    std::uint64_t bytes = 0;
+    for (const manifest::WalkedFile& file : content.files) bytes += file.size;
+    if (last_manifest.empty()) return manifest::piece_size_for(bytes);
+    try {
+        manifest::CreateOptions last;
+        last.piece_size = manifest::parse_manifest(last_manifest, "the release").piece_size;
+        return manifest::next_piece_size(bytes, manifest::choose_piece_size(last));
+    } catch (const Error&) {  // a bad manifest from a tracker must not prevent a release
+        return manifest::piece_size_for(bytes);
+    }
+}
+
+Seed seed_to_publish(const Publisher& publisher, const std::optional<CurrentHead>& current,
+                     const PrepareOptions& options, Prepared prepared, bool offline_too) {
+    for (const std::string& warning : prepared.warnings) options.warn(warning);
+    std::string same;
+    if (current && current->said.release && (offline_too || !current->manifest.empty()))
+        same = manifest_if_same(current->said.release->release, current->manifest, options, prepared);
+    if (same.empty() && !publisher.signs_heads()) {
+        if (const auto kept = publisher.history().releases; !kept.empty()) {
+            const channel::Package newest = publisher.trackers().package(kept.back());
+            same = manifest_if_same(newest.release.release, newest.manifest, options, prepared);
+        }
+    }
+    Seed seed = std::move(prepared.seed);
+    if (same.empty()) return seed;
+    seed.facts = facts_of(manifest::parse_manifest(same, seed.facts.name));
+    seed.manifest = std::move(same);
+    return seed;
+}
+
+}  // namespace shoal::client
