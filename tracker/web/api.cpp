@@ -81,10 +81,13 @@ void Api::handle(const http::Request& request, http::Response& response) {
 
 std::size_t Api::body_limit(const http::Request& request) const {
     constexpr std::size_t kOthers = std::size_t{1} << 20;
+    // A follower needs no token to return a release that the tracker has lost.
+    constexpr std::size_t kMaxRecoveryBytes = (std::size_t{16} << 20) + (std::size_t{64} << 10);
     const bool manifest = request.method == "POST" && request.path == kTorrents;
-    if (ChannelRoutes::owns(request.path) &&
-        (role_of(request) >= Role::kPublish || channels_.accepts_recovery(request)))
-        return ChannelRoutes::kMaxBodyBytes;
+    if (ChannelRoutes::owns(request.path)) {
+        if (role_of(request) >= Role::kPublish) return ChannelRoutes::kMaxBodyBytes;
+        if (channels_.accepts_recovery(request)) return kMaxRecoveryBytes;
+    }
     return manifest && may_operate(request) ? manifest::kMaxManifestBytes : kOthers;
 }
 
@@ -92,18 +95,18 @@ void Api::refuse(const http::Request& request, http::Response& response) const {
     constexpr int kTooLarge = 413;
     if (!owns(request.path)) return;
     const bool manifest = request.method == "POST" && request.path == kTorrents;
-    if (response.status == kTooLarge && manifest) {
+    const bool to_channel = ChannelRoutes::owns(request.path);
+    if (response.status == kTooLarge && (manifest || (to_channel && role_of(request) >= Role::kPublish))) {
         // Who has no token has the smaller limit, and is better told about the token.
-        if (!authorized(request, response)) return;
+        if (manifest && !authorized(request, response)) return;
         return answer_error(response, kTooLarge,
                             fmt::format("the body is larger than {} MiB, the maximum for a manifest",
                                         manifest::kMaxManifestBytes >> 20));
     }
-    if (response.status == kTooLarge && ChannelRoutes::owns(request.path)) {
-        return answer_error(
-            response, kTooLarge,
-            "the body is larger than 1 MiB: a release whose manifest is that large, up to 16 MiB, "
-            "needs the admin token, or a publisher's");
+    if (response.status == kTooLarge && to_channel) {
+        return answer_error(response, kTooLarge,
+                            "the body is larger than 1 MiB: a release whose manifest is that large "
+                            "needs the admin token, or a publisher's");
     }
     std::string text = response.body;
     while (text.ends_with('\n')) text.pop_back();
