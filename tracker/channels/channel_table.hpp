@@ -15,13 +15,13 @@
 #include "channel/ratchet.hpp"
 #include "channel/root.hpp"
 #include "common/base/mutex.hpp"
+#include "manifest/ceiling.hpp"
 #include "tracker/channels/channel_view.hpp"
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {
 
-/// The largest manifest of a release: 4 TB in 5 MiB pieces.
-inline constexpr std::size_t kMaxReleaseManifestBytes = std::size_t{16} << 20;
+inline constexpr std::size_t kMaxReleaseManifestBytes = manifest::kMaxManifestBytes;
 
 /// What became of a root or a publication that was sent.
 struct ChannelAnswer {

@@ -42,7 +42,7 @@ class ChannelRoutes {
     /// holds.
     static constexpr std::size_t kMaxBodyBytes = kMaxReleaseManifestBytes + (std::size_t{64} << 10);
 
-    /// Whether a follower may send the release that this request is for, up to kMaxBodyBytes.
+    /// Whether a follower may send the release that this request is for without a token.
     [[nodiscard]] bool accepts_recovery(const http::Request& request) const;
 
     /// Says the current heads again to who listens: a head that came between a listener's first answer and

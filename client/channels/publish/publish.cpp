@@ -16,6 +16,7 @@
 #include "client/send/source_mounts.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
+#include "manifest/ceiling.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client {
@@ -200,6 +201,20 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
     return wait;
 }
 
+/// Fails before the content is hashed if a tracker would refuse its manifest.
+void require_size_accepted(const Publisher& publisher, const manifest::CreateOptions& create,
+                           const manifest::Walk& walk) {
+    try {
+        publisher.trackers().require_size_accepted(manifest::predict_size(create, walk).bytes);
+    } catch (const Error&) {
+        // Content that is published already is only seeded, which needs no token.
+        std::int64_t bytes = 0;
+        for (const manifest::WalkedFile& file : walk.files) bytes += static_cast<std::int64_t>(file.size);
+        const auto current = publisher.current();
+        if (!current || !current->said.release || current->said.release->release.size != bytes) throw;
+    }
+}
+
 }  // namespace
 
 manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
@@ -257,6 +272,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     };
     SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
     if (!copy && !listed.single_file) mounts.require_present();
+    require_size_accepted(publisher, prepare.create, listed);
     const auto take_snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
         if (copy)

@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/base/error.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {
@@ -147,6 +149,21 @@ bool ChannelTracker::remove(const std::string& name) const {
 void ChannelTracker::send_heartbeat(const std::string& name, std::string_view json) const {
     const Answer answer = call("POST", "/" + name + "?watcher", json, std::chrono::seconds(2));
     if (answer.head.status != 200 && answer.head.status != 405) refuse(answer);
+}
+
+void ChannelTracker::require_size_accepted(const std::string& name, std::uint64_t bytes) const {
+    constexpr std::uint64_t kAlwaysAccepted = 1U << 20;
+    constexpr std::uint64_t kMaxProbeBytes = 17U << 20;  // above every limit except the ceiling
+    if (bytes <= kAlwaysAccepted) return;
+    // Every version checks the size of a body before its route, and has no such route.
+    const Answer answer =
+        call("POST", "/" + name + "?size", std::string(std::min(bytes, kMaxProbeBytes), ' '));
+    if (answer.head.status != 413) return;
+    throw Error(
+        ExitCode::kUsage, url_,
+        fmt::format("refuses the manifest of this release, which will have at least {}", format_size(bytes)),
+        "above 1 MiB, pass a publisher's or the admin token in --token-file; above 16 MiB, the "
+        "tracker must also be newer than 0.4.0");
 }
 
 void ChannelTracker::send(const std::string& method, const std::string& path, std::string_view body) const {

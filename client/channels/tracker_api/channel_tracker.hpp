@@ -11,6 +11,7 @@
 #include "client/fleet/fleet_access.hpp"
 #include "common/base/error.hpp"
 #include "common/fetch/tracker_api.hpp"
+#include "manifest/ceiling.hpp"
 
 namespace shoal::client {
 
@@ -60,6 +61,8 @@ class ChannelTracker {
     [[nodiscard]] bool remove(const std::string& name) const;
     /// Waits for two seconds at most. A tracker that is too old for heartbeats is not an error.
     void send_heartbeat(const std::string& name, std::string_view json) const;
+    /// Throws Error (kUsage) if the tracker refuses a manifest of this size from this caller.
+    void require_size_accepted(const std::string& name, std::uint64_t bytes) const;
     void send_root(std::string_view file) const { send("POST", "", file); }
     void send_publication(const std::string& name, std::string_view bytes) const {
         send("PUT", "/" + name, bytes);
@@ -86,6 +89,6 @@ class ChannelTracker {
 };
 
 /// No answer may be larger.
-inline constexpr std::size_t kMaxManifestOfRelease = std::size_t{16} << 20;
+inline constexpr std::size_t kMaxManifestOfRelease = manifest::kMaxManifestBytes;
 
 }  // namespace shoal::client

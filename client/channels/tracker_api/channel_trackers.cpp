@@ -223,6 +223,16 @@ void ChannelTrackers::publish(const channel::Publication& publication) const {
     *last_ = publication;
 }
 
+void ChannelTrackers::require_size_accepted(std::uint64_t bytes) const {
+    for (const ChannelTracker& tracker : trackers_) {
+        try {
+            tracker.require_size_accepted(root_.name, bytes);
+        } catch (const Error& failure) {
+            if (failure.code() != ExitCode::kNoPeer) throw;
+        }
+    }
+}
+
 void ChannelTrackers::offer(const channel::SignedRelease& release, std::string_view manifest) const {
     const std::string bytes = channel::write_package(release, manifest);
     each([&](const ChannelTracker& tracker) { tracker.send_package(root_.name, bytes); });

@@ -83,6 +83,8 @@ class ChannelTrackers {
     void report_watcher(std::string_view problem, bool stopped) const;
 
     void publish(const channel::Publication& publication) const;
+    /// See ChannelTracker. A tracker that cannot be reached is left to the publication.
+    void require_size_accepted(std::uint64_t bytes) const;
     /// A release that waits for a head.
     void offer(const channel::SignedRelease& release, std::string_view manifest) const;
     /// A head of a release that the trackers keep. One that lacks it gets it from another.
