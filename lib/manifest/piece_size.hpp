@@ -36,12 +36,10 @@ constexpr std::uint32_t piece_size_for(std::uint64_t bytes, PieceSizeRange range
 }
 
 /// The same for the next version of content that had pieces of `last` bytes. Another size changes all hashes,
-/// so `last` stays unless it is far too large, or is too small and gives more than 8,192 pieces.
+/// so `last` stays while it is within a factor of two.
 constexpr std::uint32_t next_piece_size(std::uint64_t bytes, std::uint32_t last) {
-    constexpr std::uint64_t kHarmlessPieces = 8192;
     const std::uint32_t size = piece_size_for(bytes);
-    const bool too_small = last < size / 2 && bytes > kHarmlessPieces * last;
-    return too_small || last > 4 * size ? size : last;
+    return last >= size / 2 && last <= 2 * size ? last : size;
 }
 
 }  // namespace shoal::manifest

@@ -39,7 +39,8 @@ TEST(PieceSize, ChangesRarelyWhileContentGrows) {
     std::uint32_t size = 0;
     for (std::uint64_t bytes = 1000; bytes < gibibytes(2048); bytes += bytes / 10)
         used.insert(size = next_piece_size(bytes, size));
-    EXPECT_EQ(used, (std::set{kibibytes(32), kibibytes(512), mebibytes(5), mebibytes(16)}));
+    EXPECT_EQ(used, (std::set{kibibytes(32), kibibytes(128), kibibytes(512), mebibytes(2), mebibytes(5),
+                              mebibytes(16)}));
 }
 
 TEST(PieceSize, StaysWhileContentVariesAroundAThreshold) {
@@ -50,7 +51,8 @@ TEST(PieceSize, StaysWhileContentVariesAroundAThreshold) {
     }
 }
 
-TEST(PieceSize, ShrinksForMuchSmallerContent) {
+TEST(PieceSize, FollowsContentOfAVeryDifferentSize) {
+    EXPECT_EQ(next_piece_size(mebibytes(100), 32U << 10), kibibytes(128));
     EXPECT_EQ(next_piece_size(mebibytes(4), 5U << 20), kibibytes(32));
 }
 
