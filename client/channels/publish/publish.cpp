@@ -273,6 +273,10 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
     if (!copy && !listed.single_file) mounts.require_present();
     require_size_accepted(publisher, prepare.create, listed);
+    // The hard links of an interrupted run have changed the ctimes of a copy, whose files are never
+    // rewritten.
+    for (manifest::WalkedFile& file : listed.files)
+        if (copy && !file.version.empty()) file.version = fmt::format("{} {}", file.inode, file.modified);
     const auto take_snapshot = [&](const manifest::Walk& walk) {
         // Hard links suffice for a copy, whose files are replaced but never rewritten.
         if (copy)
