@@ -11,4 +11,5 @@ shoal_unit_test(tracker_tests
     shared/channel_bytes_test.cpp shared/eviction_watch_test.cpp shared/merge_completions_test.cpp shared/merge_test.cpp shared/record_bytes_test.cpp shared/redis_address_test.cpp shared/redis_master_test.cpp shared/redis_store_test.cpp)
 shoal_unit_test(channel_table_tests
   LIBRARIES shoal_tracker_channels shoal_manifest
-  SOURCES channels/channel_feed_test.cpp channels/channel_recovery_test.cpp channels/channel_table_test.cpp)
+  SOURCES channels/channel_feed_test.cpp channels/channel_recovery_test.cpp channels/channel_table_test.cpp
+    channels/package_handout_test.cpp)

@@ -47,6 +47,11 @@ class Client {
         return all;
     }
     [[nodiscard]] std::string read_all() const { return read_until({}); }
+    /// Returns false if the server hangs up before so many bytes have arrived.
+    [[nodiscard]] bool skip(std::size_t bytes) const {
+        std::string buffer(bytes, '\0');
+        return ::recv(fd_, buffer.data(), bytes, MSG_WAITALL) == static_cast<ssize_t>(bytes);
+    }
 
   private:
     int fd_;
@@ -220,6 +225,38 @@ TEST_F(HttpServerTest, DisconnectsASubscriberWithMoreThan32QueuedEvents) {
     };
     EXPECT_TRUE(delivers(32));
     EXPECT_FALSE(delivers(33));
+}
+
+TEST_F(HttpServerTest, SendsSharedBytesAfterTheBodyAndThenReleasesThem) {
+    const auto bytes = std::make_shared<const std::string>(std::string(20 << 20, 'a') + "z");
+    Server other(options(), [&](const Request&, Response& response) {
+        response.body = "start";
+        response.shared = {bytes, *bytes};
+    });
+    other.start();
+    const Client client(other.addresses().front());
+    client.send("GET / HTTP/1.1\r\n\r\n");
+    const std::string answer = client.read_until("az");
+    EXPECT_THAT(answer.substr(0, 200), testing::HasSubstr("Content-Length: 20971526\r\n"));
+    EXPECT_TRUE(answer.ends_with("\r\n\r\nstart" + *bytes));
+    while (bytes.use_count() > 1) std::this_thread::yield();
+    client.send("HEAD / HTTP/1.1\r\nConnection: close\r\n\r\n");
+    EXPECT_THAT(client.read_all(), testing::EndsWith("\r\n\r\n"));
+}
+
+TEST_F(HttpServerTest, KeepsSendingToAClientThatReadsSlowly) {
+    ServerOptions impatient = options();
+    impatient.write_timeout = std::chrono::seconds(2);
+    constexpr std::size_t kParts = 40;
+    Server other(impatient,
+                 [](const Request&, Response& response) { response.body.assign(kParts << 20, 'a'); });
+    other.start();
+    const Client client(other.addresses().front());
+    client.send("GET / HTTP/1.1\r\nConnection: close\r\n\r\n");
+    for (std::size_t part = 0; part < kParts; ++part) {
+        ASSERT_TRUE(client.skip(1 << 20)) << part;
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
 }
 
 TEST_F(HttpServerTest, AllowsALongerBodyToSomeRequests) {

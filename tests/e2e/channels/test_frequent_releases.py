@@ -14,11 +14,11 @@ class FrequentReleases(ClipCase):
         self.start_publisher()
         self.host = self.follower("host")
 
-    def test_the_blocks_of_an_unfinished_piece_are_not_downloaded_again(self):
+    def test_the_data_of_an_unfinished_release_is_not_downloaded_again(self):
         self.record("a")
         self.shoal("limit", "--up", "300kB/s")
         self.publish_tree(self.clips)
-        wait_until(lambda: any(row["downloaded"] > CLIP / 3 for row in self.torrents(self.host)), "a third of the piece")
+        wait_until(lambda: any(row["downloaded"] > CLIP / 3 for row in self.torrents(self.host)), "a third of the clip")
         self.shoal("pause", "all", "--rpc", self.host.rpc)
         self.shoal("limit", "--up", "unlimited")
         self.record("b", size=1000)

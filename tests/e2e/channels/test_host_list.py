@@ -49,7 +49,7 @@ class RealHosts(HostListCase):
         wait_until(lambda: list(self.states().values()) == ["healthy"] * 3, "three healthy hosts")
         dead.daemon.stop(signal.SIGKILL)
         failed.follow("--check", self.script("check", "echo too dark; exit 1"))
-        self.release(2, size=4 << 20)  # one piece, which takes the slow host seven minutes
+        self.release(2, size=4 << 20)  # it takes the slow host seven minutes
         wait_until(lambda: self.states() == {"dead": "behind", "failed": "failed", "good": "healthy"} or self.states()["dead"] == "silent",
                    "the dead host to be off the current release")
         self.restart_later(120)

@@ -12,11 +12,11 @@ from shoal_testing.tools import program
 from tree_support import describe
 
 
-def overwrite_unnoticed(path):
+def overwrite_unnoticed(path, start=b"changed"):
     """Changes the first bytes, and restores the mode and the modification time."""
     before = path.stat()
     with path.open("r+b") as file:
-        file.write(b"changed")
+        file.write(start)
     os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
 
 
@@ -140,7 +140,7 @@ class SharedFiles(ClipCase):
         self.first_release()
         self.start_stalled_release()
         self.shoal("pause", "1", "--rpc", self.host.rpc)
-        overwrite_unnoticed(self.host.to / "1" / "clips" / "c")
+        overwrite_unnoticed(self.host.to / "1" / "clips" / "c", b"x" * CLIP)
         before = describe(self.host.to / "1")
         self.shoal("verify", "2", "--rpc", self.host.rpc)
         wait_until(lambda: self.torrents(self.host)[1]["left"] > 1.5 * CLIP, "the check finds the damage")

@@ -228,6 +228,28 @@ class UpgradeInPlace(MixedCase):
         self.assertEqual((switched("broken"), sorted(switched("third"))), ([], ["new", "old"]))
 
 
+class UnchangedContent(channel_support.ChannelCase):
+    def setUp(self):
+        enter_own_network()
+        super().setUp()
+
+    def test_it_stays_the_current_release_although_its_piece_size_would_differ(self):
+        self.channel()
+        for number, sizes in enumerate(([300_000], [3_000_000, 1000, 4_000_000]), 1):
+            self.content = self.folder / f"tree{number}"
+            self.content.mkdir()
+            for size in sizes:
+                (self.content / str(size)).write_bytes(random.Random(size).randbytes(size))
+            for self.publisher_bin in (RELEASED_BIN, CURRENT_BIN):
+                self.publish()
+                self.assertEqual(len(ask(self.tracker, "status")["releases"]), number)
+            self.tracker.stop()
+            self.shoal("publish", CHANNEL, self.content, "--key", "camera.key", "--seed-for", "0s", "--no-lsd", "--listen", "127.0.0.1:0")
+            self.tracker.start()
+            self.publish()
+            self.assertEqual(len(ask(self.tracker, "status")["releases"]), number, "also without a tracker")
+
+
 class SharedRedis:
     """The channel names only one tracker, so the other learns everything through Redis."""
 
