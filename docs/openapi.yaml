@@ -207,6 +207,8 @@ paths:
         - {name: part, in: query, schema: {type: string, enum: [head, manifest, release, signature, root]}}
         - {name: version, in: query, description: "with `part=root`: of an earlier root, which the tracker may keep", schema: {type: integer, minimum: 1}}
         - {name: release, in: query, description: "the digest of one that the tracker keeps", schema: {type: string, pattern: "^[0-9a-f]{64}$"}}
+        - {name: Shoal-Package, in: header, description: "with `release`: allows the status 202; see channel-format.md", schema: {type: string, enum: [whole, without-index]}}
+        - {name: Shoal-Stalled, in: header, description: "with `Shoal-Package`: the peers do not deliver the release's manifest", schema: {type: string}}
       description: >-
         With `?status` releases, and how many hosts are in which state; with `?hosts` each host that follows the channel; with `?log` what was
         done to it. With `?events` server-sent events named `head` instead, whose data is JSON with `sequence`, `head`, `root_version` and `now`; with
@@ -223,6 +225,9 @@ paths:
                 type: object
                 required: [sequence, head, root_version, now]
                 properties: {now: {type: integer, description: "the tracker's clock, in Unix seconds, by which a follower can notice that its own is wrong"}}
+        "202":
+          description: The info dictionary of the torrent by which followers pass this release's manifest on
+          content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bencoded"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -268,7 +273,7 @@ paths:
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
         `?watcher` needs the role `publish` where the tracker has a token file.
         `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
-        status is 403 for any other release, and 409 if the tracker lacks no release. The body may exceed 1 MiB for 16 s after `send_release`.
+        status is 403 for any other release, and 409 if the tracker lacks no release. A host that lacks it too sends an empty body. The body may exceed 1 MiB for 16 s after `send_release`.
       security: [{}, {bearer: []}]
       requestBody:
         required: true
