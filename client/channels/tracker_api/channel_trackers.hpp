@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -82,6 +83,8 @@ class ChannelTrackers {
     void report_watcher(std::string_view problem, bool stopped) const;
 
     void publish(const channel::Publication& publication) const;
+    /// See ChannelTracker. A tracker that cannot be reached is left to the publication.
+    void require_size_accepted(std::uint64_t bytes) const;
     /// A release that waits for a head.
     void offer(const channel::SignedRelease& release, std::string_view manifest) const;
     /// A head of a release that the trackers keep. One that lacks it gets it from another.
@@ -96,6 +99,10 @@ class ChannelTrackers {
     std::vector<std::string> announce_urls_;
     std::vector<ChannelTracker> trackers_;
     std::function<void(const std::string&)> warn_;
+    /// The publication that was read or sent last, so that its manifest is not downloaded again. Copies of
+    /// this object share it, and only one thread may call current() and publish().
+    std::shared_ptr<std::optional<channel::Publication>> last_ =
+        std::make_shared<std::optional<channel::Publication>>();
 };
 
 }  // namespace shoal::client
