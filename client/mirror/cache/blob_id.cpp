@@ -1,12 +1,12 @@
 #include "client/mirror/cache/blob_id.hpp"
 
 #include <algorithm>
-#include <bit>
 
 #include "client/swarm/draft_hooks.hpp"
 #include "common/text/bencode_writer.hpp"
 #include "common/text/text.hpp"
 #include "manifest/draft.hpp"
+#include "manifest/piece_size.hpp"
 
 namespace shoal::mirror {
 
@@ -25,7 +25,8 @@ std::string BlobId::file_name() const {
 }
 
 std::uint64_t BlobId::piece_size() const {
-    return std::clamp<std::uint64_t>(std::bit_floor(size / 512), 128 << 10, 4 << 20);
+    // Hosts of all versions must derive the same info-hash from a blob's size, so this range is fixed.
+    return manifest::piece_size_for(size, {128U << 10, 4U << 20});
 }
 
 std::uint32_t BlobId::pieces() const {
