@@ -11,21 +11,21 @@
 namespace shoal::manifest {
 
 /// The smallest and largest pieces that a route uses, in bytes.
-struct PieceRange {
+struct PieceSizeRange {
     std::uint32_t min = 32U << 10;
     std::uint32_t max = 16U << 20;
 };
 
 /// Small pieces cost more messages, which pays only if a piece needs many hops.
-constexpr PieceRange piece_range_for(std::size_t hosts) {
+constexpr PieceSizeRange piece_range_for(std::size_t hosts) {
     constexpr std::size_t kManyHosts = 64;
-    return hosts < kManyHosts ? PieceRange{.min = 128U << 10} : PieceRange{};
+    return hosts < kManyHosts ? PieceSizeRange{.min = 128U << 10} : PieceSizeRange{};
 }
 
 /// A fan-out approaches the time of one copy only with many pieces, but each piece costs messages and 20
 /// bytes of manifest. Content gets 512 to 1,024 pieces of 64 KiB to 5 MiB. Below 8 MiB they have 32 KiB,
 /// above 320 GiB 8 MiB, and above 512 GiB 16 MiB. The range limits the result.
-constexpr std::uint32_t piece_size_for(std::uint64_t bytes, PieceRange range = {}) {
+constexpr std::uint32_t piece_size_for(std::uint64_t bytes, PieceSizeRange range = {}) {
     constexpr std::uint64_t kWantedPieces = 512;
     constexpr std::uint64_t kManyPieces = 65536;
     const std::uint64_t smallest = bytes < (8U << 20) ? 32U << 10 : 64U << 10;
