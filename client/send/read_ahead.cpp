@@ -6,10 +6,22 @@
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "hashing/holes.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
 
 namespace shoal::client {
+namespace {
+
+hashing::Sha1Digest sha1_of_piece(const std::vector<std::byte>& bytes) {
+    hashing::Sha1Digest digest{};
+    const hashing::Message message{bytes.data(), bytes.size()};
+    hashing::hash_messages(hashing::KernelChoice::measured(hashing::Algorithm::kSha1).best(1), {&message, 1},
+                           digest.data());
+    return digest;
+}
+
+}  // namespace
 
 ReadAhead::ReadAhead(hashing::Content content, const hashing::HashOptions& options, std::size_t limit)
     : content_(std::move(content)),
@@ -85,25 +97,26 @@ void ReadAhead::read_in_order() {
 
 void ReadAhead::load(std::size_t piece, bool requested) try {
     const std::uint64_t offset = piece * options_.piece_size;
-    const Bytes bytes = unused_buffer();
-    bytes->resize(std::min<std::uint64_t>(options_.piece_size, content_.size() - offset));
-    if (arrived_) await_arrival(offset, offset + bytes->size());
-    hashing::ContentReader reader(content_, policy_);
-    reader.seek(offset);
-    reader.read(bytes->data(), bytes->size());
-    hashing::Sha1Digest digest{};
-    const hashing::Message message{bytes->data(), bytes->size()};
-    hashing::hash_messages(hashing::KernelChoice::measured(hashing::Algorithm::kSha1).best(1), {&message, 1},
-                           digest.data());
+    const std::uint64_t size = std::min<std::uint64_t>(options_.piece_size, content_.size() - offset);
+    if (arrived_) await_arrival(offset, offset + size);
+    Bytes bytes;
+    if (arrived_ || !hashing::HoleFinder(content_).is_hole(offset, size)) {
+        bytes = unused_buffer();
+        bytes->resize(size);
+        hashing::ContentReader reader(content_, policy_);
+        reader.seek(offset);
+        reader.read(bytes->data(), size);
+    }
+    const hashing::Sha1Digest digest = bytes ? sha1_of_piece(*bytes) : zero_digests_.sha1(size);
 
     const Lock lock(mutex_);
     hashes_.sha1[piece] = digest;
     states_[piece] = State::kHashed;
     --reading_;
     ++hashed_;
-    if (requested || !finishing_ || ahead_.size() < max_ahead_)
+    if (bytes && (requested || !finishing_ || ahead_.size() < max_ahead_))
         ahead_[piece] = bytes;
-    else
+    else if (bytes)
         spare_.push_back(bytes);
     changed_.notify_all();
 } catch (...) {

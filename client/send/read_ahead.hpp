@@ -6,6 +6,7 @@
 
 #include "client/swarm/draft_hooks.hpp"
 #include "hashing/piece_hasher.hpp"
+#include "hashing/zero_digests.hpp"
 
 namespace shoal::client {
 
@@ -48,7 +49,7 @@ class ReadAhead {
 
     void read_in_order();
     /// Reads and hashes a piece that the caller has claimed. If it is not `requested`, it is kept only within
-    /// the limit.
+    /// the limit. A hole is neither read nor kept.
     void load(std::size_t piece, bool requested);
     /// For bytes that are not kept. The session would refuse a file that was written to since it opened it.
     Buffered read_from_files(std::uint64_t offset, std::span<char> out, bool wait);
@@ -61,6 +62,7 @@ class ReadAhead {
     const hashing::HashOptions options_;
     const std::size_t max_ahead_;  ///< pieces
     hashing::ReadPolicy policy_;
+    hashing::ZeroDigests zero_digests_;
     Arrived arrived_;  ///< null if the files are complete
 
     Mutex mutex_;

@@ -4,12 +4,14 @@ add_library(shoal_hashing STATIC
   hash_job.cpp
   hash_worker.cpp
   hex_digest.cpp
+  holes.cpp
   kernel_choice.cpp
   lane_hasher.cpp
   lane_kernel.cpp
   merkle.cpp
   piece_hasher.cpp
-  stream_hasher.cpp)
+  stream_hasher.cpp
+  zero_digests.cpp)
 target_link_libraries(shoal_hashing PUBLIC shoal_common PRIVATE OpenSSL::Crypto shoal_warnings)
 
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")

@@ -9,6 +9,7 @@
 
 #include "common/base/mutex.hpp"
 #include "hashing/piece_hasher.hpp"
+#include "hashing/zero_digests.hpp"
 
 namespace shoal::hashing {
 
@@ -56,6 +57,7 @@ class HashJob {
     [[nodiscard]] const Content& content() const { return content_; }
     [[nodiscard]] const HashOptions& options() const { return options_; }
     [[nodiscard]] ReadPolicy& read_policy() { return policy_; }
+    [[nodiscard]] ZeroDigests& zero_digests() { return zero_digests_; }
     /// Threads write to different pieces.
     PieceHashes& result() { return result_; }
 
@@ -67,6 +69,7 @@ class HashJob {
     const unsigned threads_;
     const std::size_t piece_count_;
     ReadPolicy policy_;
+    ZeroDigests zero_digests_;
     PieceHashes result_;
 
     Mutex mutex_;

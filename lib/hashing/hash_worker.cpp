@@ -1,6 +1,7 @@
 #include "hashing/hash_worker.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstring>
 
 #include "hashing/merkle.hpp"
@@ -15,7 +16,8 @@ static_assert(kStepBytes >= kMaxLanes * kBlockBytes, "a step is at least one blo
 
 }  // namespace
 
-HashWorker::HashWorker(HashJob& job) : job_(job), buffer_(make_aligned_buffer(kStepBytes)) {}
+HashWorker::HashWorker(HashJob& job)
+    : job_(job), holes_(job.content()), buffer_(make_aligned_buffer(kStepBytes)) {}
 
 const LaneKernel& HashWorker::best_kernel(Algorithm algorithm, std::size_t messages) const {
     const HashOptions& options = job_.options();
@@ -25,8 +27,41 @@ const LaneKernel& HashWorker::best_kernel(Algorithm algorithm, std::size_t messa
 
 void HashWorker::run(std::uint64_t end) {
     while (const auto group = job_.take([this](std::size_t available) { return wanted(available); }, end)) {
-        hash_group(*group);
+        const std::size_t group_end = group->first + group->count;
+        std::size_t unread = group->first;
+        for (std::size_t piece = group->first; piece < group_end; ++piece) {
+            if (!conclude_without_reading(piece)) continue;
+            hash_run(unread, piece);
+            unread = piece + 1;
+        }
+        hash_run(unread, group_end);
         if (job_.stopping()) return;
+    }
+}
+
+bool HashWorker::conclude_without_reading(std::size_t piece) {
+    const std::uint64_t start = job_.piece_start(piece);
+    const std::size_t bytes = job_.piece_bytes(piece);
+    if (job_.options().on_unreadable == OnUnreadable::kMark && holes_.is_missing(start, bytes)) {
+        job_.read_policy().errors[job_.content().file_at(start)] = ENOENT;
+        job_.mark_unreadable(piece);
+    } else if (!holes_.is_hole(start, bytes)) {
+        return false;
+    }
+    ZeroDigests& digests = job_.zero_digests();
+    if (job_.options().sha1) job_.result().sha1[piece] = digests.sha1(bytes);
+    if (job_.options().sha256)
+        job_.result().sha256[piece] = digests.root(job_.file_bytes(piece), job_.tree_width(piece));
+    job_.bytes_done.fetch_add(bytes, std::memory_order_relaxed);
+    return true;
+}
+
+void HashWorker::hash_run(std::size_t first, std::size_t end) {
+    while (first < end) {
+        // The best kernel for a part of a group may have fewer lanes than that part has pieces.
+        const std::size_t count = std::min(end - first, wanted(end - first));
+        hash_group({first, static_cast<unsigned>(count)});
+        first += count;
     }
 }
 

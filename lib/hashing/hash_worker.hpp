@@ -8,6 +8,7 @@
 
 #include "hashing/aligned_buffer.hpp"
 #include "hashing/hash_job.hpp"
+#include "hashing/holes.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
 
@@ -27,6 +28,10 @@ class HashWorker {
     [[nodiscard]] const LaneKernel& best_kernel(Algorithm algorithm, std::size_t messages) const;
     /// How many pieces to take of `available` ones.
     [[nodiscard]] std::size_t wanted(std::size_t available) const;
+    /// Concludes a piece that has only holes, or whose file is missing. @return false if it must be read
+    bool conclude_without_reading(std::size_t piece);
+    /// Reads and hashes the pieces from `first` to before `end`.
+    void hash_run(std::size_t first, std::size_t end);
     void hash_group(const Group& group);
     /// SHA-1 directly from the page cache. @return false if the group must be read instead
     bool hash_mapped(const Group& group);
@@ -39,6 +44,7 @@ class HashWorker {
     const std::byte* zeros();
 
     HashJob& job_;
+    HoleFinder holes_;
     AlignedBuffer buffer_;
     std::unique_ptr<std::byte[]> zeros_;
     std::vector<std::unique_ptr<ContentReader>> readers_;  // one a lane: each walks its own piece

@@ -9,6 +9,7 @@
 
 #include "hashing/hash_job.hpp"
 #include "hashing/hash_worker.hpp"
+#include "hashing/holes.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -28,14 +29,16 @@ void read_ahead(HashJob& job) try {
     constexpr std::uint64_t kWindow = 64u << 20;  // beyond what the workers have taken
     constexpr std::uint64_t kStep = 4u << 20;     // short, so that the end of the job is not kept waiting
     ContentReader reader(job.content(), job.read_policy());
+    HoleFinder holes(job.content());
     std::uint64_t position = 0;
     while (const auto taken = job.wait_until_taken(position - std::min(position, kWindow))) {
         const std::uint64_t end = std::min(*taken + kWindow, job.content().size());
         while (position < end && !job.stopping()) {
             const std::size_t piece = position / job.options().piece_size;
-            const std::uint64_t bytes = std::min(kStep, job.piece_start(piece + 1) - position);
+            const std::uint64_t bytes =
+                std::min(kStep, job.piece_start(piece) + job.piece_bytes(piece) - position);
             reader.seek(position);
-            if (!job.is_skipped(piece)) reader.prefetch(bytes);
+            if (!job.is_skipped(piece) && !holes.is_hole(position, bytes)) reader.prefetch(bytes);
             position += bytes;
         }
         if (end == job.content().size()) return;

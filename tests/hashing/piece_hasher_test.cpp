@@ -38,6 +38,19 @@ struct Fixture {
         files.push_back({path.string(), size, false});
         stream.insert(stream.end(), bytes.begin(), bytes.end());
     }
+    /// Adds a file that is a hole, except for one byte at each of the offsets.
+    void add_sparse(std::size_t size, const std::vector<std::size_t>& offsets) {
+        const auto path = folder / std::to_string(files.size());
+        const std::size_t start = stream.size();
+        stream.resize(start + size);
+        std::ofstream file(path, std::ios::binary);
+        for (const std::size_t offset : offsets) {
+            file.seekp(static_cast<std::streamoff>(offset)).put('x').flush();
+            stream[start + offset] = std::byte{'x'};
+        }
+        std::filesystem::resize_file(path, size);
+        files.push_back({path.string(), size, false});
+    }
     void add_padding(std::size_t size) {
         files.push_back({"", size, true});
         stream.resize(stream.size() + size);
@@ -193,6 +206,60 @@ TEST(HashPieces, MakesTheRootOfEachPieceOfAlignedContent) {
     }
 }
 
+TEST(HashPieces, GivesHolesTheHashesOfWrittenZeros) {
+    Fixture fixture;
+    fixture.add_sparse(40 * kPiece + 20'000,
+                       {0, 7 * kPiece - 1, 9 * kPiece, 10 * kPiece, 11 * kPiece + 9000});
+    fixture.add_padding(kPiece - 20'000);
+    fixture.add_sparse(9 * kPiece + 1, {});
+    std::vector<ContentFile> written = fixture.files;
+    for (std::size_t at = 0; ContentFile & file : written) {
+        file.path = fixture.folder / ("written" + std::to_string(at));
+        std::ofstream(file.path, std::ios::binary)
+            .write(reinterpret_cast<const char*>(&fixture.stream[at]),
+                   static_cast<std::streamsize>(file.size));
+        at += file.size;
+    }
+    for (const KernelChoice& choice : choices(Algorithm::kSha1)) {
+        HashOptions both = options(kPiece, 1);
+        both.sha256 = true;
+        both.sha1_kernels = &choice;
+        const auto hashes = hash_pieces(Content(fixture.files), both, {});
+        EXPECT_EQ(hashes.sha1, reference_pieces(fixture.stream, kPiece));
+        EXPECT_EQ(hashes.sha256, hash_pieces(Content(written), both, {}).sha256);
+    }
+}
+
+// Hashing these bytes would exceed the test's time limit.
+TEST(HashPieces, ReadsNeitherATerabyteOfHolesNorOneOfAMissingFile) {
+    constexpr std::uint64_t kTerabyte = std::uint64_t{1} << 40;
+    constexpr std::uint32_t kLargePiece = 16u << 20;
+    Fixture fixture;
+    fixture.add(0);
+    const std::string path = fixture.files[0].path;
+    std::filesystem::resize_file(path, kTerabyte);
+    HashOptions mark = options(kLargePiece, 2);
+    mark.on_unreadable = OnUnreadable::kMark;
+    const auto hashes = hash_pieces(Content({{path, kTerabyte}, {path + ".missing", kTerabyte}}), mark, {});
+    const Sha1Digest zeros = reference_pieces(std::vector<std::byte>(kLargePiece), kLargePiece).front();
+    for (std::size_t piece = 0; piece < kTerabyte / kLargePiece; ++piece) {
+        ASSERT_EQ(hashes.sha1[piece], zeros);
+        ASSERT_FALSE(hashes.unreadable[piece]);
+        ASSERT_TRUE(hashes.unreadable[piece + kTerabyte / kLargePiece]);
+    }
+    EXPECT_EQ(hashes.errors, (std::vector<int>{0, ENOENT}));
+}
+
+TEST(HashPieces, TakesNothingBeyondTheEndOfASparseFileForAHole) {
+    Fixture fixture;
+    fixture.add_sparse(10 * kPiece, {});
+    std::filesystem::resize_file(fixture.files[0].path, 9 * kPiece);
+    HashOptions mark = options(kPiece, 1);
+    mark.on_unreadable = OnUnreadable::kMark;
+    EXPECT_TRUE(hash_pieces(Content(fixture.files), mark, {}).unreadable.back());
+    EXPECT_THROW(hash_pieces(Content(fixture.files), options(kPiece, 1), {}), Error);
+}
+
 void expect_file_error(const Content& content, const std::string& named) {
     try {
         hash_pieces(content, options(kPiece, 2), {});
@@ -241,14 +308,13 @@ TEST(HashPieces, MarksThePiecesThatCannotBeReadWhereAsked) {
 }
 
 TEST(HashPieces, StopsWhenTheProgressFunctionSaysSo) {
-    // Sparse, so that it outlasts the first report however fast the machine.
-    TemporaryFolder folder;
-    const auto path = folder / "large";
-    std::ofstream(path).put('x');
-    constexpr std::uint64_t kLarge = std::uint64_t{1} << 40;
-    std::filesystem::resize_file(path, kLarge);
+    // One file many times, so that it outlasts the first report however fast the machine.
+    constexpr std::uint64_t kFile = 8u << 20;
+    constexpr std::uint64_t kLarge = std::uint64_t{1} << 38;
+    Fixture fixture;
+    fixture.add(kFile);
     int calls = 0;
-    const Content content({{path.string(), kLarge, false}});
+    const Content content(std::vector<ContentFile>(kLarge / kFile, fixture.files.front()));
     try {
         hash_pieces(content, options(5u << 20, 2), [&](std::uint64_t done) {
             EXPECT_LT(done, kLarge);

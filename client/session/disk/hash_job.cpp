@@ -110,10 +110,43 @@ class Batch {
     std::vector<hashing::Sha256Digest> digests_;
 };
 
+/// Sets the digests of a piece that a check finds to be a hole. @return false if it must be read
+bool conclude_hole(HashJob& job) {
+    if (!job.in_order || !job.storage->is_hole(job.offset, std::max(job.v1_bytes, job.v2_bytes)))
+        return false;
+    hashing::ZeroDigests& zeros = job.storage->zero_digests();
+    if (job.v1_bytes != 0) {
+        const hashing::Sha1Digest digest = zeros.sha1(static_cast<std::size_t>(job.v1_bytes));
+        std::memcpy(job.digest.data(), digest.data(), digest.size());
+    }
+    auto left = static_cast<std::size_t>(job.v2_bytes);
+    for (lt::sha256_hash& block : job.blocks) {
+        if (left == 0) break;
+        const std::size_t bytes = std::min(left, kBlockBytes);
+        std::memcpy(block.data(), zeros.root(bytes, 1).data(), sizeof block);
+        left -= bytes;
+    }
+    return true;
+}
+
 }  // namespace
 
 void hash_side_by_side(std::span<HashJob> jobs) {
-    Batch(jobs).run();
+    std::size_t to_read = 0;
+    for (HashJob& job : jobs) {
+        if (conclude_hole(job)) continue;
+        if (&job != &jobs[to_read]) std::swap(job, jobs[to_read]);
+        ++to_read;
+    }
+    for (std::span<HashJob> rest = jobs.first(to_read); !rest.empty();) {
+        // The best kernel for the pieces that remain may have fewer lanes than there are pieces.
+        const std::size_t lanes = rest.front().v1_bytes == 0
+                                      ? kMaxLanes
+                                      : KernelChoice::measured(Algorithm::kSha1).best(rest.size()).lanes;
+        const std::size_t count = std::min(rest.size(), lanes);
+        Batch(rest.first(count)).run();
+        rest = rest.subspan(count);
+    }
     for (HashJob& job : jobs) {
         LateHashes* const late = job.storage->draft().hashes.get();
         if (late && !job.error &&

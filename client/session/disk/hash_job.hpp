@@ -43,8 +43,8 @@ struct HashJob {
     ~HashJob() = default;
 };
 
-/// Hashes pieces with the same v1_bytes side by side: at most hashing::kMaxLanes, and where v1_bytes is not 0
-/// no more than the lanes of the kernel that is best for so many. Needs 256 KiB.
+/// Hashes pieces with the same v1_bytes side by side: at most hashing::kMaxLanes. It may reorder the jobs.
+/// Needs 256 KiB.
 void hash_side_by_side(std::span<HashJob> jobs);
 
 }  // namespace shoal::client::disk

@@ -8,11 +8,13 @@
 #include <cerrno>
 #include <climits>
 #include <cstring>
+#include <utility>
 
 #include "client/session/disk/disk_io.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
+#include "hashing/holes.hpp"
 
 namespace shoal::client::disk {
 namespace {
@@ -295,6 +297,23 @@ void Storage::write_extent(const Extent& extent, std::span<iovec> parts, lt::sto
         write_failed(to_parts ? parts_path() : path_of(extent.file), reason);
         fail(error, reason, extent.file, lt::operation_t::file_write);
     }
+}
+
+bool Storage::is_hole(std::int64_t offset, std::int64_t bytes) {
+    lt::storage_error ignored;
+    const auto lock = enter(Wait::kYes, ignored);
+    if (!lock) return false;
+    bool hole = true;
+    for_each_extent(offset, bytes, [&](const Extent& extent) {
+        if (files_.pad_file_at(extent.file)) return true;
+        const bool searched = !in_parts(extent.file) &&
+                              std::cmp_greater_equal(files_.file_size(extent.file), hashing::kMinSparseFile);
+        const OpenFiles::File file = searched ? open(extent.file, false, ignored) : nullptr;
+        hole = file && hashing::is_hole(file->descriptor(), static_cast<std::uint64_t>(extent.in_file),
+                                        static_cast<std::uint64_t>(extent.bytes));
+        return hole;
+    });
+    return hole;
 }
 
 void Storage::will_read(std::int64_t offset, std::int64_t bytes) {

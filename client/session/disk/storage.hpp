@@ -17,6 +17,7 @@
 
 #include "client/session/disk/open_files.hpp"
 #include "client/swarm/draft_hooks.hpp"
+#include "hashing/zero_digests.hpp"
 
 namespace shoal::client::disk {
 
@@ -63,6 +64,9 @@ class Storage {
     /// Writes `bytes` in all from `parts`, one after the other.
     void write(std::int64_t offset, std::span<const iovec> parts, std::int64_t bytes,
                lt::storage_error& error);
+    /// Returns whether these bytes are all holes or padding. It leaves errors for read() to report.
+    bool is_hole(std::int64_t offset, std::int64_t bytes);
+    [[nodiscard]] hashing::ZeroDigests& zero_digests() { return zero_digests_; }
     /// Tells the kernel that this will be read soon and in order.
     void will_read(std::int64_t offset, std::int64_t bytes);
 
@@ -132,6 +136,7 @@ class Storage {
     const std::int64_t total_size_;
     const bool read_only_;
     const DraftHooks draft_;
+    hashing::ZeroDigests zero_digests_;
     mutable std::shared_mutex in_use_;
     mutable Mutex turnstile_;  ///< without it, overlapping reads would keep an exclusive job out forever
     std::atomic<bool> exclusive_ = false;

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstring>
 #include <future>
+#include <map>
 #include <memory>
 #include <span>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "common/base/error.hpp"
 #include "hashing/chunks/chunk_ids.hpp"
 #include "hashing/hash_worker.hpp"
+#include "hashing/holes.hpp"
 
 namespace shoal::chunks {
 namespace {
@@ -51,6 +53,7 @@ class Cutter {
           chunker_(options.sizes),
           policy_(policy),
           reader_(content, policy),
+          holes_(content),
           buffer_(std::make_unique_for_overwrite<std::byte[]>(std::max(kRead, options.sizes.most))) {}
 
     /// Returns the chunks that begin between `begin` and `end`, if one is taken to begin at `from`.
@@ -70,6 +73,14 @@ class Cutter {
         for (std::uint64_t at = from; at < end && !stop;) {
             const std::uint64_t edge = *std::upper_bound(edges_.begin(), edges_.end(), at);
             const std::uint64_t longest = std::min(options_.sizes.most, edge - at);
+            if (holes_.is_hole(at, longest)) {
+                const Chunk chunk = skip_hole(at, longest);
+                at = chunk.end();
+                if (chunk.offset < begin) continue;
+                chunks.push_back(chunk);
+                done += chunk.size;
+                continue;
+            }
             if (at + longest > held_end_) read(at, std::max(at + longest, std::min(at + kRead, most)));
             const std::span<const std::byte> data(buffer_.get() + (at - held_begin_), longest);
             const std::size_t size = chunker_.cut(data);
@@ -86,6 +97,21 @@ class Cutter {
     }
 
   private:
+    /// Returns the chunk that begins a hole of at least `longest` bytes, and moves the reader behind it.
+    Chunk skip_hole(std::uint64_t offset, std::uint64_t longest) {
+        const auto zeros = [&](std::uint64_t bytes) {
+            std::memset(buffer_.get(), 0, bytes);
+            return std::span<const std::byte>(buffer_.get(), bytes);
+        };
+        if (zero_chunk_size_ == 0) zero_chunk_size_ = chunker_.cut(zeros(options_.sizes.most));
+        const std::uint64_t size = std::min(longest, zero_chunk_size_);
+        const auto [known, is_new] = zero_ids_.try_emplace(size);
+        if (is_new && (!options_.wants || options_.wants(size))) known->second = id_of(zeros(size));
+        held_begin_ = held_end_ = offset + size;
+        reader_.seek(held_end_);
+        return {offset, size, known->second};
+    }
+
     /// Holds the bytes from `begin` to `end` then, some of which it may hold already.
     void read(std::uint64_t begin, std::uint64_t end) {
         const std::uint64_t kept = held_end_ - begin;
@@ -101,6 +127,9 @@ class Cutter {
     Chunker chunker_;
     hashing::ReadPolicy& policy_;
     hashing::ContentReader reader_;
+    hashing::HoleFinder holes_;
+    std::uint64_t zero_chunk_size_ = 0;          ///< where the chunker cuts zeros; 0: not yet known
+    std::map<std::uint64_t, ChunkId> zero_ids_;  ///< by size
     std::unique_ptr<std::byte[]> buffer_;
     std::uint64_t held_begin_ = 0;
     std::uint64_t held_end_ = 0;

@@ -12,7 +12,7 @@ import unittest
 
 from channel_support import ChannelCase, Machine
 from shoal_testing.clients import announce_url
-from shoal_testing.content import large_file
+from shoal_testing.content import large_file, slow_to_hash
 from shoal_testing.network import Network
 from shoal_testing.processes import PATIENCE, Background, run, wait_until
 from shoal_testing.tools import program
@@ -239,9 +239,7 @@ class Defaults(unittest.TestCase):
             self.assertEqual([path.name for path in folder.iterdir()], ["m.bin"])
 
     def test_torrentgen_while_it_hashes(self):
-        endless = self.folder / "endless"
-        endless.touch()
-        os.truncate(endless, 1 << 40)  # takes no room, and longer to hash than the test to look
+        endless = slow_to_hash(self.folder / "endless")
         process, folder = self.start(self.hub, "torrentgen", program("torrentgen"), "create", endless, "-a", announce_url(self.hub))
         wait_until(lambda: len(os.listdir(f"/proc/{process.process.pid}/task")) > 1 or process.process.poll() is not None, "it hashes")
         process.process.send_signal(signal.SIGSTOP)  # its descriptors stay as they are while they are read

@@ -1,6 +1,5 @@
 """A first push of a large source sends data before the hosts have its hashes."""
 
-import os
 import pathlib
 import signal
 
@@ -68,9 +67,14 @@ class Draft(LauncherCase):
         self.assertLess(bytes_read(server), 1.05 * self.size)
         self.assert_delivered(self.out("a"))
 
+    def extend_large_file(self):
+        """Makes it longer than the origin reads ahead, without a hole, which would not be read."""
+        with self.large.open("ab") as file:
+            file.write(bytes(70 * MIB - file.tell()))
+
     def push_while(self, change):
         """Changes the source after the draft was written, while the origin waits for the host with most of it read."""
-        os.truncate(self.large, 70 * MIB)
+        self.extend_large_file()
         server = self.mount_uncached()
         self.launcher(a=f"until [ -e {self.folder}/go ]; do sleep 0.05; done")
         push = self.enterContext(Background(self.command("a", "out", ["--connect-timeout", "5m"]), self.folder / "push.log", self.origin,
@@ -97,7 +101,7 @@ class Draft(LauncherCase):
         self.assertFalse((self.out("a") / "model").exists())
 
     def test_hosts_with_any_version_share_one_swarm(self):
-        os.truncate(self.large, 70 * MIB)  # more than the origin reads ahead
+        self.extend_large_file()
         self.mount_uncached()
         self.push("same,older")
         (self.out("older") / "model" / "weights.bin").write_text("older")

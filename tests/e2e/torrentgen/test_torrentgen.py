@@ -13,6 +13,7 @@ import time
 import unittest
 from pathlib import Path
 
+from shoal_testing.content import slow_to_hash
 from shoal_testing.processes import PATIENCE
 from shoal_testing.tools import as_nobody
 from torrentgen_support import MIB, TORRENTGEN, TorrentgenCase, noise
@@ -174,8 +175,7 @@ class Create(TorrentgenCase):
         self.assertEqual(self.names(), ["tree"])
 
     def test_unwritable_output_is_found_before_hashing(self):
-        path = self.write("huge", b"x")
-        os.truncate(path, 1 << 40)  # would take minutes to hash
+        slow_to_hash(self.folder / "huge")
         self.assertIn("no/such/x: No such file", self.err("create", "huge", "-o", "no/such/x", code=5))
         self.assertIn("Is a directory", self.err("create", "huge", "-o", ".", code=5))
 
@@ -188,8 +188,7 @@ class Create(TorrentgenCase):
         self.assertIn(b"No space left", done.stderr)
 
     def test_ctrl_c_leaves_nothing(self):
-        path = self.write("huge", b"x")
-        os.truncate(path, 1 << 40)
+        slow_to_hash(self.folder / "huge")
         for number in (signal.SIGINT, signal.SIGTERM):
             process = subprocess.Popen([TORRENTGEN, "create", "huge"], cwd=self.folder, stderr=subprocess.PIPE)
             self.addCleanup(process.kill)
@@ -201,8 +200,7 @@ class Create(TorrentgenCase):
             self.assertEqual(self.names(), ["huge"])
 
     def test_progress_is_drawn_on_a_terminal_only(self):
-        path = self.write("huge", b"x")
-        os.truncate(path, 1 << 40)
+        slow_to_hash(self.folder / "huge")
         master, slave = pty.openpty()
         process = subprocess.Popen([TORRENTGEN, "create", "huge"], cwd=self.folder, stderr=slave)
         self.addCleanup(process.kill)
@@ -278,8 +276,7 @@ class CreateMore(TorrentgenCase):
         self.assertEqual(len(json.loads(self.out("show", "tree.torrent", "--json"))["unusual"]), 3)
 
     def test_memory_stays_small(self):
-        path = self.write("huge", b"x")
-        os.truncate(path, 8 << 30)
+        slow_to_hash(self.folder / "huge", 8 << 30)
         for form, piece in (("v1", "5MiB"), ("v1", "512MiB"), ("hybrid", "4MiB"), ("v2", "4MiB")):
             process = subprocess.Popen([TORRENTGEN, "create", "huge", "-o", "x", "--format", form, "-p", piece],
                                        cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)

@@ -51,6 +51,21 @@ TEST_F(CutContent, IsTheSameForAnyNumberOfThreads) {
     EXPECT_EQ(cut(content, 3), expected);
 }
 
+TEST_F(CutContent, GivesHolesTheChunksOfWrittenZeros) {
+    constexpr std::size_t kDataAt = 3 << 20;
+    const std::vector<std::byte> some = random_bytes(300'000, 7);
+    std::vector<std::byte> data(9'000'001);
+    std::ranges::copy(some, data.begin() + kDataAt);
+    const hashing::ContentFile sparse{folder_ / "sparse", data.size()};
+    std::ofstream(sparse.path, std::ios::binary)
+        .seekp(kDataAt)
+        .write(reinterpret_cast<const char*>(some.data()), static_cast<std::streamsize>(some.size()));
+    std::filesystem::resize_file(sparse.path, sparse.size);
+    const hashing::ContentFile written = file("written", data);
+    EXPECT_EQ(cut(hashing::Content({sparse, written, sparse})),
+              cut(hashing::Content({written, written, written})));
+}
+
 TEST_F(CutContent, GivesALargeFileTheSameChunksWhereverItLies) {
     const hashing::ContentFile large = file("large", random_bytes(1 << 20, 4));
     const hashing::ContentFile small = file("small", random_bytes(1000, 5));

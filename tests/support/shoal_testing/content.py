@@ -29,6 +29,15 @@ def large_file(path, size):
     return pathlib.Path(path)
 
 
+def slow_to_hash(path, size=32 << 30):
+    """A sparse file with a byte in every 4 MiB, so that no piece of at least that size is a hole."""
+    with open(path, "wb") as file:
+        file.truncate(size)
+        for offset in range(0, size, 4 << 20):
+            os.pwrite(file.fileno(), b"x", offset)
+    return pathlib.Path(path)
+
+
 def folder_of_real_files(path, count=400):
     """`count` files copied from the machine's own, a quarter of them large, with empty ones and Unicode names among them."""
     root = pathlib.Path(path)

@@ -100,6 +100,38 @@ TEST_F(DiskIoTest, BlocksOfTheSecondVersionAreHashedToo) {
     EXPECT_EQ(one, blocks[1]);
 }
 
+TEST_F(DiskIoTest, ACheckGivesHolesTheHashesOfZeros) {
+    constexpr int kWrittenPiece = 2;
+    const std::string written = content_.substr(0, kPieceBytes);
+    content_.assign(6 * kPieceBytes + kBlockBytes + 100, '\0');
+    content_.replace(kWrittenPiece * kPieceBytes, kPieceBytes, written);
+    files_ = {};
+    files_.set_piece_length(kPieceBytes);
+    files_.add_file("t", static_cast<std::int64_t>(content_.size()));
+    files_.set_num_pieces(7);
+    open();
+    write_piece(kWrittenPiece);
+    run();
+    std::vector<std::array<lt::sha256_hash, 4>> blocks(7);
+    std::vector<lt::sha1_hash> digests(7);
+    for (std::size_t piece = 0; piece < digests.size(); ++piece) {
+        disk_->async_hash(torrent_, lt::piece_index_t(static_cast<int>(piece)), blocks[piece],
+                          lt::disk_interface::v1_hash | lt::disk_interface::sequential_access,
+                          [&, piece](lt::piece_index_t, const lt::sha1_hash& digest,
+                                     const lt::storage_error&) { digests[piece] = digest; });
+    }
+    run();
+    for (std::size_t piece = 0; piece < digests.size(); ++piece)
+        EXPECT_EQ(digests[piece], sha1_of(static_cast<int>(piece))) << piece;
+    for (std::size_t at = 0; at < content_.size(); at += kBlockBytes) {
+        const auto digest =
+            hashing::test::reference_hash(hashing::Algorithm::kSha256, &content_[at],
+                                          std::min<std::size_t>(kBlockBytes, content_.size() - at));
+        EXPECT_EQ(blocks[at / kPieceBytes][at % kPieceBytes / kBlockBytes],
+                  lt::sha256_hash(reinterpret_cast<const char*>(digest.data())));
+    }
+}
+
 TEST_F(DiskIoTest, AMissingFileIsAnErrorThatNamesIt) {
     open();
     const lt::storage_error failed = hash_error(0);
