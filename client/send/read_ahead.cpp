@@ -9,9 +9,13 @@
 #include "hashing/holes.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
+#include "hashing/memory_share.hpp"
 
 namespace shoal::client {
 namespace {
+
+/// For each piece that waits to be sent, two more are kept that were sent.
+constexpr std::size_t kKeptPerPieceAhead = 3;
 
 hashing::Sha1Digest sha1_of_piece(const std::vector<std::byte>& bytes) {
     hashing::Sha1Digest digest{};
@@ -26,7 +30,8 @@ hashing::Sha1Digest sha1_of_piece(const std::vector<std::byte>& bytes) {
 ReadAhead::ReadAhead(hashing::Content content, const hashing::HashOptions& options, std::size_t limit)
     : content_(std::move(content)),
       options_(options),
-      max_ahead_(std::max<std::size_t>(limit / options.piece_size, 1)),
+      max_ahead_(std::clamp<std::size_t>(limit / options.piece_size, 1,
+                                         hashing::pieces_in_memory(options.piece_size, kKeptPerPieceAhead))),
       states_((content_.size() + options.piece_size - 1) / options.piece_size) {
     hashes_.sha1.resize(states_.size());
     for (std::size_t piece = 0; piece < options.skipped.size(); ++piece) {
@@ -60,7 +65,8 @@ void ReadAhead::await_arrival(std::uint64_t begin, std::uint64_t end) {
 
 hashing::PieceHashes ReadAhead::hash(const hashing::HashProgress& progress) {
     if (!policy_.cold) return hashing::hash_pieces(content_, options_, progress);
-    std::vector<std::jthread> readers(std::clamp(hashing::default_threads(), 4U, 8U));
+    std::vector<std::jthread> readers(std::min<std::size_t>(
+        std::clamp(hashing::default_threads(), 4U, 8U), hashing::pieces_in_memory(options_.piece_size, 2)));
     try {
         for (std::jthread& reader : readers) reader = std::jthread([this] { read_in_order(); });
         Lock lock(mutex_);

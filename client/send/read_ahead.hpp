@@ -22,6 +22,7 @@ class ReadAhead {
     using Arrived = std::function<bool(const std::string& path, std::uint64_t end)>;
 
     /// @param limit  the bytes that wait to be sent. Twice as many are kept from their first use on.
+    ///               A small memory limit lowers it.
     ReadAhead(hashing::Content content, const hashing::HashOptions& options, std::size_t limit = 64U << 20);
 
     /// The files are still being written. Call it before any other function.

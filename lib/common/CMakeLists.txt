@@ -13,6 +13,7 @@ add_library(shoal_common STATIC
   net/socket_address.cpp
   net/tcp_health.cpp
   posix/child_process.cpp
+  posix/control_groups.cpp
   posix/copy_bytes.cpp
   posix/empty_folders.cpp
   posix/file_io.cpp
@@ -37,6 +38,7 @@ add_library(shoal_common STATIC
   posix/text_file.cpp
   posix/thread_pool.cpp
   posix/usable_cores.cpp
+  posix/usable_memory.cpp
   posix/wake_event.cpp
   text/base64.cpp
   text/bencode_writer.cpp

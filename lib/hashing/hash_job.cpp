@@ -1,7 +1,5 @@
 #include "hashing/hash_job.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <bit>
 #include <chrono>
@@ -9,20 +7,9 @@
 
 #include "common/base/error.hpp"
 #include "hashing/lane_kernel.hpp"
+#include "hashing/memory_share.hpp"
 
 namespace shoal::hashing {
-namespace {
-
-/// Content that would push everything else out of the page cache gives it back. What is smaller stays: it
-/// will be seeded next.
-bool is_larger_than_half_of_memory(std::uint64_t bytes) {
-    const long pages = ::sysconf(_SC_PHYS_PAGES);
-    const long page = ::sysconf(_SC_PAGESIZE);
-    return pages > 0 && page > 0 &&
-           bytes > static_cast<std::uint64_t>(pages) / 2 * static_cast<std::uint64_t>(page);
-}
-
-}  // namespace
 
 HashJob::HashJob(const Content& content, const HashOptions& options, unsigned threads)
     : content_(content),
@@ -32,7 +19,9 @@ HashJob::HashJob(const Content& content, const HashOptions& options, unsigned th
     policy_.on_unreadable = options.on_unreadable;
     if (options.on_unreadable == OnUnreadable::kMark)
         policy_.errors = std::vector<std::atomic<int>>(content.files().size());
-    policy_.drop_behind = is_larger_than_half_of_memory(content.size());
+    // Content that would push everything else out of the page cache gives it back. What is smaller stays: it
+    // will be seeded next.
+    policy_.drop_behind = content.size() > usable_memory() / 2;
     if (options.sha1) result_.sha1.resize(piece_count_);
     if (options.sha256) result_.sha256.resize(piece_count_);
     result_.unreadable.resize(piece_count_);
@@ -46,7 +35,8 @@ std::optional<Group> HashJob::take(const std::function<std::size_t(std::size_t)>
     const auto full = static_cast<std::size_t>(end / options_.piece_size);
     if (next_ >= full && end < content_.size()) return std::nullopt;
     const std::size_t left = next_ < full ? full - next_ : 1;
-    std::size_t fair = (left + threads_ - 1) / threads_;
+    std::size_t fair = std::min<std::size_t>((left + threads_ - 1) / threads_,
+                                             pieces_in_memory(options_.piece_size, threads_));
     for (std::size_t count = 1; count < std::min<std::size_t>(fair, kMaxLanes); ++count)
         if (is_skipped(next_ + count)) fair = count;
     const Group group{next_, static_cast<unsigned>(std::clamp<std::size_t>(wanted(fair), 1, fair))};

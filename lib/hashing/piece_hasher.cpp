@@ -1,15 +1,15 @@
 #include "hashing/piece_hasher.hpp"
 
-#include <sched.h>
-
 #include <algorithm>
 #include <exception>
 #include <functional>
 #include <thread>
 
+#include "common/posix/usable_cores.hpp"
 #include "hashing/hash_job.hpp"
 #include "hashing/hash_worker.hpp"
 #include "hashing/holes.hpp"
+#include "hashing/memory_share.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -26,13 +26,14 @@ void run_worker(HashJob& job) {
 /// The workers of wide lanes read many pieces at a time, a little of each, which no disk likes. This thread
 /// has the kernel read the same bytes in order just before; it only wakes for content that is not in memory.
 void read_ahead(HashJob& job) try {
-    constexpr std::uint64_t kWindow = 64u << 20;  // beyond what the workers have taken
-    constexpr std::uint64_t kStep = 4u << 20;     // short, so that the end of the job is not kept waiting
+    // How far it reads beyond what the workers have taken.
+    const std::uint64_t window = std::min<std::uint64_t>(64u << 20, memory_share(2));
+    constexpr std::uint64_t kStep = 4u << 20;  // short, so that the end of the job is not kept waiting
     ContentReader reader(job.content(), job.read_policy());
     HoleFinder holes(job.content());
     std::uint64_t position = 0;
-    while (const auto taken = job.wait_until_taken(position - std::min(position, kWindow))) {
-        const std::uint64_t end = std::min(*taken + kWindow, job.content().size());
+    while (const auto taken = job.wait_until_taken(position - std::min(position, window))) {
+        const std::uint64_t end = std::min(*taken + window, job.content().size());
         while (position < end && !job.stopping()) {
             const std::size_t piece = position / job.options().piece_size;
             const std::uint64_t bytes =
@@ -50,14 +51,14 @@ void read_ahead(HashJob& job) try {
 }  // namespace
 
 unsigned default_threads() {
-    cpu_set_t set;
-    CPU_ZERO(&set);
-    if (::sched_getaffinity(0, sizeof set, &set) == 0) return static_cast<unsigned>(CPU_COUNT(&set));
-    return std::max(1u, std::thread::hardware_concurrency());
+    return static_cast<unsigned>(usable_cores());
 }
 
 PieceHashes hash_pieces(const Content& content, const HashOptions& options, const HashProgress& progress) {
-    const unsigned wanted = options.threads == 0 ? default_threads() : options.threads;
+    const std::uint64_t wanted =
+        options.threads != 0
+            ? options.threads
+            : std::min<std::uint64_t>(default_threads(), pieces_in_memory(options.piece_size));
     const std::uint64_t pieces = content.size() / options.piece_size + 1;
     const auto threads = static_cast<unsigned>(std::clamp<std::uint64_t>(wanted, 1, pieces));
     HashJob job(content, options, threads);

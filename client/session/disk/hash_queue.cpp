@@ -7,6 +7,7 @@
 
 #include "common/base/thread_name.hpp"
 #include "hashing/kernel_choice.hpp"
+#include "hashing/memory_share.hpp"
 
 namespace shoal::client::disk {
 
@@ -63,7 +64,12 @@ std::size_t HashQueue::side_by_side() const {
     const HashJob& first = jobs_.front();
     const auto fitting = static_cast<std::size_t>(std::count_if(
         jobs_.begin(), jobs_.end(), [&](const HashJob& job) { return job.v1_bytes == first.v1_bytes; }));
-    const std::size_t most = std::min<std::size_t>(fitting, hashing::kMaxLanes);
+    std::size_t most = std::min<std::size_t>(fitting, hashing::kMaxLanes);
+    if (first.in_order) {  // a check has the kernel read all of these pieces at once
+        const auto bytes =
+            static_cast<std::uint64_t>(std::max<std::int64_t>({first.v1_bytes, first.v2_bytes, 1}));
+        most = std::min<std::size_t>(most, hashing::pieces_in_memory(bytes, wanted_threads_));
+    }
     // SHA-256 finds its lanes in the blocks of one piece.
     return first.v1_bytes == 0 ? most : std::min<std::size_t>(most, kernels_.best(most).lanes);
 }

@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
-#include <string>
 
-#include "common/text/text.hpp"
+#include "common/posix/control_groups.hpp"
 
 namespace shoal {
 namespace {
@@ -29,20 +28,8 @@ std::optional<int> quota_of_group(const std::filesystem::path& group) {
 
 std::optional<int> cpu_quota(const std::filesystem::path& membership, const std::filesystem::path& mounts) {
     std::optional<int> smallest;
-    std::ifstream lines(membership);
-    for (std::string line; std::getline(lines, line);) {
-        std::string_view rest = line;  // ID:CONTROLLERS:PATH, where version 2 names no controllers
-        take_until(rest, ':');
-        const std::string_view controllers = take_until(rest, ':');
-        if (!controllers.empty() && std::ranges::count(split_at(controllers, ','), "cpu") == 0) continue;
-        // The top counts too, because a container may have its own group mounted there.
-        std::filesystem::path group = controllers.empty() ? mounts : mounts / "cpu";
-        for (const std::filesystem::path& part : std::filesystem::path(rest)) {
-            group /= part.relative_path();
-            if (const auto quota = quota_of_group(group))
-                smallest = std::min(*quota, smallest.value_or(*quota));
-        }
-    }
+    for (const std::filesystem::path& group : control_groups("cpu", membership, mounts))
+        if (const auto quota = quota_of_group(group)) smallest = std::min(*quota, smallest.value_or(*quota));
     return smallest;
 }
 

@@ -14,6 +14,7 @@
 #include "hashing/chunks/chunk_ids.hpp"
 #include "hashing/hash_worker.hpp"
 #include "hashing/holes.hpp"
+#include "hashing/memory_share.hpp"
 
 namespace shoal::chunks {
 namespace {
@@ -24,9 +25,9 @@ constexpr std::uint64_t kMinChunksForLanes = 16;
 /// Returns what a thread takes at a time. All threads get the same number of sections, unless those would be
 /// very small.
 std::uint64_t section_size(std::uint64_t bytes, std::uint64_t threads, const ChunkSizes& sizes) {
-    constexpr std::uint64_t kMaxSection = 64U << 20;
-    const std::uint64_t sections = (bytes / (threads * kMaxSection) + 1) * threads;
-    return std::max(bytes / sections + 1, std::min(kMaxSection, 16 * sizes.most));
+    const auto largest = std::clamp<std::uint64_t>(hashing::memory_share(threads), sizes.most, 64U << 20);
+    const std::uint64_t sections = (bytes / (threads * largest) + 1) * threads;
+    return std::max(bytes / sections + 1, std::min(largest, 16 * sizes.most));
 }
 
 /// Where a chunk ends whatever the content is: both ends of each file that is long enough, and the end of
@@ -162,7 +163,11 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
     const std::vector<std::uint64_t> edges = edges_of(content, options);
     hashing::ReadPolicy policy;
     policy.on_unreadable = options.on_unreadable;
-    const std::size_t wanted = options.threads != 0 ? options.threads : hashing::default_threads();
+    // Each thread has a buffer for the longest chunk, and a section in the page cache.
+    const std::size_t wanted = options.threads != 0
+                                   ? options.threads
+                                   : std::min<std::size_t>(hashing::default_threads(),
+                                                           hashing::pieces_in_memory(2 * options.sizes.most));
     const std::uint64_t section_bytes = section_size(content.size(), wanted, options.sizes);
     std::vector<std::vector<Chunk>> sections((content.size() + section_bytes - 1) / section_bytes);
     std::atomic<std::size_t> next{0};
