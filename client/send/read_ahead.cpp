@@ -114,6 +114,7 @@ void ReadAhead::load(std::size_t piece, bool requested) try {
         reader.read(bytes->data(), size);
     }
     const hashing::Sha1Digest digest = bytes ? sha1_of_piece(*bytes) : zero_digests_.sha1(size);
+    if (options_.on_hashed) options_.on_hashed(piece, digest);
 
     const Lock lock(mutex_);
     hashes_.sha1[piece] = digest;

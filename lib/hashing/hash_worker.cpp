@@ -36,6 +36,9 @@ void HashWorker::run(std::uint64_t end) {
         }
         hash_run(unread, group_end);
         if (job_.stopping()) return;
+        if (const auto& on_hashed = job_.options().on_hashed)
+            for (std::size_t piece = group->first; piece < group_end; ++piece)
+                on_hashed(piece, job_.result().sha1[piece]);
     }
 }
 

@@ -22,6 +22,8 @@ struct HashOptions {
     const KernelChoice* sha1_kernels = nullptr;  ///< null: KernelChoice::measured
     const KernelChoice* sha256_kernels = nullptr;
     std::vector<bool> skipped{};  ///< pieces that are not read, and get a hash of zeros; empty: none
+    /// Gets each SHA-1 as soon as it is computed, on any thread. Only with `sha1` and kThrow; may be null.
+    std::function<void(std::size_t piece, const Sha1Digest&)> on_hashed{};
 };
 
 struct PieceHashes {

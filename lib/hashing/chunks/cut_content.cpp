@@ -143,9 +143,9 @@ void wait_for(std::vector<std::future<void>>& threads, const std::function<bool(
     std::exception_ptr failure;
     bool abandoned = false;
     for (std::future<void>& thread : threads) {
-        while (thread.wait_for(100ms) != std::future_status::ready)
-            if (!stop && !go_on()) stop = abandoned = true;
         try {
+            while (thread.wait_for(100ms) != std::future_status::ready)
+                if (!stop && !go_on()) stop = abandoned = true;
             thread.get();
         } catch (...) {
             if (!failure) failure = std::current_exception();
@@ -168,39 +168,51 @@ std::vector<Chunk> cut_content(const hashing::Content& content, const CutOptions
                                    ? options.threads
                                    : std::min<std::size_t>(hashing::default_threads(),
                                                            hashing::pieces_in_memory(2 * options.sizes.most));
-    const std::uint64_t section_bytes = section_size(content.size(), wanted, options.sizes);
-    std::vector<std::vector<Chunk>> sections((content.size() + section_bytes - 1) / section_bytes);
+    const std::uint64_t bytes = content.size() - options.begin;
+    const std::uint64_t section_bytes = section_size(bytes, wanted, options.sizes);
+    std::vector<std::vector<Chunk>> sections((bytes + section_bytes - 1) / section_bytes);
+    std::vector<std::atomic<bool>> is_cut(sections.size());
     std::atomic<std::size_t> next{0};
-    std::atomic<std::uint64_t> done{0};
+    std::atomic<std::uint64_t> done{options.begin};
     std::atomic<bool> stop{false};
     std::vector<std::future<void>> threads;
     for (std::size_t i = 0; i < std::min(wanted, sections.size()); ++i) {
         threads.push_back(std::async(std::launch::async, [&] {
             Cutter cutter(content, edges, options, policy);
             for (std::size_t section = next++; section < sections.size() && !stop; section = next++) {
-                const std::uint64_t begin = section * section_bytes;
+                const std::uint64_t begin = options.begin + section * section_bytes;
                 const std::uint64_t end = std::min(begin + section_bytes, content.size());
                 // After a few chunks, the cuts nearly always agree with those of the previous section.
-                const std::uint64_t lead = std::min({begin, options.sizes.most, section_bytes / 16});
+                const std::uint64_t lead =
+                    std::min({begin - options.begin, options.sizes.most, section_bytes / 16});
                 sections[section] = cutter.cut(begin - lead, begin, end, done, stop);
                 if (options.on_section && !stop) options.on_section(end);
+                is_cut[section] = !stop;
             }
         }));
     }
-    wait_for(
-        threads, [&] { return !progress || progress(std::min<std::uint64_t>(done, content.size())); }, stop);
 
     // Where they do not, the chunks of the previous section are continued until they do.
     std::vector<Chunk> all;
     Cutter cutter(content, edges, options, policy);
-    for (std::uint64_t at = 0; at < content.size(); at = all.back().end()) {
-        const std::vector<Chunk>& section = sections[at / section_bytes];
-        const auto same = std::ranges::lower_bound(section, at, {}, &Chunk::offset);
-        if (same != section.end() && same->offset == at)
-            all.insert(all.end(), same, section.end());
-        else
-            all.push_back(cutter.cut(at, at, at + 1, done, stop).front());
-    }
+    std::uint64_t at = options.begin;
+    const auto join_sections = [&] {
+        for (; at < content.size(); at = all.back().end()) {
+            const std::size_t section = (at - options.begin) / section_bytes;
+            if (!is_cut[section]) return;
+            const std::vector<Chunk>& cut = sections[section];
+            const auto same = std::ranges::lower_bound(cut, at, {}, &Chunk::offset);
+            const bool agrees = same != cut.end() && same->offset == at;
+            all.push_back(agrees ? *same : cutter.cut(at, at, at + 1, done, stop).front());
+            if (options.on_chunk) options.on_chunk(all.back());
+        }
+    };
+    const auto go_on = [&] {
+        join_sections();
+        return !progress || progress(std::min<std::uint64_t>(done, content.size()));
+    };
+    wait_for(threads, go_on, stop);
+    join_sections();
     return all;
 }
 
@@ -220,6 +232,7 @@ std::pair<hashing::PieceHashes, std::vector<Chunk>> hash_and_cut(const hashing::
         hashing::HashWorker(job).run(content.offset(file) + end - plain.offset(file));
     };
     std::vector<Chunk> chunks = cut_content(plain, cut, progress);
+    hashing::HashWorker(job).run(content.size());  // there is no section if all chunks were known
     if (progress) progress(plain.size());
     return {job.finish(), std::move(chunks)};
 }

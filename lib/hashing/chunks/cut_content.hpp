@@ -19,6 +19,9 @@ struct CutOptions {
     std::vector<std::uint64_t> edges;  ///< further offsets at which a chunk must end
     /// Called by each thread with the end of the section that it has just read. May be null.
     std::function<void(std::uint64_t end)> on_section;
+    std::uint64_t begin = 0;  ///< the end of a chunk; the chunks before it are left out
+    /// Gets each chunk in order once it is final, on the calling thread. May be null.
+    std::function<void(const Chunk&)> on_chunk;
 };
 
 /// Called a few times a second on the calling thread; returning false ends the work with Error
