@@ -1,4 +1,5 @@
 add_library(shoal_manifest STATIC
+  ceiling.cpp
   content_walk.cpp
   create.cpp
   create_options.cpp

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/text/printable.hpp"
+#include "manifest/ceiling.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::manifest {
@@ -23,13 +24,17 @@ Error bad_torrent(std::string_view source_name, std::string_view why) {
 }
 
 lt::bdecode_node decode(std::string_view bytes, std::string_view source_name, int depth) {
-    constexpr int kMaxTokens = 30'000'000;  // 8 bytes of memory each; a file of v1 has about 8
     if (bytes.empty()) throw bad_torrent(source_name, "it is empty");
     if (bytes.front() != 'd') throw bad_torrent(source_name, "it is not a bencoded dictionary");
     lt::error_code error;
     int position = 0;
     const lt::span<const char> buffer(bytes.data(), static_cast<std::ptrdiff_t>(bytes.size()));
-    lt::bdecode_node node = lt::bdecode(buffer, error, &position, depth, kMaxTokens);
+    lt::bdecode_node node = lt::bdecode(buffer, error, &position, depth, kMaxManifestItems);
+    if (error == lt::bdecode_errors::limit_exceeded && bytes.size() >= kMaxManifestItems) {
+        throw Error(ExitCode::kBadTorrent, source_name,
+                    fmt::format("too large: a manifest may have {} items", kMaxManifestItems),
+                    "ask for the content in several torrents");
+    }
     if (error == lt::bdecode_errors::unexpected_eof) {
         throw bad_torrent(source_name, fmt::format("it is truncated after {} bytes", bytes.size()));
     }
