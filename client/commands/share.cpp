@@ -6,6 +6,7 @@
 #include "client/send/prepare.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_check.hpp"
+#include "client/send/user_cache.hpp"
 #include "common/cli/s3_options.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/open_files.hpp"
@@ -78,8 +79,10 @@ void share_one(const ShareCommand& options, manifest::CreateOptions create, Job&
     create.ignore = {torrent};
     SeedingReport seeding(seeding_options(options.common, options.seed_for), job);
     {
-        Prepared prepared =
-            prepare_share({create, job.warn(), job.on_hashed(), {options.common.private_key}});
+        UserCache cache(create.content, ".share");
+        Prepared prepared = prepare_share({create, job.warn(), job.on_hashed(), {options.common.private_key}},
+                                          cache.record());
+        cache.save();
         for (const std::string& warning : prepared.warnings) job.warn()(warning);
         job.facts = prepared.seed.facts;
         save_torrent(torrent, prepared.seed.manifest, options.force);

@@ -6,6 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "client/content/existing_content.hpp"
+#include "client/send/hash_checkpoints.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_check.hpp"
 #include "manifest/draft.hpp"
@@ -47,6 +49,32 @@ std::uint64_t listed_bytes(const manifest::Walk& walk) {
     return bytes;
 }
 
+manifest::CreatedManifest create_with_checkpoints(const manifest::CreateOptions& create,
+                                                  const manifest::Walk& walk,
+                                                  const manifest::CreateProgressFunction& progress,
+                                                  SourceRecord& record) {
+    const bool is_small = listed_bytes(walk) <= manifest::kDefaultPieceSize;
+    manifest::CreatedManifest created;
+    {
+        const HashCheckpoints checkpoints(is_small ? "" : record.checkpoint_file(),
+                                          record.hashes().unfinished);
+        created = manifest::create_manifest(create, walk, progress, &record.hashes());
+    }
+    record.hashes().forget_finished();
+    return created;
+}
+
+/// Hashes files that are served where they are.
+Prepared prepare_in_place(manifest::Walk walk, const PrepareOptions& options, SourceRecord& record) {
+    while (true) {
+        auto created = create_with_checkpoints(options.create, walk, options.progress, record);
+        Seed seed(std::move(created.bytes), created.parsed, options.create.content);
+        // Cached hashes would not show a write between the walk and the start of the seed's watch.
+        if (forget_changed(walk)) continue;
+        return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+    }
+}
+
 /// Returns false if a draft is not wanted, or would save no time.
 bool wants_draft(const PushPreparation& push, const manifest::CreateOptions& create,
                  const manifest::Walk& walk) {
@@ -58,14 +86,12 @@ bool wants_draft(const PushPreparation& push, const manifest::CreateOptions& cre
 manifest::DraftHasher draft_hasher(const PrepareOptions& options, const PushPreparation& push,
                                    const manifest::Walk& walk,
                                    const std::shared_ptr<RangeFetcher>& fetcher = nullptr) {
-    return [&, fetcher](std::string draft, hashing::Content content, const hashing::HashProgress& progress) {
+    return [&, fetcher](std::string draft, hashing::Content content, const hashing::HashOptions& hash,
+                        const hashing::HashProgress& progress) {
         const manifest::CreateOptions& create = options.create;
         const std::string known(manifest::v1_hashes_of(draft));
         draft = manifest::draft_of(std::move(draft));
         manifest::Manifest parsed = manifest::parse_manifest(draft, create.content.string());
-        hashing::HashOptions hash = manifest::hash_options(create);
-        for (std::size_t piece = 0; piece < parsed.piece_count; ++piece)
-            hash.skipped.push_back(!manifest::is_placeholder(known, piece));
         const manifest::Walk unwatched;
         Seed seed(std::move(draft), parsed, create.content, fetcher ? &unwatched : &walk);
         if (std::ranges::count(hash.skipped, true) > 0) seed.known_hashes = known;
@@ -79,12 +105,11 @@ manifest::DraftHasher draft_hasher(const PrepareOptions& options, const PushPrep
     };
 }
 
-manifest::DraftHasher unknown_hashes(std::uint32_t piece_size) {
-    return [piece_size](const std::string&, const hashing::Content& content, const hashing::HashProgress&) {
-        hashing::PieceHashes zeros;
-        zeros.sha1.resize((content.size() + piece_size - 1) / piece_size);
-        return zeros;
-    };
+hashing::PieceHashes unknown_hashes(const std::string&, const hashing::Content& content,
+                                    const hashing::HashOptions& hash, const hashing::HashProgress&) {
+    hashing::PieceHashes zeros;
+    zeros.sha1.resize((content.size() + hash.piece_size - 1) / hash.piece_size);
+    return zeros;
 }
 
 /// Downloads a push's copy, or lets the hash cache do that while the manifest is created.
@@ -94,16 +119,24 @@ void fetch_copy(manifest::Walk& walk, const PrepareOptions& options, const PushP
     manifest::HashCache& hashes = push.record.hashes();
     const LocalCopy& copy = *push.copy;
     std::map<std::string_view, std::string_view> versions;
-    for (const LocalCopy::File& file : copy.files()) versions[file.on_disk] = file.listed.version;
+    std::map<std::string_view, std::uint64_t> stored;
+    for (const LocalCopy::File& file : copy.files()) {
+        versions[file.on_disk] = file.listed.version;
+        stored[file.on_disk] = file.stored.bytes;
+    }
     for (manifest::WalkedFile& file : walk.files)
         file.version = fmt::format("{} {} {}", file.inode, file.modified, versions[file.on_disk]);
-    // A draft cannot use cached hashes, which are worth more if little has changed.
+    // The server's digest will cover the bytes that are downloaded again, and not those that were hashed.
+    manifest::limit_unfinished(create, walk, hashes, [&](const auto& file) { return stored[file.on_disk]; });
+    if (!push.dry_run && is_there(push.record.checkpoint_file()))
+        HashCheckpoints::store(push.record.checkpoint_file(), *hashes.unfinished);
+    // A draft of a copy uses no cached groups, which are worth more if little has changed.
     const bool mostly_new = hashes.groups.empty() || copy.missing_bytes() > copy.total_bytes() / 2;
     if (push.dry_run && !copy.is_current()) {
         hashes = {};
-        hashes.on_miss = unknown_hashes(manifest::choose_piece_size(create));
+        hashes.on_miss = unknown_hashes;
     } else if (mostly_new && wants_draft(push, create, walk)) {
-        hashes = {};
+        hashes.groups.clear();
         hashes.on_miss = draft_hasher(
             options, push, walk, std::make_shared<RangeFetcher>(push.copy, SourceCheck(options.secrets)));
     } else {
@@ -120,11 +153,13 @@ manifest::Walk list_checked(const PrepareOptions& options) {
     return walk;
 }
 
-Prepared prepare_share(const PrepareOptions& options) {
+Prepared prepare_share(const PrepareOptions& options, SourceRecord& record) {
     manifest::Walk walk = list_checked(options);
-    auto created = manifest::create_manifest(options.create, walk, options.progress);
-    Seed seed(std::move(created.bytes), created.parsed, options.create.content);
-    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+    record.validate_versions(walk);
+    record.hashes().padded = false;
+    Prepared prepared = prepare_in_place(std::move(walk), options, record);
+    record.forget_files(prepared.seed.facts.bytes);
+    return prepared;
 }
 
 Prepared prepare_release(
@@ -132,18 +167,17 @@ Prepared prepare_release(
     const std::function<std::shared_ptr<ContentSnapshot>(const manifest::Walk&)>& take_snapshot) {
     record.validate_versions(walk);
     const auto snapshot = take_snapshot(walk);
-    const auto create = snapshot ? options_for_snapshot(options.create, *snapshot) : options.create;
-    const manifest::Walk copies = snapshot ? list_snapshot(create, walk) : manifest::Walk();
-    while (true) {
-        auto created =
-            manifest::create_manifest(create, snapshot ? copies : walk, options.progress, &record.hashes());
-        Seed seed(std::move(created.bytes), created.parsed, create.content);
-        // Cached hashes would not show a write between the walk and the start of the seed's watch.
-        if (!snapshot && forget_changed(walk)) continue;
-        record.remember(walk, snapshot ? create.content : "");
-        seed.snapshot = snapshot;
-        return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
+    if (!snapshot) {
+        Prepared prepared = prepare_in_place(std::move(walk), options, record);
+        record.remember(prepared.walk, "");
+        return prepared;
     }
+    const auto create = options_for_snapshot(options.create, *snapshot);
+    auto created = create_with_checkpoints(create, list_snapshot(create, walk), options.progress, record);
+    Seed seed(std::move(created.bytes), created.parsed, create.content);
+    record.remember(walk, create.content);
+    seed.snapshot = snapshot;
+    return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};
 }
 
 Prepared prepare_push(PrepareOptions options, const PushPreparation& push) {
@@ -162,7 +196,8 @@ Prepared prepare_push(PrepareOptions options, const PushPreparation& push) {
         push.record.validate_versions(walk);
         if (wants_draft(push, create, walk)) hashes.on_miss = draft_hasher(options, push, walk);
     }
-    auto created = manifest::create_manifest(create, walk, options.progress, &hashes);
+    auto created = push.dry_run ? manifest::create_manifest(create, walk, options.progress, &hashes)
+                                : create_with_checkpoints(create, walk, options.progress, push.record);
     Seed seed(std::move(created.bytes), created.parsed, create.content, push.copy ? nullptr : &walk);
     push.record.forget_files(seed.facts.bytes);
     return {std::move(seed), std::move(created.parsed), std::move(walk), std::move(created.warnings)};

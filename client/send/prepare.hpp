@@ -40,14 +40,15 @@ struct Prepared {
     std::vector<std::string> warnings;  ///< about the manifest; those about the source go to `warn`
 };
 
-// These functions throw Error. A SourceRecord is a cache of hashes, which the caller saves. It needs padded
-// groups of files, which change the info-hash.
+// These functions throw Error. A SourceRecord is a cache of hashes, which the caller saves. The hashes of an
+// interrupted call are stored beside it, and the next call continues from them.
 
 /// Lists the source, and refuses secrets in it.
 manifest::Walk list_checked(const PrepareOptions& options);
 
-/// Lists, checks and hashes all of the source.
-Prepared prepare_share(const PrepareOptions& options);
+/// Lists, checks and hashes the source. Its manifest has no padding, so the cache serves only while no file
+/// changes.
+Prepared prepare_share(const PrepareOptions& options, SourceRecord& record);
 
 /// Takes a snapshot of files that were listed and checked, and hashes those that are not cached.
 /// @param take_snapshot  if it returns null, the files are served in place

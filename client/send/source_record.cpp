@@ -3,26 +3,21 @@
 #include <sys/stat.h>
 
 #include <chrono>
-#include <cstring>
 #include <exception>
-#include <nlohmann/json.hpp>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "client/content/hard_links.hpp"
+#include "client/send/hash_checkpoints.hpp"
+#include "client/send/hash_file.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/posix/file_io.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
 namespace {
 
 constexpr std::string_view kRecordTitle = "shoal hashes 1\n";
-
-std::string record_checksum(std::string_view body) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256, body);
-}
 
 }  // namespace
 
@@ -39,35 +34,38 @@ SourceRecord::SourceRecord(std::filesystem::path file) : file_(std::move(file)) 
         files_.clear();
         cache_ = {};
     }
+    cache_.unfinished->replace(load_checkpoint(checkpoint_file()));
+}
+
+std::filesystem::path SourceRecord::checkpoint_file() const {
+    return file_.empty() ? "" : file_.string() + ".unfinished";
 }
 
 void SourceRecord::load() {
-    constexpr std::size_t kChecksumDigits = 64;
-    const std::string bytes = read_file(file_, manifest::kMaxManifestBytes);
-    const std::string body = bytes.substr(kRecordTitle.size() + kChecksumDigits);
-    if (!bytes.starts_with(std::string(kRecordTitle) + record_checksum(body))) return;
-    const nlohmann::json in = nlohmann::json::from_cbor(body);
+    const nlohmann::json in = read_hash_file(file_, kRecordTitle);
     snapshot_ = in.at("snapshot").get<std::string>();
     for (const nlohmann::json& file : in.at("files"))
         files_[file.at(0).get<std::string>()] = {{file.at(1), file.at(2), file.at(3), file.at(4)},
                                                  file.at(5).get<std::string>()};
     for (const nlohmann::json& one : in.at("groups")) {
         manifest::HashCache::Group& group = cache_.groups[one.at(0).get<std::string>()];
-        const auto& pieces = one.at(1).get_binary();
-        const auto& cut = one.at(2).get_binary();
-        group.pieces.resize(pieces.size() / sizeof(hashing::Sha1Digest));
-        std::memcpy(group.pieces.data(), pieces.data(), group.pieces.size() * sizeof(hashing::Sha1Digest));
+        group.pieces = pieces_from_json(one.at(1));
         if (one.size() > 3) group.first_path = one[3].get<std::string>();
-        if (cut.empty()) continue;
-        auto index = chunks::read_chunk_index(std::string(cut.begin(), cut.end())).value();
+        chunks::ChunkIndex index = index_from_json(one.at(2));
+        if (index.chunks.empty()) continue;
         cache_.sizes = index.sizes;
         group.chunks = std::move(index.chunks);
     }
 }
 
 void SourceRecord::save(const std::filesystem::path& source) const {
+    if (worth_saving()) write(source);
+    if (std::error_code ignored; cache_.unfinished->groups().empty())
+        std::filesystem::remove(checkpoint_file(), ignored);
+}
+
+void SourceRecord::write(const std::filesystem::path& source) const {
     using nlohmann::json;
-    if (!worth_saving()) return;
     json files = json::array();
     for (const auto& [path, file] : files_) {
         // The next process does not know which ctimes the snapshots of this one have caused.
@@ -79,20 +77,12 @@ void SourceRecord::save(const std::filesystem::path& source) const {
             {path, file.stamp.size, file.stamp.inode, file.stamp.modified_ns, changed_ns, file.version});
     }
     json groups = json::array();
-    for (const auto& [key, group] : cache_.groups) {
-        std::vector<std::uint8_t> pieces;
-        for (const hashing::Sha1Digest& piece : group.pieces)
-            pieces.insert(pieces.end(), piece.begin(), piece.end());
-        const std::string cut =
-            group.chunks.empty() ? "" : chunks::write_chunk_index({cache_.sizes, group.chunks});
-        groups.push_back({key, json::binary(std::move(pieces)),
-                          json::binary(std::vector<std::uint8_t>(cut.begin(), cut.end())), group.first_path});
-    }
-    std::string body;
-    json::to_cbor(
-        json{{"snapshot", snapshot_.string()}, {"files", std::move(files)}, {"groups", std::move(groups)}},
-        body);
-    write_file_atomically(file_, std::string(kRecordTitle) + record_checksum(body) + body, Overwrite::kYes);
+    for (const auto& [key, group] : cache_.groups)
+        groups.push_back({key, pieces_to_json(group.pieces), index_to_json({cache_.sizes, group.chunks}),
+                          group.first_path});
+    write_hash_file(
+        file_, kRecordTitle,
+        {{"snapshot", snapshot_.string()}, {"files", std::move(files)}, {"groups", std::move(groups)}});
 }
 
 void SourceRecord::validate_versions(manifest::Walk& walk) const {

@@ -34,8 +34,11 @@ class SourceRecord {
     }
     /// Content of at most one default piece is hashed faster than its record is stored.
     [[nodiscard]] bool worth_saving() const { return bytes_ > manifest::kDefaultPieceSize; }
-    /// Does nothing unless it is worth_saving(). Throws Error (kFileSystem).
+    /// Stores the record if it is worth_saving(), and deletes the checkpoint that it supersedes. Throws Error
+    /// (kFileSystem).
     void save(const std::filesystem::path& source) const;
+    /// Where HashCheckpoints stores HashCache::unfinished; empty if the record has no file.
+    [[nodiscard]] std::filesystem::path checkpoint_file() const;
 
     struct Version {
         FileStamp stamp;             ///< that the source had
@@ -53,6 +56,7 @@ class SourceRecord {
     };
 
     void load();
+    void write(const std::filesystem::path& source) const;
 
     std::filesystem::path file_;
     std::filesystem::path snapshot_;  ///< the content in it; empty: none

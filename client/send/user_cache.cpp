@@ -13,6 +13,15 @@ namespace shoal::client {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+fs::path hashes_file(const fs::path& source, const char* suffix) {
+    const fs::path file = user_cache_file("hashes", source);
+    return file.empty() ? "" : file.string() + suffix;
+}
+
+}  // namespace
+
 fs::path user_cache_file(const char* name, const fs::path& source) {
     const fs::path directory = user_cache_directory(name);
     if (directory.empty() || (directory / "").string().starts_with((source / "").string())) return {};
@@ -34,8 +43,8 @@ fs::path user_cache_directory(const char* name) {
     return directory;
 }
 
-UserCache::UserCache(const fs::path& source)
-    : source_(source), file_(user_cache_file("hashes", source)), record_(file_) {}
+UserCache::UserCache(const fs::path& source, const char* suffix)
+    : source_(source), file_(hashes_file(source, suffix)), record_(file_) {}
 
 void UserCache::save() const {
     if (file_.empty() || !record_.worth_saving()) return;

@@ -15,7 +15,8 @@ std::filesystem::path user_cache_file(const char* name, const std::filesystem::p
 class UserCache {
   public:
     /// @param source  a canonical path
-    explicit UserCache(const std::filesystem::path& source);
+    /// @param suffix  of the file's name, for a command whose hashes must not displace those of a push
+    explicit UserCache(const std::filesystem::path& source, const char* suffix = "");
 
     SourceRecord& record() { return record_; }
     /// Also deletes the records that were not used for 30 days.

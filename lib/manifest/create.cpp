@@ -190,6 +190,12 @@ void mark_cached(const CreateOptions& options, Walk& walk, const HashCache& cach
     if (!cache.groups.empty()) mark_cached_groups(make_plan(options, walk, true), walk, cache);
 }
 
+void limit_unfinished(const CreateOptions& options, const Walk& walk, const HashCache& cache,
+                      const std::function<std::uint64_t(const WalkedFile&)>& valid_bytes) {
+    if (!cache.unfinished->groups().empty())
+        limit_unfinished_groups(make_plan(options, walk, true), walk, *cache.unfinished, valid_bytes);
+}
+
 hashing::HashOptions hash_options(const CreateOptions& options) {
     return {choose_piece_size(options), options.format != Format::kV2, options.format != Format::kV1,
             options.threads};
@@ -197,7 +203,7 @@ hashing::HashOptions hash_options(const CreateOptions& options) {
 
 CreatedManifest create_manifest(const CreateOptions& options, const Walk& walk,
                                 const CreateProgressFunction& progress, HashCache* cache) {
-    CreatePlan plan = make_plan(options, walk, cache != nullptr);
+    CreatePlan plan = make_plan(options, walk, cache != nullptr && cache->padded);
     const ContentHashes hashed = hash_plan(options, plan, walk, cache, progress);
     // Hashing a draft can last as long as its transfer, during which other files may appear.
     if ((!hashed.drafted && std::ranges::none_of(walk.files, &WalkedFile::cached)) ||

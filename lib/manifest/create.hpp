@@ -117,13 +117,17 @@ std::string choose_name(const CreateOptions& options);
 CreatedManifest create_manifest(const CreateOptions& options, const CreateProgressFunction& progress);
 
 /// The same for a walk of `options.content` that the caller has made, and without check_options().
-/// @param cache  for v1 only: pads groups of files, and reads only those that it lacks (file_groups.hpp)
+/// @param cache  for v1 only: pads groups of files, and reads only what it lacks (file_groups.hpp)
 CreatedManifest create_manifest(const CreateOptions& options, const Walk& walk,
                                 const CreateProgressFunction& progress, HashCache* cache = nullptr);
 
 /// Marks the files whose hashes the cache has. create_manifest() then takes the walk's word for those, and
 /// checks only the others for changes.
 void mark_cached(const CreateOptions& options, Walk& walk, const HashCache& cache);
+
+/// Makes the cache forget the unfinished hashes that depend on more than the first `valid_bytes` of a file.
+void limit_unfinished(const CreateOptions& options, const Walk& walk, const HashCache& cache,
+                      const std::function<std::uint64_t(const WalkedFile&)>& valid_bytes);
 
 /// The hashes that a manifest with these options needs.
 hashing::HashOptions hash_options(const CreateOptions& options);

@@ -15,8 +15,12 @@ std::string with_piece_hashes(std::string manifest, std::string_view hashes);
 std::string draft_of(std::string manifest);
 
 /// @param hashes  of all pieces
+inline std::string_view piece_hash(std::string_view hashes, std::size_t piece) {
+    return hashes.substr(piece * kPlaceholderHash.size(), kPlaceholderHash.size());
+}
+
 inline bool is_placeholder(std::string_view hashes, std::size_t piece) {
-    return hashes.substr(piece * kPlaceholderHash.size()).starts_with(kPlaceholderHash);
+    return piece_hash(hashes, piece) == kPlaceholderHash;
 }
 
 }  // namespace shoal::manifest

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 #include <utility>
 
@@ -29,7 +30,21 @@ struct FileGroup {
     std::uint64_t bytes = 0;       ///< without padding
     std::string key;               ///< in the cache; empty: it is not cached
     HashCache::Group hashes;
+    bool is_missing = false;  ///< `hashes` may have placeholders, and only the first chunks
+
+    [[nodiscard]] std::uint64_t cut_bytes() const {
+        return hashes.chunks.empty() ? 0 : hashes.chunks.back().end();
+    }
 };
+
+/// Groups that are read as one content. All but the last end at a piece boundary.
+using GroupRun = std::vector<FileGroup*>;
+
+constexpr hashing::Sha1Digest kPlaceholderDigest = [] {
+    hashing::Sha1Digest digest{};
+    std::ranges::copy(kPlaceholderHash, digest.begin());
+    return digest;
+}();
 
 /// @param split  end a group at each piece boundary between two files; otherwise there is one group
 std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, bool split) {
@@ -42,7 +57,7 @@ std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, boo
         // The keys are stored, and those of the default piece size do not name it.
         std::string versions =
             plan.piece_size == kDefaultPieceSize ? "" : fmt::format("{}\n", plan.piece_size);
-        bool cacheable = split;
+        bool cacheable = true;
         std::uint64_t size = 0;
         for (; file != plan.files.end() && (!split || size == 0 || size % plan.piece_size != 0); ++file) {
             const WalkedFile* const source = file->pad ? nullptr : &*walked++;
@@ -63,69 +78,184 @@ std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, boo
     return groups;
 }
 
-/// Reads the groups that have no hashes yet, all together, so that small ones keep every thread busy too.
-ContentHashes hash_missing(const std::vector<FileGroup>& groups, const Walk& walk,
-                           const hashing::HashOptions& options, bool with_chunks,
-                           const chunks::ChunkSizes& sizes, const CreateProgressFunction& progress) {
+hashing::Content content_of_run(const GroupRun& run, const Walk& walk) {
     std::vector<hashing::ContentFile> files;
-    chunks::CutOptions cut;
-    cut.sizes = sizes;
-    std::uint64_t bytes = 0;
-    for (const FileGroup& group : groups) {
-        if (!group.hashes.pieces.empty()) continue;
-        std::size_t walked = group.first_walked;
-        for (const FileEntry& file : group.files) {
+    for (const FileGroup* group : run) {
+        std::size_t walked = group->first_walked;
+        for (const FileEntry& file : group->files) {
             std::string path = file.pad ? "" : walk.files[walked++].on_disk;
             if (file.size > 0) files.push_back({std::move(path), file.size, file.pad});
         }
-        cut.edges.push_back(bytes += group.bytes);
     }
-    if (files.empty()) return {};
-    const hashing::Content content(std::move(files));
-    const auto report = [&](std::uint64_t done) {
-        return !progress || progress({done, with_chunks ? bytes : content.size()});
-    };
-    if (!with_chunks) return {hashing::hash_pieces(content, options, report), {}};
-    auto hashed = chunks::hash_and_cut(content, options, std::move(cut), report);
-    return {std::move(hashed.first), {sizes, std::move(hashed.second)}};
+    return hashing::Content(std::move(files));
 }
 
-ContentHashes hash_with_draft(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
-                              const std::vector<FileGroup>& groups, const DraftHasher& hasher,
-                              const CreateProgressFunction& progress) {
-    std::vector<hashing::ContentFile> files;
-    files.reserve(plan.files.size());
-    for (auto walked = walk.files.begin(); const FileEntry& file : plan.files)
-        files.push_back({file.pad ? "" : (walked++)->on_disk, file.size, file.pad});
-    std::erase_if(files, [](const hashing::ContentFile& file) { return file.size == 0; });
-    hashing::Content content(std::move(files));
-    const std::uint64_t size = content.size();
-    hashing::Sha1Digest placeholder{};
-    std::ranges::copy(kPlaceholderHash, placeholder.begin());
-    hashing::PieceHashes known;
-    for (const FileGroup& group : groups) {
-        known.sha1.insert(known.sha1.end(), group.hashes.pieces.begin(), group.hashes.pieces.end());
-        if (group.hashes.pieces.empty())
-            known.sha1.insert(known.sha1.end(), (group.bytes - 1) / plan.piece_size + 1, placeholder);
+ContentHashes hash_uncached(const CreateOptions& options, const hashing::Content& content,
+                            const CreatePlan& plan, const CreateProgressFunction& progress) {
+    const auto report = [&](std::uint64_t done) {
+        return !progress || progress({done, options.chunk_index ? plan.total_size : content.size()});
+    };
+    if (!options.chunk_index) return {hashing::hash_pieces(content, hash_options(options), report), {}};
+    chunks::CutOptions cut;
+    cut.sizes = chunks::sizes_for(plan.total_size);
+    auto hashed = chunks::hash_and_cut(content, hash_options(options), cut, report);
+    return {std::move(hashed.first), {cut.sizes, std::move(hashed.second)}};
+}
+
+/// Completes the hashes of the missing groups, and reports each new one to the cache's UnfinishedHashes.
+class GroupHasher {
+  public:
+    GroupHasher(const CreateOptions& options, const Walk& walk, std::shared_ptr<UnfinishedHashes> unfinished,
+                const CreateProgressFunction& progress)
+        : options_(options), walk_(walk), unfinished_(std::move(unfinished)), progress_(progress) {}
+
+    void hash_draft(std::vector<FileGroup>& groups, const CreatePlan& plan, const DraftHasher& hasher) {
+        GroupRun run;
+        hashing::PieceHashes known;
+        for (FileGroup& group : groups) {
+            run.push_back(&group);
+            known.sha1.insert(known.sha1.end(), group.hashes.pieces.begin(), group.hashes.pieces.end());
+        }
+        hashing::Content content = content_of_run(run, walk_);
+        total_ = content.size();
+        take_pieces(run, hasher(write_manifest(options_, plan, known, {}), std::move(content),
+                                options_for(run), reporter()));
     }
-    const hashing::PieceHashes read =
-        hasher(write_manifest(options, plan, known, {}), std::move(content), [&](std::uint64_t done) {
-            return !progress || progress({done, size});
-        });
-    ContentHashes missing;
-    for (std::size_t piece = 0; piece < known.sha1.size(); ++piece)
-        if (known.sha1[piece] == placeholder) missing.pieces.sha1.push_back(read.sha1.at(piece));
-    return missing;
+
+    /// Reads all groups together, so that small ones keep every thread busy too.
+    void hash(std::vector<FileGroup>& groups) {
+        GroupRun run;
+        for (FileGroup& group : groups)
+            if (group.is_missing) run.push_back(&group);
+        if (run.empty()) return;
+        const hashing::Content content = content_of_run(run, walk_);
+        total_ = content.size();
+        take_pieces(run, hashing::hash_pieces(content, options_for(run), reporter()));
+    }
+
+    /// The same with chunks. A group that has its first chunks is read alone, from the end of those.
+    void hash_and_cut(std::vector<FileGroup>& groups, const chunks::ChunkSizes& sizes) {
+        GroupRun uncut;
+        for (const FileGroup& group : groups)
+            if (group.is_missing) total_ += group.bytes;
+        for (FileGroup& group : groups) {
+            if (!group.is_missing) continue;
+            if (group.cut_bytes() == 0)
+                uncut.push_back(&group);
+            else if (group.cut_bytes() < group.bytes ||
+                     std::ranges::count(group.hashes.pieces, kPlaceholderDigest) > 0)
+                cut_run({&group}, sizes);
+            else
+                done_ += group.bytes;
+        }
+        if (!uncut.empty()) cut_run(uncut, sizes);
+    }
+
+  private:
+    [[nodiscard]] hashing::HashProgress reporter() const {
+        return [this](std::uint64_t done) { return !progress_ || progress_({done_ + done, total_}); };
+    }
+
+    /// The options own what their callback uses, because the reader of a draft outlives this object.
+    [[nodiscard]] hashing::HashOptions options_for(const GroupRun& run) const {
+        hashing::HashOptions options = hash_options(options_);
+        const auto keys = std::make_shared<std::map<std::size_t, std::string>>();  // by the first piece
+        for (const FileGroup* group : run) {
+            keys->emplace(options.skipped.size(), group->key);
+            for (const hashing::Sha1Digest& digest : group->hashes.pieces)
+                options.skipped.push_back(digest != kPlaceholderDigest);
+        }
+        options.on_hashed = [keys, unfinished = unfinished_](std::size_t piece,
+                                                             const hashing::Sha1Digest& digest) {
+            const auto& [first, key] = *std::prev(keys->upper_bound(piece));
+            unfinished->add_piece(key, piece - first, digest);
+        };
+        return options;
+    }
+
+    static void take_pieces(const GroupRun& run, const hashing::PieceHashes& read) {
+        std::size_t piece = 0;
+        for (FileGroup* group : run) {
+            for (hashing::Sha1Digest& digest : group->hashes.pieces) {
+                if (digest == kPlaceholderDigest) digest = read.sha1.at(piece);
+                ++piece;
+            }
+        }
+    }
+
+    void cut_run(const GroupRun& run, const chunks::ChunkSizes& sizes) {
+        chunks::CutOptions cut;
+        cut.sizes = sizes;
+        cut.begin = run.front()->cut_bytes();
+        std::uint64_t bytes = 0;
+        for (const FileGroup* group : run) cut.edges.push_back(bytes += group->bytes);
+        auto current = run.begin();
+        cut.on_chunk = [&](const chunks::Chunk& chunk) {
+            if ((*current)->cut_bytes() == (*current)->bytes) ++current;
+            FileGroup& group = **current;
+            group.hashes.chunks.push_back({group.cut_bytes(), chunk.size, chunk.id});
+            unfinished_->add_chunk(group.key, group.hashes.chunks.back());
+        };
+        take_pieces(run, chunks::hash_and_cut(content_of_run(run, walk_), options_for(run), std::move(cut),
+                                              reporter())
+                             .first);
+        done_ += bytes;
+    }
+
+    const CreateOptions& options_;
+    const Walk& walk_;
+    const std::shared_ptr<UnfinishedHashes> unfinished_;
+    const CreateProgressFunction& progress_;
+    std::uint64_t done_ = 0;  ///< bytes of the earlier runs
+    std::uint64_t total_ = 0;
+};
+
+/// Gives the groups without hashes those of an interrupted run, and placeholders for the rest. Returns
+/// whether there were any.
+bool resume_groups(std::vector<FileGroup>& groups, std::uint32_t piece_size, const chunks::ChunkSizes& sizes,
+                   UnfinishedHashes& unfinished) {
+    const UnfinishedHashes::Groups earlier = unfinished.groups();
+    UnfinishedHashes::Groups current;
+    bool resumed = false;
+    for (FileGroup& group : groups) {
+        HashCache::Group& hashes = group.hashes;
+        const auto begun = earlier.find(group.key);
+        group.is_missing = hashes.pieces.empty();
+        if (!group.is_missing) {
+            // A push cuts its chunks in a second pass, which may be the one that was interrupted.
+            if (begun != earlier.end() && hashes.chunks.empty()) current.insert(*begun);
+            continue;
+        }
+        hashes.changed = true;
+        hashes.pieces.assign((group.bytes - 1) / piece_size + 1, kPlaceholderDigest);
+        if (begun != earlier.end() && begun->second.pieces.size() == hashes.pieces.size()) {
+            const auto& [pieces, index] = begun->second;
+            resumed = resumed || pieces != hashes.pieces;
+            hashes.pieces = pieces;
+            if (index.sizes == sizes && index.size() <= group.bytes) hashes.chunks = index.chunks;
+        }
+        if (!group.key.empty()) current[group.key] = {hashes.pieces, {sizes, hashes.chunks}};
+    }
+    unfinished.replace(std::move(current));
+    return resumed;
 }
 
 bool is_draft_worthwhile(const std::vector<FileGroup>& groups, const CreatePlan& plan) {
     std::uint64_t missing = 0;
     for (const FileGroup& group : groups)
-        if (group.hashes.pieces.empty()) missing += group.bytes;
+        if (group.is_missing) missing += group.bytes;
     return missing >= std::min(kMinDraftBytes, plan.total_size);
 }
 
 }  // namespace
+
+void HashCache::forget_finished() const {
+    UnfinishedHashes::Groups begun = unfinished->groups();
+    std::erase_if(begun, [this](const auto& one) {
+        return one.second.index.chunks.empty() || !groups.at(one.first).chunks.empty();
+    });
+    unfinished->replace(std::move(begun));
+}
 
 std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t piece_size) {
     std::uint64_t total = 0;
@@ -165,13 +295,35 @@ void mark_cached_groups(const CreatePlan& plan, Walk& walk, const HashCache& cac
     }
 }
 
+void limit_unfinished_groups(const CreatePlan& plan, const Walk& walk, UnfinishedHashes& unfinished,
+                             const std::function<std::uint64_t(const WalkedFile&)>& valid_bytes) {
+    UnfinishedHashes::Groups begun = unfinished.groups();
+    for (const FileGroup& group : find_groups(plan, walk, true)) {
+        const auto found = begun.find(group.key);
+        if (found == begun.end()) continue;
+        std::uint64_t valid = 0;
+        std::size_t walked = group.first_walked;
+        for (const FileEntry& file : group.files) {
+            const std::uint64_t bytes = file.pad ? 0 : valid_bytes(walk.files[walked++]);
+            valid += bytes;
+            if (bytes < file.size) break;
+        }
+        if (valid >= group.bytes) continue;
+        auto& [pieces, index] = found->second;
+        for (std::size_t piece = valid / plan.piece_size; piece < pieces.size(); ++piece)
+            pieces[piece] = kPlaceholderDigest;
+        index.chunks.clear();
+    }
+    unfinished.replace(std::move(begun));
+}
+
 ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
                         HashCache* cache, const CreateProgressFunction& progress) {
-    std::vector<FileGroup> groups = find_groups(plan, walk, cache != nullptr);
+    std::vector<FileGroup> groups = find_groups(plan, walk, cache != nullptr && cache->padded);
     chunks::ChunkSizes sizes = chunks::sizes_for(plan.total_size);
-    bool with_chunks = options.chunk_index;
+    if (cache == nullptr && groups.empty()) return {};
     if (cache == nullptr)
-        return hash_missing(groups, walk, hash_options(options), with_chunks, sizes, progress);
+        return hash_uncached(options, content_of_run({&groups.front()}, walk), plan, progress);
 
     // Content whose size varies around a threshold keeps the larger chunks instead of being read each time.
     if (cache->sizes == chunks::sizes_for(2 * plan.total_size)) sizes = cache->sizes;
@@ -185,26 +337,26 @@ ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, co
             (group.hashes.changed || !options.partial_index))
             group.hashes.pieces.clear();
     }
-    const bool drafted = cache->on_miss && !with_chunks && is_draft_worthwhile(groups, plan);
+    cache->resumed = resume_groups(groups, plan.piece_size, sizes, *cache->unfinished);
+    const DraftHasher on_miss = std::exchange(cache->on_miss, {});
+    const bool drafted =
+        on_miss && !options.chunk_index && (cache->resumed || is_draft_worthwhile(groups, plan));
     // A cached index is kept complete, so that asking for it later needs no second pass.
-    for (const auto& known : cache->groups)
-        with_chunks = with_chunks || (!drafted && !known.second.chunks.empty());
-    const ContentHashes read =
-        drafted ? hash_with_draft(options, plan, walk, groups, cache->on_miss, progress)
-                : hash_missing(groups, walk, hash_options(options), with_chunks, sizes, progress);
-    auto piece = read.pieces.sha1.begin();
-    auto chunk = read.index.chunks.begin();
+    const bool has_index =
+        std::ranges::any_of(cache->groups, [](const auto& known) { return !known.second.chunks.empty(); });
+    GroupHasher hasher(options, walk, cache->unfinished, progress);
+    if (drafted)
+        hasher.hash_draft(groups, plan, on_miss);
+    else if (options.chunk_index || has_index)
+        hasher.hash_and_cut(groups, sizes);
+    else
+        hasher.hash(groups);
     ContentHashes all{{}, {sizes, {}}, drafted};
-    *cache = {sizes, {}};
+    cache->sizes = sizes;
+    cache->groups.clear();
     for (FileGroup& group : groups) {
         HashCache::Group& hashes = group.hashes;
-        if (hashes.pieces.empty()) {
-            hashes.changed = true;
-            for (std::uint64_t at = 0; at < group.bytes; at += plan.piece_size)
-                hashes.pieces.push_back(*piece++);
-            for (std::uint64_t at = 0; with_chunks && at < group.bytes; at += chunk++->size)
-                hashes.chunks.push_back({at, chunk->size, chunk->id});
-        }
+        if (group.cut_bytes() < group.bytes) hashes.chunks.clear();
         all.pieces.sha1.insert(all.pieces.sha1.end(), hashes.pieces.begin(), hashes.pieces.end());
         for (const chunks::Chunk& one : hashes.chunks)
             all.index.chunks.push_back({all.index.size(), one.size, one.id});

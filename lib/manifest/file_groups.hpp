@@ -2,12 +2,14 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "hashing/chunks/chunk_index.hpp"
 #include "hashing/piece_hasher.hpp"
 #include "manifest/create.hpp"
+#include "manifest/unfinished_hashes.hpp"
 
 /// A release or a push divides its files into groups, and pads each group to a piece boundary (BEP 47). A
 /// file that is added, changed or deleted then changes only the pieces of its own group.
@@ -21,10 +23,10 @@ std::vector<FileEntry> pad_groups(std::vector<FileEntry> files, std::uint32_t pi
 /// Fewer bytes are hashed so quickly that a draft would save no time.
 inline constexpr std::uint64_t kMinDraftBytes = 32U << 20;
 
-/// Takes the place of hashing::hash_pieces(), and also gets a draft of the manifest (draft.hpp). Only the
-/// pieces that have a placeholder there must be hashed; the others have their cached hashes.
-using DraftHasher =
-    std::function<hashing::PieceHashes(std::string draft, hashing::Content, const hashing::HashProgress&)>;
+/// Takes the place of hashing::hash_pieces(), and also gets a draft of the manifest (draft.hpp). The pieces
+/// that are skipped have their cached hashes there.
+using DraftHasher = std::function<hashing::PieceHashes(
+    std::string draft, hashing::Content, const hashing::HashOptions&, const hashing::HashProgress&)>;
 
 /// The hashes of the groups of an earlier manifest.
 struct HashCache {
@@ -37,8 +39,16 @@ struct HashCache {
 
     chunks::ChunkSizes sizes;
     std::map<std::string, Group> groups;  ///< by a digest of the files' versions
-    DraftHasher
-        on_miss{};  ///< is used once, if it lacks all groups or kMinDraftBytes, and no index is wanted
+    /// Of the groups that are being hashed. It is never null.
+    std::shared_ptr<UnfinishedHashes> unfinished = std::make_shared<UnfinishedHashes>();
+    /// Is used once, unless an index is wanted: if the cache lacks all groups or kMinDraftBytes, or if an
+    /// interrupted run is continued.
+    DraftHasher on_miss{};
+    bool padded = true;  ///< false: all files are one group, and the manifest is the same as without a cache
+    bool resumed = false;  ///< the last manifest has hashes from an interrupted run
+
+    /// After a manifest was created: leaves in `unfinished` only the chunks that a later pass can continue.
+    void forget_finished() const;
 };
 
 struct ContentHashes {
@@ -50,8 +60,12 @@ struct ContentHashes {
 /// Sets WalkedFile::cached for the files with bytes whose group is in the cache.
 void mark_cached_groups(const CreatePlan& plan, Walk& walk, const HashCache& cache);
 
-/// Hashes the files of a plan. With a cache it reads only the groups that are not in it, and leaves exactly
-/// this content's groups there. Throws Error as create_manifest().
+/// See limit_unfinished().
+void limit_unfinished_groups(const CreatePlan& plan, const Walk& walk, UnfinishedHashes& unfinished,
+                             const std::function<std::uint64_t(const WalkedFile&)>& valid_bytes);
+
+/// Hashes the files of a plan. With a cache it reads only what that lacks, and leaves exactly this content's
+/// groups there. Throws Error as create_manifest().
 ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, const Walk& walk,
                         HashCache* cache, const CreateProgressFunction& progress);
 

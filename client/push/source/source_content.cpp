@@ -1,27 +1,15 @@
 #include "client/push/source/source_content.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <utility>
 
 #include "client/push/source/source_tree.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/send/source_mounts.hpp"
+#include "manifest/piece_size.hpp"
 
 namespace shoal::client::push {
-namespace {
-
-/// A fan-out approaches the time of one copy only with many pieces. Small ones cost more messages, which pays
-/// only if a piece needs many hops.
-std::uint64_t piece_size_for(std::size_t hosts, std::uint64_t bytes) {
-    constexpr std::uint64_t kPieces = 512;
-    constexpr std::size_t kManyHosts = 64;
-    return std::clamp<std::uint64_t>(std::bit_floor(bytes / kPieces),
-                                     hosts < kManyHosts ? 128u << 10 : 64u << 10, 5u << 20);
-}
-
-}  // namespace
 
 SourceContent::SourceContent(const PushOptions& options, ContentFacts& facts, const WakeEvent& wake)
     : options_(options), facts_(facts), wake_(wake) {}
@@ -46,7 +34,10 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
         return !cancelled_;
     };
     PushPreparation push{.record = cache_->record(), .copy = options_.copy, .dry_run = options_.dry_run};
-    if (!options_.create.piece_size) push.piece_size = std::bind_front(piece_size_for, options_.hosts.size());
+    if (!options_.create.piece_size)
+        push.piece_size = [this](std::uint64_t bytes) {
+            return manifest::piece_size_for(bytes, manifest::piece_range_for(options_.hosts.size()));
+        };
     if (!with_index && !options_.dry_run)
         push.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
             drafted_ = true;
@@ -81,6 +72,8 @@ SourceContent::Hashed SourceContent::hash_source() {
     std::vector<std::string> warnings;
     Prepared prepared = hash(false, warnings);
     walk_ = std::move(prepared.walk);
+    used_cached_hashes_ =
+        cache_->record().hashes().resumed || std::ranges::any_of(walk_.files, &manifest::WalkedFile::cached);
     if (drafted_) {
         const Hashes hashes{std::string(manifest::v1_hashes_of(prepared.seed.manifest))};
         return {std::move(prepared.seed), shared_bytes(encode_request(hashes)), std::move(warnings)};
@@ -127,10 +120,6 @@ Clock::duration SourceContent::stalled_for(Clock::time_point now) {
         (reader_ && !is_hashed() && reader_->waits_for_peers()) || advanced_ == Clock::time_point())
         advanced_ = now;
     return now - advanced_;
-}
-
-bool SourceContent::used_cached_hashes() const {
-    return std::ranges::any_of(walk_.files, &manifest::WalkedFile::cached);
 }
 
 Error SourceContent::source_changed(const std::string& how) const {

@@ -59,7 +59,7 @@ class SourceContent {
     [[nodiscard]] Error source_changed(const std::string& how) const;
 
     /// Call it only once it is_hashed().
-    [[nodiscard]] bool used_cached_hashes() const;
+    [[nodiscard]] bool used_cached_hashes() const { return used_cached_hashes_; }
 
     // Call these two only once there is a message().
     /// A path that not everyone may read on the hosts.
@@ -82,12 +82,13 @@ class SourceContent {
     const PushOptions& options_;
     ContentFacts& facts_;
     const WakeEvent& wake_;
-    // hash_source() writes these five on its thread, and others read them only after taking its result.
+    // hash_source() writes these six on its thread, and others read them only after taking its result.
     std::optional<UserCache> cache_;
     manifest::Walk walk_;
     std::optional<std::string> private_path_;
     bool has_changes_ = false;
     bool drafted_ = false;
+    bool used_cached_hashes_ = false;
     Mutex draft_mutex_;
     std::optional<Hashed> draft_ SHOAL_GUARDED_BY(draft_mutex_);
     std::shared_ptr<ReadAhead> reader_;  ///< null without a draft

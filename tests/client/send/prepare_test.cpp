@@ -1,11 +1,16 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
+#include <random>
+#include <stdexcept>
 #include <thread>
 
 #include "client/content/existing_content.hpp"
+#include "client/send/hash_checkpoints.hpp"
 #include "client/send/prepare.hpp"
 #include "client/send/user_cache.hpp"
+#include "manifest/draft.hpp"
 #include "sources/local_source.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -102,6 +107,101 @@ TEST_F(Prepare, UsesNoHashesOfAnotherPieceSizeOrOfAnOpenFile) {
     EXPECT_EQ(bytes_hashed(), 2 * kFile);
     const std::ofstream writer(create.content / "a", std::ios::app);
     EXPECT_EQ(bytes_hashed(), kFile);
+}
+
+TEST_F(Prepare, ShareCachesTheManifestThatHasNoPadding) {
+    write("a", kFile + 1, 'a');
+    const auto bytes_shared = [this] {
+        std::uint64_t bytes = 0;
+        UserCache cache(create.content, ".share");
+        const auto progress = [&](const manifest::CreateProgress& done) { return (bytes = done.bytes_total) > 0; };
+        const Prepared prepared = prepare_share({create, [](const std::string&) {}, progress}, cache.record());
+        cache.save();
+        EXPECT_TRUE(prepared.seed.manifest == manifest::create_manifest(create, {}).bytes);
+        return bytes;
+    };
+    EXPECT_EQ(bytes_shared(), 2 * kFile + 1);
+    EXPECT_GT(bytes_hashed(), 0u);
+    EXPECT_EQ(bytes_shared(), 0u);
+    write("b", kFile, 'c');
+    EXPECT_EQ(bytes_shared(), 2 * kFile + 1);
+}
+
+/// The checkpoint of a release has a part of each file's hashes and chunks.
+class Checkpoint : public Prepare {
+  protected:
+    Checkpoint() {
+        create.chunk_index = true;
+        for (std::mt19937 random(1); const char* name : {"a", "b"}) {
+            std::string bytes(kFile + 5, 0);
+            std::ranges::generate(bytes, [&] { return static_cast<char>(random()); });
+            std::ofstream(create.content / name) << bytes;
+        }
+        write("c", kFile, 'c');
+        walk = sources::LocalSource(create.content).list({}, {});
+        whole = manifest::create_manifest(create, walk, {}, &cache).bytes;
+        groups = cache.unfinished->groups();
+        for (auto& [key, group] : groups) {
+            std::ranges::copy(manifest::kPlaceholderHash, group.pieces.back().begin());
+            group.index.chunks.resize(group.index.chunks.size() / 2);
+        }
+    }
+
+    /// Returns the manifest of a new process that finds the checkpoint.
+    std::string resume(const std::function<void(manifest::HashCache&)>& before = [](auto&) {}) {
+        cache.unfinished->replace(groups);
+        HashCheckpoints::store(SourceRecord(folder / "record").checkpoint_file(), *cache.unfinished);
+        SourceRecord record(folder / "record");
+        before(record.hashes());
+        return manifest::create_manifest(create, walk, {}, &record.hashes()).bytes;
+    }
+
+    manifest::Walk walk;
+    manifest::HashCache cache;
+    manifest::UnfinishedHashes::Groups groups;
+    std::string whole;
+};
+
+TEST_F(Checkpoint, GivesTheSameManifest) {
+    EXPECT_EQ(groups.size(), 3u);
+    EXPECT_TRUE(resume() == whole);
+    groups.erase(groups.begin());
+    EXPECT_TRUE(resume() == whole);
+}
+
+TEST_F(Checkpoint, IsCompletedIfItHasAllChunksButNotAllPieces) {
+    for (auto& [key, group] : groups) group.index.chunks = cache.groups.at(key).chunks;
+    EXPECT_TRUE(resume() == whole);
+}
+
+TEST_F(Checkpoint, SparesTheBytesThatItDescribes) {
+    std::fstream(create.content / "a", std::ios::in | std::ios::out) << "a change that the walk has not seen";
+    for (manifest::WalkedFile& file : walk.files) {
+        file.modified = stamp_of(file.on_disk).value_or(FileStamp()).modified_ns;
+    }
+    EXPECT_TRUE(resume() == whole);
+}
+
+TEST_F(Checkpoint, ForgetsTheBytesThatAreDownloadedAgain) {
+    for (auto& [key, group] : groups) group.pieces.at(1) = {};
+    EXPECT_FALSE(resume() == whole);
+    EXPECT_TRUE(resume([this](const manifest::HashCache& hashes) {
+        manifest::limit_unfinished(create, walk, hashes, [](const auto&) { return (2u << 20) - 1; });
+    }) == whole);
+}
+
+TEST_F(Prepare, ContinuesAfterAFailureAndThenDeletesTheCheckpoint) {
+    UserCache cache(create.content);
+    const auto interrupt = [](const manifest::CreateProgress& done) {
+        if (done.bytes_done == done.bytes_total) throw std::runtime_error("interrupted");
+        return true;
+    };
+    const PrepareOptions options{create, [](const std::string&) {}, interrupt};
+    EXPECT_THROW(prepare_release(list_checked(options), options, cache.record(), [](const auto&) { return nullptr; }), std::runtime_error);
+    EXPECT_EQ(load_checkpoint(cache.record().checkpoint_file()).size(), 2u);
+    write("a", kFile, 'c');
+    EXPECT_EQ(bytes_hashed(), 2 * kFile);
+    EXPECT_FALSE(fs::exists(cache.record().checkpoint_file()));
 }
 
 TEST_F(Prepare, CachesNoFileWhoseCtimeHasNotPassed) {
