@@ -10,7 +10,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view kMagic = "shoal resume 1\n";
+constexpr std::string_view kMagic = "shoal resume 2\n";
+constexpr std::string_view kFirstMagic = "shoal resume 1\n";
 constexpr std::size_t kDigestBytes = 32;
 
 std::string sha256(std::string_view data) {
@@ -55,18 +56,29 @@ std::string encode_resume_record(const ResumeRecord& record) {
             stamps.push_back(nullptr);
         }
     }
+    std::vector<bool> unchecked = record.unchecked;
+    unchecked.resize(record.have.size());
     const json body = {{"pieces", record.have.size()},
                        {"have", to_binary(pack_bits(record.have))},
                        {"swarm_state", to_binary(record.swarm_state)},
                        {"stamps", std::move(stamps)},
-                       {"file_choices", record.file_choices}};
+                       {"file_choices", record.file_choices},
+                       {"stopped", record.stopped},
+                       {"boot", to_binary(record.boot)},
+                       {"unchecked", to_binary(pack_bits(unchecked))},
+                       {"layout", to_binary(record.layout)},
+                       {"hashes", to_binary(record.hashes)},
+                       {"source", to_binary(record.source)},
+                       {"info_hash", to_binary(record.info_hash)}};
     const std::vector<std::uint8_t> packed = json::to_cbor(body);
     const std::string content(packed.begin(), packed.end());
     return std::string(kMagic) + sha256(content) + content;
 }
 
 std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
-    if (!bytes.starts_with(kMagic) || bytes.size() < kMagic.size() + kDigestBytes) return std::nullopt;
+    const bool is_first = bytes.starts_with(kFirstMagic);
+    if ((!is_first && !bytes.starts_with(kMagic)) || bytes.size() < kMagic.size() + kDigestBytes)
+        return std::nullopt;
     const std::string_view digest = bytes.substr(kMagic.size(), kDigestBytes);
     const std::string_view content = bytes.substr(kMagic.size() + kDigestBytes);
     if (sha256(content) != digest) return std::nullopt;
@@ -84,6 +96,14 @@ std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
         }
         // The first records of version 1 lack it.
         record.file_choices = body.value("file_choices", std::vector<std::int8_t>());
+        record.stopped = is_first ? !record.stamps.empty() : body.at("stopped").get<bool>();
+        if (is_first) return record;
+        record.boot = from_binary(body.at("boot"));
+        record.unchecked = unpack_bits(from_binary(body.at("unchecked")), record.have.size());
+        record.layout = from_binary(body.at("layout"));
+        record.hashes = from_binary(body.at("hashes"));
+        record.source = from_binary(body.at("source"));
+        record.info_hash = from_binary(body.at("info_hash"));
         return record;
     } catch (const std::exception&) {
         return std::nullopt;  // another version's: its digest is right, its content is not

@@ -147,8 +147,8 @@ ReuseJob Destination::reuse_job(std::string manifest_bytes, const Manifest& mani
                                 OlderVersion older) const {
     older.path = record_.reuse;
     older.files = method_.reusable_files();
-    older.pieces = method_.pieces_in_place();
     if (older.files) older.pieces.resize(manifest.piece_count);
+    older.pieces = either(std::move(older.pieces), method_.pieces_in_place());
     return std::bind_front(reuse_older_version, std::move(manifest_bytes), wanted(manifest), std::move(older),
                            content_path());
 }

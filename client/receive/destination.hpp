@@ -40,6 +40,7 @@ class Destination {
 
     /// The session reads the unchanged files of a push at the final path, and the others at staged_paths().
     [[nodiscard]] bool reads_in_place() const;
+    [[nodiscard]] const std::vector<bool>& pieces_in_place() const { return method_.pieces_in_place(); }
 
     // Changes of state, which touch no file.
 
@@ -91,6 +92,8 @@ class Destination {
     void prepare(const Manifest& manifest);
     /// Stages all files again, after one that was left at the final path has changed.
     void stage_everything(const DeliveryMethod::Inspection& inspection);
+    /// Deletes what the staged content has besides the wanted files.
+    void prune(const Manifest& manifest) const { prune_staged(wanted(manifest), content_path()); }
     /// The bytes that the wanted files will still take on their file system.
     [[nodiscard]] std::uint64_t missing_space(const Manifest& manifest) const;
     /// TorrentSpec::paths for the staged files, if the others are at the final path.

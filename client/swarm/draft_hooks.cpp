@@ -1,5 +1,6 @@
 #include "client/swarm/draft_hooks.hpp"
 
+#include <iterator>
 #include <utility>
 
 namespace shoal::client {
@@ -23,6 +24,18 @@ std::size_t LateHashes::resolve(std::string hashes) {
     for (const auto& [piece, hash] : std::exchange(accepted_, {}))
         if (!matches(piece, hash)) ++wrong;
     return wrong;
+}
+
+std::string LateHashes::accepted(std::size_t pieces, std::string_view unknown) const {
+    const Lock lock(mutex_);
+    std::string hashes;
+    auto next = accepted_.begin();
+    for (std::size_t piece = 0; piece < pieces; ++piece) {
+        const auto first = next;
+        while (next != accepted_.end() && next->first == piece) ++next;
+        hashes += std::distance(first, next) == 1 ? first->second : unknown;
+    }
+    return hashes;
 }
 
 bool LateHashes::is_resolved() const {

@@ -21,6 +21,9 @@ class LateHashes {
     /// Takes the real hashes. Returns how many of the accepted pieces were wrong.
     std::size_t resolve(std::string hashes);
     [[nodiscard]] bool is_resolved() const;
+    /// Before resolve(): returns the recorded hashes of all pieces, with `unknown` for one that has none or
+    /// two.
+    [[nodiscard]] std::string accepted(std::size_t pieces, std::string_view unknown) const;
 
   private:
     [[nodiscard]] bool matches(std::size_t piece, std::string_view hash) const SHOAL_REQUIRES(mutex_);

@@ -92,6 +92,7 @@ class Agent final : public DownloadListener {
         replacement_.emplace(
             place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
+        pushed_ = {std::move(content->attributes), content->known_hashes, setup_.rules.checksum};
         if (content->draft) late_hashes_ = std::make_shared<LateHashes>();
         if (content->draft && !(source == Sameness::kDifferent && accept_draft(*content)) &&
             !await_hashes(*content))
@@ -313,12 +314,14 @@ class Agent final : public DownloadListener {
     }
 
     void download(std::string manifest, std::chrono::milliseconds seed_for) {
-        DownloadClaim claim({{setup_.name, std::move(manifest), {}}, replacement_->manifest(), late_hashes_},
-                            download_options(seed_for), *this, &*replacement_);
+        DownloadClaim claim(
+            {{setup_.name, std::move(manifest), {}}, replacement_->manifest(), late_hashes_, pushed_},
+            download_options(seed_for), *this, &*replacement_);
         Download download(*swarm_, claim);
         download.start(Clock::now());
-        if (claim.state() == DownloadClaim::State::kNeedsHashes) link_.send(NeedsHashes{});
+        bool asked_for_hashes = false;
         while (!download.over()) {
+            if (download.needs_hashes() && !std::exchange(asked_for_hashes, true)) link_.send(NeedsHashes{});
             for (const Event& event : swarm_->wait(std::chrono::milliseconds(200), link_.file_descriptor())) {
                 download.handle(event, Clock::now());
                 if (!download.over()) handle(event);
@@ -378,6 +381,7 @@ class Agent final : public DownloadListener {
     std::optional<ScannedEntry> scan_;
     std::optional<Replacement> replacement_;
     std::shared_ptr<LateHashes> late_hashes_;  ///< null unless the origin has sent a draft
+    PushedContent pushed_;
     bool origin_reports_changes_ = false;
     std::uint64_t steps_ = 0;
     std::uint64_t verified_bytes_ = 0;  ///< 0 until the download is complete

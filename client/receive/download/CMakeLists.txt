@@ -6,9 +6,10 @@ add_library(shoal_download STATIC
   linger_rule.cpp
   progress_sum.cpp
   replaced_files.cpp
+  resumed_pieces.cpp
   saved_download.cpp
   seed_after_download.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
   PUBLIC shoal_content shoal_receive shoal_session shoal_webseed shoal_metainfo shoal_manifest shoal_common
-  PRIVATE shoal_hooks shoal_warnings)
+  PRIVATE shoal_hashing shoal_hooks shoal_warnings)

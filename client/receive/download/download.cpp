@@ -26,8 +26,9 @@ namespace {
 
 constexpr auto kReportEvery = 1s;
 constexpr auto kSaveEvery = 5s;
-constexpr auto kStopPatience = 5s;  // for libtorrent to flush and answer
-constexpr auto kStalledAfter = 5s;  // before the progress says why nothing arrives
+constexpr std::size_t kFilesPerSave = 20'000;  // a record takes the stamp of every file
+constexpr auto kStopPatience = 5s;             // for libtorrent to flush and answer
+constexpr auto kStalledAfter = 5s;             // before the progress says why nothing arrives
 
 }  // namespace
 
@@ -66,6 +67,7 @@ void Download::stop_with(const Error& error, TimePoint now) {
 
 void Download::finish() {
     phase_ = Phase::kOver;
+    resumed_.check.reset();
     try {
         transfer_.leave();
         claim_.release();
@@ -114,8 +116,8 @@ void Download::resolve_draft(const std::string& hashes, TimePoint now) {
             begin_transfer(now);
         } else if (phase_ == Phase::kFlushing) {
             transfer_.flush();
-        } else if (claim_.state() == DownloadClaim::State::kNeedsHashes) {
-            claim_.attempt();
+        } else if (phase_ == Phase::kClaiming) {
+            if (claim_.state() == DownloadClaim::State::kNeedsHashes) claim_.attempt();
             follow_claim(now);
         }
     });
@@ -160,22 +162,42 @@ void Download::begin_transfer(TimePoint now) {
     const bool begun = is_there(destination_.content_path());
     if (!begun && !options_.reuse.empty() && !is_there(options_.reuse))
         throw file_error(options_.reuse.string(), ENOENT);
-    TorrentSpec spec;
-    spec.have.assign(content_.manifest.piece_count, false);
-    if (auto resume = begun ? load_download(destination_, content_.manifest) : std::nullopt;
-        resume && !destination_.reads_in_place()) {
-        spec.have = std::move(resume->have);
-        spec.swarm_state = std::move(resume->swarm_state);
-    } else if (begun || !destination_.record().reuse.empty() || destination_.reads_in_place()) {
-        transfer_.leave();  // the torrent of a magnet link cannot be given pieces
-        spec.have = transfer_.start_from(
-            destination_.reuse_job(content_.source.manifest, content_.manifest)(claim_.checking()));
+    resumed_.check.reset();
+    std::optional<ResumedPieces> found = find_resumed_pieces(claim_, transfer_);
+    if (!found) {
+        phase_ = Phase::kClaiming;
+        return;
     }
+    resumed_ = std::move(*found);
     claim_.forget_older_version();
     content_.wanted_pieces = count_pieces(content_.manifest, destination_.record().file_choices);
-    saved_pieces_ = static_cast<std::uint32_t>(std::count(spec.have.begin(), spec.have.end(), true));
-    if (!growing() && (begun || saved_pieces_ > 0 || !options_.reuse.empty()))
-        listener_.on_resumed(saved_pieces_);
+    if (!growing() && (begun || any_set(resumed_.have) || !options_.reuse.empty()))
+        listener_.on_resumed(static_cast<std::uint32_t>(std::ranges::count(resumed_.have, true)));
+    join_with_pieces(now);
+}
+
+void Download::poll_check(TimePoint now) {
+    const auto damaged = resumed_.check->damaged();
+    if (!damaged) return;
+    if (damaged->empty()) {
+        resumed_.check.reset();
+        if (phase_ == Phase::kFlushing) transfer_.flush();
+        return;
+    }
+    listener_.on_warning(count_of(damaged->size(), "piece") +
+                         " of the interrupted download changed on disk: downloading again");
+    std::vector<bool> have = either(resumed_.have, swarm_.have(transfer_.id()));
+    for (const std::size_t piece : *damaged) have[piece] = false;
+    transfer_.leave();
+    resumed_ = {std::move(have)};
+    join_with_pieces(now);
+}
+
+void Download::join_with_pieces(TimePoint now) {
+    TorrentSpec spec;
+    spec.have = resumed_.have;
+    spec.swarm_state = std::exchange(resumed_.swarm_state, {});
+    saved_pieces_ = static_cast<std::uint32_t>(std::ranges::count(spec.have, true));
     add_to_swarm(std::move(spec));
     transfer_.start_web_seeds(web_seed_watch_, content_.source.manifest, content_.manifest,
                               std::bind_front(&DownloadListener::on_web_seed_failed, &listener_), now);
@@ -291,7 +313,7 @@ bool Download::deliver(TimePoint now) {
 
 void Download::on_flushed(TimePoint now) {
     if (phase_ == Phase::kStopping) return swarm_.request_resume_data(transfer_.id());
-    if (phase_ != Phase::kFlushing || content_.lacks_hashes()) return;
+    if (phase_ != Phase::kFlushing || content_.lacks_hashes() || resumed_.check) return;
     const std::uint64_t downloaded = swarm_.status(transfer_.id()).downloaded;
     if (!deliver(now)) return;
     serve(now);
@@ -312,9 +334,8 @@ void Download::on_resume_data(const ResumeDataReady& data) {
     if (phase_ != Phase::kDownloading && phase_ != Phase::kStopping) return;
     const bool stopping = phase_ == Phase::kStopping;
     try {
-        // The next run may leave other files in place, so it hashes the staged ones.
-        if (!staged_as_draft_ && (writes_lost_ || !destination_.reads_in_place()))
-            save_download(destination_, content_.manifest, writes_lost_ ? ResumeDataReady{} : data, stopping);
+        save_download(destination_, content_, writes_lost_ ? ResumeDataReady{} : data,
+                      resumed_.check ? resumed_.check->pieces() : std::vector<bool>(), stopping);
     } catch (const Error& error) {
         // A full disk: the content itself tells the next run how far this one came.
         listener_.on_warning(error.what());
@@ -355,7 +376,11 @@ void Download::tick(TimePoint now) {
             for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take()) web_seeds->take(found);
             web_seeds->tick(now, health_.without_progress(now) >= kStalledAfter);
         }
-        if (phase_ == Phase::kSeeding) {
+        if (resumed_.check) poll_check(now);
+        if (resumed_.check && phase_ == Phase::kFlushing) {
+            claim_.checking()(resumed_.check->progress());
+            restarts_timeout_ = true;
+        } else if (phase_ == Phase::kSeeding) {
             if (!seed_.poll(report_status(now), now)) finish();
         } else if (now - last_report_ >= kReportEvery) {
             supervise(report_status(now), now);
@@ -391,7 +416,8 @@ void Download::supervise(const TorrentStatus& status, TimePoint now) {
         time_out(status);
     if (phase_ != Phase::kFlushing)
         transfer_.ask_for_peers(duration_cast<milliseconds>(waited), !health_.trackers().failure().empty());
-    if (phase_ == Phase::kDownloading && now - last_save_ >= kSaveEvery &&
+    const auto save_every = kSaveEvery * (1 + content_.manifest.files.size() / kFilesPerSave);
+    if (phase_ == Phase::kDownloading && now - last_save_ >= save_every &&
         status.pieces_have != saved_pieces_) {
         last_save_ = now;
         saved_pieces_ = status.pieces_have;

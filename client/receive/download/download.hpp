@@ -9,6 +9,7 @@
 #include "client/receive/download/download_claim.hpp"
 #include "client/receive/download/download_health.hpp"
 #include "client/receive/download/replaced_files.hpp"
+#include "client/receive/download/resumed_pieces.hpp"
 #include "client/receive/download/seed_after_download.hpp"
 #include "client/receive/transfer.hpp"
 #include "common/base/error.hpp"
@@ -37,6 +38,10 @@ class Download {
     void interrupt(TimePoint now);
 
     [[nodiscard]] bool over() const { return phase_ == Phase::kOver; }
+    /// The origin of a draft must finish hashing without waiting for this host's requests.
+    [[nodiscard]] bool needs_hashes() const {
+        return content_.lacks_hashes() && (phase_ == Phase::kClaiming || resumed_.needs_hashes);
+    }
     /// Once it is over(): why it failed, or nothing.
     [[nodiscard]] const std::optional<Error>& error() const { return error_; }
     /// Bytes of the free space that it will still take.
@@ -47,10 +52,10 @@ class Download {
   private:
     /// The phases follow in this order. An error leads to kOver, by way of kStopping if it is growing().
     enum class Phase {
-        kClaiming,     ///< the claim waits for another process, or for the hashes of a draft
+        kClaiming,     ///< it waits for another process, or for the hashes of a draft
         kMetadata,     ///< a magnet link's manifest comes from peers
         kDownloading,  ///< the content grows in the staging directory, and is saved every few seconds
-        kFlushing,     ///< every piece is verified, and some are on their way to the disk
+        kFlushing,     ///< all pieces are there, but some are not yet stored or verified
         kSeeding,      ///< the content is at the destination
         kStopping,     ///< what can be resumed is saved
         kOver,
@@ -69,6 +74,9 @@ class Download {
     void require_space() const;
     /// Joins the swarm with what an earlier run or an older version has.
     void begin_transfer(TimePoint now);
+    void join_with_pieces(TimePoint now);
+    /// Takes the result of the StagedCheck, if it has ended.
+    void poll_check(TimePoint now);
     void add_to_swarm(TorrentSpec spec);
     void serve(TimePoint now);
 
@@ -108,9 +116,8 @@ class Download {
     bool restarts_timeout_ = false;  ///< at the next status, since reading the files may have taken minutes
     bool writes_lost_ = false;       ///< the session may claim pieces that are not stored
     bool metadata_rejected_ = false;
-    /// A draft names the staging directory. Other content can have the same draft, so no resume record is
-    /// saved.
-    const bool staged_as_draft_ = content_.lacks_hashes();
+    const bool staged_as_draft_ = content_.lacks_hashes();  ///< a draft names the staging directory
+    ResumedPieces resumed_;
 
     ReplacedFiles replaced_;
     DownloadHealth health_;

@@ -158,8 +158,7 @@ DownloadClaim::State DownloadClaim::find_content() {
         // A read-only directory may have the content already. Otherwise prepare() throws this again.
         if (!is_there(destination_.path())) throw;
     }
-    if (content_.lacks_hashes() && (busy || is_there(destination_.content_path())))
-        return State::kNeedsHashes;
+    if (content_.lacks_hashes() && busy) return State::kNeedsHashes;
     if (busy) {
         if (holder_has_delivered() && has_content()) return State::kInPlace;
         if (is_push_ && polls_since_delivery_ >= kPollsForNote) leave_request_.touch_if_due();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "client/metainfo/torrent_source.hpp"
@@ -12,12 +13,20 @@
 
 namespace shoal::client {
 
+/// What the origin of a push has sent beside the manifest.
+struct PushedContent {
+    std::string attributes;    ///< the source's modes and times
+    std::string known_hashes;  ///< of a draft, with placeholders for the others; may be empty
+    bool checksum = false;     ///< what an earlier run has staged is read again
+};
+
 /// The torrent of a download.
 struct DownloadContent {
     TorrentSource source;  ///< the manifest of a magnet link is added once it is known
     manifest::Manifest manifest{};
     /// Not null if the swarm is that of the manifest's draft. Until it is resolved, so is the manifest.
     std::shared_ptr<LateHashes> late_hashes{};
+    std::optional<PushedContent> pushed{};
     std::uint64_t wanted_bytes = 0;
     std::uint32_t wanted_pieces = 0;
 
@@ -33,7 +42,7 @@ class DownloadClaim {
     enum class State {
         kNew,
         kWaiting,        ///< another process has the lock; call poll()
-        kNeedsHashes,    ///< a draft cannot verify the staged files; resolve it, and call attempt()
+        kNeedsHashes,    ///< another process has the lock of a draft; resolve it, and call attempt()
         kNeedsMetadata,  ///< locked; call accept_manifest() with that of the magnet link
         kStaged,         ///< locked, and ready for the transfer
         kInPlace,        ///< the destination has the content

@@ -1,18 +1,38 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
-#include "client/content/resume_record.hpp"
-#include "client/receive/destination.hpp"
+#include "client/receive/download/download_claim.hpp"
 #include "client/swarm/events.hpp"
 
+/// The resume record of a download without a daemon, in its staging directory.
 namespace shoal::client {
 
-/// Stores the resume record of a download without a daemon in its staging directory.
-/// @param stopped  nothing is written to the files any more, so the next run need not hash them
-void save_download(Destination& destination, const manifest::Manifest& manifest, const ResumeDataReady& data,
-                   bool stopped);
-/// Returns the resume record, unless the files or the selection have changed since it was saved.
-std::optional<ResumeRecord> load_download(Destination& destination, const manifest::Manifest& manifest);
+/// What an earlier run has left. The vectors have one element for each piece.
+struct SavedDownload {
+    std::vector<bool> have;
+    /// Those of `have` that must be read again before a delivery: their files were written after the record,
+    /// or the machine has restarted.
+    std::vector<bool> unchecked;
+    /// The SHA-1 that each piece of `have` had. Empty unless some pieces can be checked without the others.
+    std::string hashes{};
+    /// The record describes all that is in the files, so nothing more is to be found there.
+    bool is_complete = false;
+    std::string swarm_state{};  ///< see ResumeDataReady; only if it is_complete
+    /// The stored pieces whose hashes the origin of a draft has not sent. They are part of `have` only if the
+    /// source seems to be the same.
+    std::uint32_t unknown_pieces = 0;
+    bool is_same_source = true;
+};
+
+/// @param unchecked  see SavedDownload; may be empty
+/// @param stopped    nothing is written to the files any more
+void save_download(Destination& destination, const DownloadContent& content, const ResumeDataReady& data,
+                   const std::vector<bool>& unchecked, bool stopped);
+/// Deletes what does not belong to the staged content. Returns nothing if no record applies to the rest.
+std::optional<SavedDownload> load_download(Destination& destination, const DownloadContent& content);
 
 }  // namespace shoal::client

@@ -51,8 +51,10 @@ void remove_abandoned_staging(const std::filesystem::path& directory, const mani
             !is_there(own.folder()) && own.try_lock()) {
             own.open();
             own.save_manifest(current_bytes);
+            // Renaming a single file would change its ctime, which the resume record has.
             std::error_code nothing_to_move;
-            rename(staging.content(other.name), own.content(current.name), nothing_to_move);
+            rename(directory / staging.content_folder(), directory / own.content_folder(), nothing_to_move);
+            if (const auto record = staging.load_resume()) own.save_resume(*record);
         }
         staging.remove();
     }

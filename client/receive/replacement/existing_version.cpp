@@ -98,7 +98,9 @@ void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEn
     std::vector<const Group*> incomplete;
     std::vector<const Group*> unknown;
     for (Group& group : groups_) {
-        group.has_hashes = !manifest::is_placeholder(hashes, group.range.first_piece);
+        group.has_hashes = true;
+        for (std::size_t piece = group.range.first_piece; piece < group.range.end_piece; ++piece)
+            if (manifest::is_placeholder(hashes, piece)) group.has_hashes = false;
         if (!group.has_hashes ||
             std::ranges::any_of(group.files, [&](const File& one) { return !present[one.entry.number]; })) {
             incomplete.push_back(&group);

@@ -26,31 +26,6 @@ void delete_entry(const fs::path& path) {
     delete_recursively(path);
 }
 
-/// Leaves only directories of the manifest, and files of it that have no other name.
-void prune_staged(const manifest::Manifest& wanted, const fs::path& root) {
-    if (!is_there(root)) return;
-    std::unordered_map<std::string_view, std::uint64_t> sizes;
-    for (const manifest::FileEntry& file : wanted.files)
-        if (file.symlink.empty())
-            sizes.emplace(wanted.single_file ? std::string_view(".") : file.path, file.size);
-    manifest::PathSet directories = manifest::directories_of(wanted.files, {});
-    if (!wanted.single_file) directories.insert(".");
-    const auto is_usable = [&](const fs::directory_entry& entry) {
-        const std::string path = entry.path().lexically_relative(root);
-        if (entry.is_symlink()) return false;
-        if (entry.is_directory()) return directories.contains(path);
-        const auto size = sizes.find(path);
-        return entry.is_regular_file() && size != sizes.end() && entry.file_size() <= size->second &&
-               entry.hard_link_count() == 1;
-    };
-    if (!is_usable(fs::directory_entry(root))) return delete_entry(root);
-    if (wanted.single_file) return;
-    std::vector<fs::path> unwanted;
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(root))
-        if (!is_usable(entry)) unwanted.push_back(entry.path());
-    for (const fs::path& path : unwanted) delete_entry(path);
-}
-
 /// An unfinished file that is shorter than a piece is cheap to copy again, and its bytes may be wrong.
 void delete_unfinished_copies(const manifest::Manifest& wanted, const fs::path& from, const fs::path& to) {
     for (const manifest::FileEntry& file : wanted.files) {
@@ -112,6 +87,30 @@ manifest::Manifest worth_copying(const std::string& manifest_bytes, const Shared
 }
 
 }  // namespace
+
+void prune_staged(const manifest::Manifest& wanted, const fs::path& root) {
+    if (!is_there(root)) return;
+    std::unordered_map<std::string_view, std::uint64_t> sizes;
+    for (const manifest::FileEntry& file : wanted.files)
+        if (file.symlink.empty())
+            sizes.emplace(wanted.single_file ? std::string_view(".") : file.path, file.size);
+    manifest::PathSet directories = manifest::directories_of(wanted.files, {});
+    if (!wanted.single_file) directories.insert(".");
+    const auto is_usable = [&](const fs::directory_entry& entry) {
+        const std::string path = entry.path().lexically_relative(root);
+        if (entry.is_symlink()) return false;
+        if (entry.is_directory()) return directories.contains(path);
+        const auto size = sizes.find(path);
+        return entry.is_regular_file() && size != sizes.end() && entry.file_size() <= size->second &&
+               entry.hard_link_count() == 1;
+    };
+    if (!is_usable(fs::directory_entry(root))) return delete_entry(root);
+    if (wanted.single_file) return;
+    std::vector<fs::path> unwanted;
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(root))
+        if (!is_usable(entry)) unwanted.push_back(entry.path());
+    for (const fs::path& path : unwanted) delete_entry(path);
+}
 
 ReusedContent reuse_older_version(const std::string& manifest_bytes, const manifest::Manifest& wanted,
                                   const OlderVersion& older, const fs::path& to,

@@ -21,13 +21,17 @@ struct OlderVersion {
     std::optional<std::vector<std::string>> files;  ///< its files, if the directory also holds other data
     EarlierRelease release;                         ///< takes the place of a missing `path`
     std::filesystem::path partial;                  ///< an abandoned download, which is consumed
-    std::vector<bool> pieces{};  ///< that the session reads from the older content; no wanted file has any
+    std::vector<bool>
+        pieces{};  ///< that need no search: staged ones, and those that stay in the older content
 };
 
 struct ReusedContent {
     HeldContent held;
     std::vector<StampedFile> linked;  ///< hard links to files of the earlier release
 };
+
+/// Leaves only directories of the manifest, and files of it that have no other name.
+void prune_staged(const manifest::Manifest& wanted, const std::filesystem::path& root);
 
 /// Fills the staged content `to` with what this host already has, in this order: what an interrupted run
 /// left, the unchanged files of a verified release, older files of the same path, and chunks from anywhere in

@@ -9,7 +9,14 @@ ResumeRecord example_record() {
     return {{true, false, true, true, false, false, false, true, true},
             std::string("d3:\0\xff:e", 7),
             {FileStamp{5, 7, -1, 1'700'000'000'123'456'789}, std::nullopt},
-            {0, -2}};
+            {0, -2},
+            true,
+            "boot",
+            {true, false, false, true, false, false, false, false, true},
+            "layout",
+            std::string("\0\xff hashes", 9),
+            "source",
+            "info-hash"};
 }
 
 TEST(ResumeRecord, ComesBackAsItWas) {
@@ -20,6 +27,9 @@ TEST(ResumeRecord, ComesBackAsItWas) {
     EXPECT_EQ(back->swarm_state, record.swarm_state);
     EXPECT_EQ(back->stamps, record.stamps);
     EXPECT_EQ(back->file_choices, record.file_choices);
+    EXPECT_EQ(back->unchecked, record.unchecked);
+    EXPECT_EQ(back->hashes, record.hashes);
+    EXPECT_EQ(encode_resume_record(*back), encode_resume_record(record));
 }
 
 TEST(ResumeRecord, OfNothingComesBackToo) {
