@@ -10,6 +10,7 @@
 #include "client/send/hash_checkpoints.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_check.hpp"
+#include "manifest/ceiling.hpp"
 #include "manifest/draft.hpp"
 #include "sources/local_source.hpp"
 
@@ -20,6 +21,7 @@ manifest::Walk list_source(const PrepareOptions& options) {
     manifest::Walk walk =
         sources::LocalSource(options.create.content).list(manifest::walk_options(options.create), {});
     for (const std::string& warning : std::exchange(walk.warnings, {})) options.warn(warning);
+    manifest::check_ceiling(options.create.content.string(), manifest::predict_size(options.create, walk));
     return walk;
 }
 

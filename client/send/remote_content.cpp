@@ -12,6 +12,7 @@
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/hex_digest.hpp"
+#include "manifest/ceiling.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -28,6 +29,7 @@ RemoteContent::RemoteContent(std::shared_ptr<sources::ContentSource> source,
         for (const std::string& notice : source_->take_notices()) listener_.warn(notice);
         return listener_.stopped();
     });
+    manifest::check_ceiling(source_->name(), manifest::predict_size(selection, listing_));
     if (listing_.single_file) return;
     for (const std::string& warning : std::exchange(listing_.warnings, {})) listener_.warn(warning);
 }

@@ -11,6 +11,7 @@
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 #include "hashing/piece_hasher.hpp"
+#include "manifest/ceiling.hpp"
 #include "manifest/file_groups.hpp"
 #include "manifest/lint.hpp"
 #include "manifest/manifest_writer.hpp"
@@ -97,6 +98,7 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
     plan.piece_count = (plan.total_size + plan.pad_size + plan.piece_size - 1) / plan.piece_size;
     if (plan.format == Format::kV2) plan.pad_size = 0;  // only a gap, not in the manifest
     check_limits(plan, options.empty);
+    check_ceiling(plan.name, predict_size(options, plan));
     return plan;
 }
 
@@ -106,10 +108,7 @@ CreatedManifest finish(const CreateOptions& options, CreatePlan plan, const hash
     CreatedManifest created;
     created.bytes = write_manifest(options, plan, hashes, chunk_index);
     created.warnings = std::move(plan.warnings);
-    if (created.bytes.size() > kMaxManifestBytes) {
-        throw Error(ExitCode::kUsage, plan.name, "the manifest would be larger than clients load",
-                    "choose larger pieces, or split the content");
-    }
+    check_ceiling(plan.name, {.bytes = created.bytes.size()});
     plan.files = std::vector<FileEntry>();
     created.parsed = parse_manifest(created.bytes, plan.name, options.empty);
     created.info_hash_v1 = created.parsed.info_hash_v1;
