@@ -38,13 +38,8 @@ bool ReuseEstimate::is_index_worthwhile(std::size_t manifest_bytes) const {
 }
 
 bool ReuseEstimate::has_much_of(const std::vector<bool>& held) const {
-    NeedsSample request;
-    const std::uint32_t pieces = replacement_.manifest().piece_count;
-    for (std::uint32_t piece = 0; piece <= pieces; ++piece) {
-        const bool wanted = piece < pieces && (held.empty() || !held[piece]);
-        if (wanted == (request.edges.size() % 2 == 0)) request.edges.push_back(piece);
-    }
-    const std::optional<Sample> sample = ask_(request);
+    const std::optional<Sample> sample =
+        ask_(sample_of_missing(held.empty() ? std::vector<bool>(replacement_.manifest().piece_count) : held));
     return !sample ||
            chunks::share_found(*sample, older_content(replacement_.path(), replacement_.reusable_files()),
                                progress_) >= kMinReusedShare;

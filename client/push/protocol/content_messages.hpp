@@ -48,6 +48,16 @@ struct NeedsSample {
     std::vector<std::uint32_t> edges;  ///< the first piece of each run, and the one after its last
 };
 
+/// Returns the request for the pieces that are not `held`.
+inline NeedsSample sample_of_missing(const std::vector<bool>& held) {
+    NeedsSample request;
+    for (std::uint32_t piece = 0; piece <= held.size(); ++piece) {
+        const bool wanted = piece < held.size() && !held[piece];
+        if (wanted == (request.edges.size() % 2 == 0)) request.edges.push_back(piece);
+    }
+    return request;
+}
+
 /// The answer to NeedsSample.
 using Sample = chunks::Sample;
 

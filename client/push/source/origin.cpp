@@ -90,6 +90,7 @@ SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) 
     throw_failure(news);
     SourceContent::Results results = content_.take_results();
     if (results.draft) samples_.use(*results.draft);
+    if (results.draft && content_.was_pushed_before()) samples_.prepare_for_update(*results.draft);
     if (results.seed) samples_.use(*results.seed);
     samples_.step();
     serve(results.draft);

@@ -68,6 +68,7 @@ void SourceContent::check_mounts(const manifest::Walk& walk) const {
 
 SourceContent::Hashed SourceContent::hash_source() {
     cache_.emplace(options_.create.content);
+    was_pushed_before_ = !cache_->record().hashes().groups.empty();
     if (options_.checksum) cache_->record().hashes() = {};
     std::vector<std::string> warnings;
     Prepared prepared = hash(false, warnings);

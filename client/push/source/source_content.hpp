@@ -61,11 +61,12 @@ class SourceContent {
     /// Call it only once it is_hashed().
     [[nodiscard]] bool used_cached_hashes() const { return used_cached_hashes_; }
 
-    // Call these two only once there is a message().
+    // Call these only once there is a message().
     /// A path that not everyone may read on the hosts.
     [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
     /// Since the source was cached.
     [[nodiscard]] bool has_changes() const { return has_changes_; }
+    [[nodiscard]] bool was_pushed_before() const { return was_pushed_before_; }
 
   private:
     struct Hashed {
@@ -82,11 +83,12 @@ class SourceContent {
     const PushOptions& options_;
     ContentFacts& facts_;
     const WakeEvent& wake_;
-    // hash_source() writes these six on its thread, and others read them only after taking its result.
+    // hash_source() writes these seven on its thread, and others read them only after taking its result.
     std::optional<UserCache> cache_;
     manifest::Walk walk_;
     std::optional<std::string> private_path_;
     bool has_changes_ = false;
+    bool was_pushed_before_ = false;
     bool drafted_ = false;
     bool used_cached_hashes_ = false;
     Mutex draft_mutex_;

@@ -7,6 +7,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/send/read_ahead.hpp"
 #include "hashing/chunks/sample.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -33,6 +34,16 @@ std::vector<chunks::ByteRange> ranges_of(const hashing::Content& content, std::u
 void SourceSamples::use(const Seed& seed) {
     const bool arrives = seed.reader && seed.reader->is_following();
     source_ = std::make_shared<Source>(Source{seed.manifest, seed.content, arrives ? seed.reader : nullptr});
+}
+
+void SourceSamples::prepare_for_update(const Seed& draft) {
+    if (source_->download) return;
+    // Such hosts hold the pieces whose hashes are cached.
+    const std::string_view known = draft.known_hashes;
+    std::vector<bool> held(manifest::v1_hashes_of(draft.manifest).size() / sizeof(hashing::Sha1Digest));
+    for (std::size_t piece = 0; piece < held.size(); ++piece)
+        held[piece] = !known.empty() && !manifest::is_placeholder(known, piece);
+    message(sample_of_missing(held));
 }
 
 const SharedBytes& SourceSamples::message(const NeedsSample& request) {

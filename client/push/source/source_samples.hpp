@@ -24,6 +24,8 @@ class SourceSamples {
 
     /// Call it with the draft, if there is one, and with the hashed source.
     void use(const Seed& seed);
+    /// After use(): begins the sample that hosts with the previous version will request, while they log in.
+    void prepare_for_update(const Seed& draft);
     /// Returns the encoded Sample, or null until it is ready.
     const SharedBytes& message(const NeedsSample& request);
     /// Call it whenever `wake` was signalled. Throws Error if the source cannot be downloaded.
