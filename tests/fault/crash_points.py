@@ -16,6 +16,7 @@ from crash.followers import DaemonExchange, DaemonFollow
 from crash.gets import Create, GetMore, GetNew, GetOver
 from crash.power_loss import LOSSES
 from crash.publishers import Publish
+from crash.resumes import PushInterrupted, ShareSlowly
 from crash.scenario import require, shared
 from crash.trackers import TrackerChannels, TrackerDatabase
 
@@ -23,6 +24,7 @@ SCENARIOS = {"get_new": GetNew, "get_over": GetOver, "get_more": GetMore, "creat
              "daemon_over": DaemonOver, "daemon_choose": DaemonChoose, "daemon_move": DaemonMove, "daemon_move_across": DaemonMoveAcross,
              "daemon_remove": DaemonRemove, "daemon_follow": DaemonFollow, "daemon_exchange": DaemonExchange, "publish": Publish, "tracker": TrackerDatabase,
              "tracker_channels": TrackerChannels, "daemon_watch": DaemonWatch, "daemon_repair": DaemonRepair,
+             "share_slowly": ShareSlowly, "push_interrupted": PushInterrupted,
              **{name: functools.partial(Command, job) for name, job in JOBS.items()}}
 
 

@@ -87,6 +87,12 @@ class CrashPoints(WithPrograms):
     def test_publish(self):
         self.try_some("publish")
 
+    def test_share_slowly(self):
+        self.try_some("share_slowly")
+
+    def test_push_interrupted(self):
+        self.try_some("push_interrupted")
+
     def test_create(self):
         self.try_some("create")
 

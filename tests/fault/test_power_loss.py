@@ -137,6 +137,14 @@ class PowerCuts(WithPrograms):
     def test_get_more(self):
         self.try_some("get_more")
 
+    def test_hashes_for_the_next_run(self):
+        """Each record is stored, and the data that it describes is not."""
+        for name, record in (("share_slowly", ".unfinished"), ("push_interrupted", "/resume")):
+            scenario, changes = self.scenario(name)
+            stored = next(at for at, change in enumerate(changes, 1) if "rename" in change and change.endswith(record))
+            with self.subTest(name):
+                scenario.attempt(stored + 1, loss="holes")
+
     def test_create(self):
         self.try_some("create")
 
