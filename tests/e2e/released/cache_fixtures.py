@@ -6,7 +6,7 @@ import struct
 import time
 
 from released_push import MODEL, add_host, push, start_push, write_source
-from released_support import ANNOUNCE, HASHED_SIZE, PIECE, ROOT, Sandbox, content, read
+from released_support import ANNOUNCE, HASHED_SIZE, LOCAL, PIECE, ROOT, Sandbox, content, read, write
 from shoal_testing.hub import Fault, Hub
 from shoal_testing.processes import Background, run
 from shoal_testing.tools import tool
@@ -66,6 +66,25 @@ def push_hashes(box: Sandbox, _: str) -> list[str]:
     add_host(box, "a")
     time.sleep(2.1)  # the hashes of a file that has just changed are not kept
     push(box, "a")
+    return ["cache/shoal/hashes"]
+
+
+def start_share(box: Sandbox, *words: str) -> Background:
+    use_cache(box)
+    share: Background = box.start("shoal", "share", "origin/weights", "--piece-size", "16KiB", "--listen", "127.0.0.1:0", *LOCAL, *words)
+    return share
+
+
+def unfinished_hashes(box: Sandbox, _: str) -> list[str]:
+    """`share` is killed while it reads a slow disk."""
+    disk, origin = write("disk", HASHED_MODEL), ROOT / "origin"
+    origin.mkdir()
+    run([tool("bindfs"), "--read-rate=1M", "-o", "direct_io", disk, origin], check=True)
+    box.callback(run, [tool("umount"), "--lazy", origin], check=True)
+    time.sleep(2.1)  # the hashes of a file that has just changed are not kept
+    share = start_share(box)
+    box.wait(lambda: list(ROOT.glob("cache/shoal/hashes/*.unfinished")), "the checkpoint")
+    share.stop(signal.SIGKILL)
     return ["cache/shoal/hashes"]
 
 

@@ -16,7 +16,7 @@ import time
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
-from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts
+from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts, unfinished_hashes
 from content_fixtures import tree_manifest, verified_attribute
 from publisher_fixtures import interrupted_rollback, served_snapshot, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
@@ -245,7 +245,8 @@ KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redi
          "mounts": (watched_mounts, "shoal", MADE_AT), "snapshot": (served_snapshot, "shoal", MADE_AT), "rollback": (interrupted_rollback, "shoal", MADE_AT),
          "remote": (interrupted_download, "shoal", None), "pushhashes": (push_hashes, "shoal", None), "mirror": (mirror_cache, "shoal", None),
          "tree": (tree_manifest, "shoal", None), "verified": (verified_attribute, "shoal", None),
-         "pushmounts": (push_mounts, "shoal", None), "journal": (interrupted_update, "shoal", None), "answers": (mirror_answers, "shoal", None)}
+         "pushmounts": (push_mounts, "shoal", None), "journal": (interrupted_update, "shoal", None), "answers": (mirror_answers, "shoal", None),
+         "unfinished": (unfinished_hashes, "shoal", None)}
 
 
 def make(builds, name):

@@ -5,14 +5,15 @@ import re
 import struct
 import time
 
-from cache_fixtures import HASHED_MODEL, MIB, REMOTE_MODEL, REMOTE_SOURCE, start_hub, use_cache
+from cache_fixtures import HASHED_MODEL, MIB, REMOTE_MODEL, REMOTE_SOURCE, start_hub, start_share, use_cache
 from released_push import PUSH_PIECE, add_host, by_host, push, write_source
-from released_support import HASHED_SIZE, ROOT, content, read, write
+from released_support import HASHED_SIZE, PIECE, ROOT, content, read, write
 from test_push_records import FIRST_JOURNAL
 from test_stored_formats import FOURTH_RELEASE, FixtureCase, replace_in, unpacked
 
 CBOR_INTEGER = rb"(?:[\x00-\x17]|\x18.|\x19.{2}|\x1a.{4}|\x1b.{8})"
 
+FIRST_CHECKPOINT = "7e0144d"
 RANGE_PROBE = 1  # the byte of a large file that shows whether the hub supports ranges
 
 
@@ -92,3 +93,26 @@ class PushHashes(FixtureCase):
     def test_newer_record_is_ignored(self):
         with unpacked(f"pushhashes-{FOURTH_RELEASE}") as box:
             self.assertEqual(self.predicted_outcome(box, title=b"shoal hashes 2"), "replaced")
+
+
+class UnfinishedHashes(FixtureCase):
+    def uses_recorded_hash(self, box, title=None):
+        """Gives the checkpoint the key of a source with other bytes, and shares that."""
+        status = write("origin/weights", content("other", HASHED_SIZE)).stat()
+        key = hashlib.sha256(f"{PIECE}\n{status.st_size} {status.st_ino} {status.st_mtime_ns} {status.st_ctime_ns}\n".encode()).hexdigest()
+        [record] = ROOT.glob("cache/shoal/hashes/*.unfinished")
+        recorded_title, _, rest = read(record).partition(b"\n")
+        cbor, count = re.subn(rb"(?<=\x83\x78\x40)[0-9a-f]{64}", key.encode(), rest[64:])
+        self.assertEqual(count, 1)
+        write(record, (title or recorded_title) + b"\n" + hashlib.sha256(cbor).hexdigest().encode() + cbor)
+        time.sleep(2.1)  # a file that has just changed is always hashed
+        self.assertEqual(start_share(box, "--seed-for", "0").wait(), 0)
+        self.assertIn(hashlib.sha1(read("origin/weights")[-PIECE:]).digest(), read("weights.torrent"))
+        return hashlib.sha1(HASHED_MODEL["weights"][:PIECE]).digest() in read("weights.torrent")
+
+    def test_only_the_rest_is_hashed(self):
+        self.for_each("unfinished", lambda box: self.assertTrue(self.uses_recorded_hash(box)), FIRST_CHECKPOINT)
+
+    def test_newer_checkpoint_is_ignored(self):
+        with unpacked(f"unfinished-{FIRST_CHECKPOINT}") as box:
+            self.assertFalse(self.uses_recorded_hash(box, title=b"shoal unfinished hashes 2"))

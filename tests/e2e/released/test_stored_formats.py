@@ -261,13 +261,13 @@ class InterruptedGet(FixtureCase):
         self.assertEqual((read("downloads/model"), hidden()), (content("model"), []))
         return [event["pieces_done"] for event in resumed]
 
-    def complete_unnoticed(self):
+    def complete_unnoticed(self, name="model"):
         """Completes the staged file and updates its stamp in the resume record, which only a program that reads the record can tell from
         a complete download. The stamp has the inode, so no unpacked record is valid as it is."""
         staging = ROOT / "downloads" / hidden()[0]
-        stamp = cbor_stamp(write(staging / "content/model", content("model")))
+        stamp = cbor_stamp(write(staging / "content/model", content(name)))
         title, _, rest = read(staging / "resume").partition(b"\n")
-        cbor, count = re.subn(rb"(?s)(?<=fstamps\x81\x84).*?(?=kswarm_state)", lambda _: stamp, rest[32:])
+        cbor, count = re.subn(rb"(?s)(?<=fstamps\x81\x84).*?(?=gstopped|kswarm_state)", lambda _: stamp, rest[32:])
         self.assertEqual(count, 1)
         return write(staging / "resume", title + b"\n" + hashlib.sha256(cbor).digest() + cbor)
 
@@ -275,14 +275,15 @@ class InterruptedGet(FixtureCase):
         self.for_each("get", lambda box: self.assertEqual(self.resumed_pieces(box), [PIECES_DONE]))
 
     def test_resume_record_is_read(self):
-        def check(box):
-            self.complete_unnoticed()
+        def check(box, name):
+            self.complete_unnoticed(name)
             self.assertEqual(self.resumed_pieces(box), [PIECES_DONE])
-        self.for_each("get", check)
+        self.for_each("get", lambda box: check(box, "model"))
+        self.for_each("get", lambda box: check(box, "lost in a power cut"))  # the record is from another boot
 
     def test_newer_resume_record_is_ignored(self):
         with unpacked(f"get-{SECOND_RELEASE}") as box:
-            replace_in(self.complete_unnoticed(), b"shoal resume 1\n", b"shoal resume 2\n")
+            replace_in(self.complete_unnoticed(), b"shoal resume 1\n", b"shoal resume 3\n")
             self.assertEqual(self.resumed_pieces(box), [PIECES])
 
 
