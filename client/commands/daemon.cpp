@@ -209,8 +209,8 @@ bool run_until_restart(const DaemonCommandOptions& command, const StopSignal& st
     daemon::DaemonOptions options = daemon_options(command);
     const FleetAccess fleet = options.fleet;
     if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet.path().string()}});
-    if (!options.profile.rack.empty()) log::info("in a zone", {{"zone", options.profile.rack}});
-    ZoneWatch zone(command, options.profile.rack);
+    if (!options.profile.zone.empty()) log::info("in a zone", {{"zone", options.profile.zone}});
+    ZoneWatch zone(command, options.profile.zone);
     bool restart = false;
     options.must_restart = [&] {
         if (restart) return true;

@@ -248,13 +248,13 @@ void check_certificate(const CommonOptions& common) {
 }  // namespace
 
 std::string zone_of_daemon(const DaemonCommandOptions& options) {
-    const std::string& named = options.common.profile.rack;
+    const std::string& named = options.common.profile.zone;
     if (!named.empty() || options.zone_file.empty() || !fs::exists(options.zone_file)) return named;
     constexpr std::size_t kMaxBytes = 4096;
     std::string zone(trimmed(read_file(options.zone_file, kMaxBytes)));
-    if (zone.size() > kLongestRack || zone.find('\n') != std::string::npos)
+    if (zone.size() > kMaxZoneLength || zone.find('\n') != std::string::npos)
         throw Error(ExitCode::kUsage, options.zone_file.string(), "this is not the name of a zone",
-                    "write one line of at most " + std::to_string(kLongestRack) + " bytes");
+                    "write one line of at most " + std::to_string(kMaxZoneLength) + " bytes");
     return zone;
 }
 
@@ -262,7 +262,7 @@ daemon::DaemonOptions daemon_options(const DaemonCommandOptions& options) {
     daemon::DaemonOptions all;
     all.state_folder = fs::absolute(options.state_dir.empty() ? default_state_dir() : options.state_dir);
     all.profile = session_profile(options.common, false);
-    all.profile.rack = zone_of_daemon(options);
+    all.profile.zone = zone_of_daemon(options);
     all.profile.dormant_after = options.dormant_after;
     all.fleet = options.common.fleet;
     all.engine = engine_options(options, all.state_folder);

@@ -204,6 +204,7 @@ class Daemon::Parts {
         if (watch_) report(watch_->take_noticed(take_));
         const SteadyTime now = std::chrono::steady_clock::now();
         channels_.work(now);
+        if (mirror_) mirror_->limit_upstreams(engine_.limit_down());
         if (mirror_) mirror_->cache().work(now);
         if (now >= next_tick) {
             tick();

@@ -27,6 +27,8 @@ class Mirror final : public daemon::MirrorControl {
     ~Mirror() override { stop(); }
 
     void start();
+    /// Limits all downloads of blobs from upstreams, in bytes a second; 0 means no limit.
+    void limit_upstreams(std::uint64_t rate) { context_.counters->upstream_limit.set_rate(rate); }
     /// Sends the clients that begin a pull to the upstream. Those that have begun one are still served.
     void refuse_new_pulls();
     /// Whether a response is running, or has just ended so that its client may request the next blob.

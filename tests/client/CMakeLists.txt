@@ -197,6 +197,7 @@ shoal_unit_test(push_tests
     push/launcher_test.cpp
     push/old_agent_test.cpp
     push/protocol_test.cpp
+    push/push_report_test.cpp
     push/relay_test.cpp
     push/relay_tree_test.cpp
     push/tunnel_end_test.cpp

@@ -141,7 +141,7 @@ class Host {
         profile.listen = {{IpAddress::v4({127, 0, 0, 1}), 0}};
         // Without gossip it dials nobody whom the bytes name.
         profile.dht = profile.lsd = profile.pex = false;
-        profile.rack = "r1";
+        profile.zone = "r1";
         return profile;
     }
 

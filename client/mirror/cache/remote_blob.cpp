@@ -17,6 +17,7 @@ void RemoteBlob::download(std::uint64_t begin, std::uint64_t end, Counters& coun
             throw Error(ExitCode::kMismatch, source, "the upstream sent more bytes than it announced");
         begin += bytes.size();
         sink(bytes);
+        counters.upstream_limit.wait(bytes.size(), stopped);
     };
     while (begin < end)
         sources::download(file, {id.size, {}, {}}, begin, std::min(end, begin + kMaxRange), counted, stopped);

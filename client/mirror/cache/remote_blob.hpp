@@ -4,6 +4,7 @@
 #include <string>
 
 #include "client/mirror/cache/blob_id.hpp"
+#include "sources/rate_limit.hpp"
 #include "sources/remote_file.hpp"
 
 namespace shoal::mirror {
@@ -13,6 +14,7 @@ struct Counters {
     std::atomic<std::uint64_t> peer_bytes = 0;
     std::atomic<std::uint64_t> cache_bytes = 0;
     std::atomic<std::uint64_t> digest_failures = 0;
+    sources::RateLimit upstream_limit;  ///< applies to `upstream_bytes`
 };
 
 /// A blob that the upstream has allowed one client to read.
