@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "common/base/error.hpp"
+#include "common/net/ip_networks.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::mirror {
@@ -62,8 +63,7 @@ AllowedClients::AllowedClients(const std::vector<std::string>& rules) {
 
 bool AllowedClients::allows(const IpAddress& client, const InterfaceLookup& interface_of) const {
     if (client.is_loopback() || (networks_.empty() && interfaces_.empty())) return true;
-    if (std::ranges::any_of(networks_, [&](const IpNetwork& network) { return network.contains(client); }))
-        return true;
+    if (any_contains(networks_, client)) return true;
     const std::string name = interface_of(client);
     return !name.empty() && std::ranges::any_of(interfaces_, [&](const std::string& glob) {
         return ::fnmatch(glob.c_str(), name.c_str(), 0) == 0;

@@ -6,6 +6,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "common/net/ip_networks.hpp"
+
 namespace shoal::client {
 namespace {
 
@@ -49,9 +51,8 @@ std::int64_t container_speed(const std::filesystem::path& interface) {
 }
 
 bool carries_peers(const InterfaceAddress& own, const SessionProfile& profile) {
-    const auto admits = [&](const IpNetwork& network) { return network.contains(own.address); };
     return !is_link_local(own.address) && listens_at(profile, own.address) &&
-           (profile.peers_from.empty() || std::ranges::any_of(profile.peers_from, admits));
+           (profile.peers_from.empty() || any_contains(profile.peers_from, own.address));
 }
 
 }  // namespace

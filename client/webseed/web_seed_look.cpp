@@ -12,6 +12,7 @@
 #include "client/webseed/web_seed_files.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
+#include "common/net/ip_networks.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
 #include "hashing/merkle.hpp"
@@ -33,14 +34,12 @@ bool is_private(const IpAddress& address) {
         *IpNetwork::parse("192.168.0.0/16"), *IpNetwork::parse("127.0.0.0/8"),
         *IpNetwork::parse("169.254.0.0/16"), *IpNetwork::parse("fc00::/7"),
         *IpNetwork::parse("fe80::/10"),      *IpNetwork::parse("::1/128")};
-    return std::any_of(networks.begin(), networks.end(),
-                       [&](const IpNetwork& network) { return network.contains(address); });
+    return any_contains(networks, address);
 }
 
 /// Why the rules forbid a connection to this address; empty if they allow it.
 std::string why_forbidden(const IpAddress& address, const std::string& url, const Rules& rules) {
-    const auto holds = [&](const IpNetwork& network) { return network.contains(address); };
-    if (!rules.networks.empty() && std::none_of(rules.networks.begin(), rules.networks.end(), holds))
+    if (!rules.networks.empty() && !any_contains(rules.networks, address))
         return address.to_string() + " is not allowed by --peers-from";
     if (rules.strangers && url.find('?') != std::string::npos && is_private(address))
         return "--profile internet forbids URLs with a query on private addresses";

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/net/ip_networks.hpp"
 #include "common/text/text.hpp"
 #include "tracker/model/address_scope.hpp"
 
@@ -152,9 +153,7 @@ std::optional<Failure> AccessControl::check_lists(std::string_view key, const Ip
 }
 
 bool AccessControl::trusts(const IpAddress& proxy) const {
-    const auto& proxies = options_.trusted_proxies;
-    return std::any_of(proxies.begin(), proxies.end(),
-                       [&](const IpNetwork& network) { return network.contains(proxy); });
+    return any_contains(options_.trusted_proxies, proxy);
 }
 
 Source AccessControl::source_of(const Caller& caller) const {

@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "common/net/ip_networks.hpp"
+
 namespace shoal::client::push {
 namespace {
 
@@ -34,8 +36,7 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
         std::ranges::all_of(hints.allowed, &IpAddress::is_loopback, &IpNetwork::address);
     const auto add = [&](const IpAddress& address, std::uint16_t port) {
         if (address.is_loopback() && !loopback_allowed) return;
-        const auto holds = [&](const IpNetwork& network) { return network.contains(address); };
-        if (is_link_local(address) || (!hints.allowed.empty() && std::ranges::none_of(hints.allowed, holds)))
+        if (is_link_local(address) || (!hints.allowed.empty() && !any_contains(hints.allowed, address)))
             return;
         ranked.insert({rank_of(address, interfaces, hints), {address.is_v6(), {address, port}}});
     };

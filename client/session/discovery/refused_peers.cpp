@@ -5,6 +5,7 @@
 
 #include "client/session/wire/endpoint.hpp"
 #include "common/net/interface_addresses.hpp"
+#include "common/net/ip_networks.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -44,8 +45,7 @@ void RefusedPeers::on_alert(const lt::alert* alert) {
 
 void RefusedPeers::record(const lt::torrent_handle& torrent, const Endpoint& peer) {
     // libtorrent also filters peers for other reasons, and some trackers list the host that asks.
-    const auto contains_peer = [&](const IpNetwork& network) { return network.contains(peer.address); };
-    if (std::ranges::any_of(allowed_, contains_peer)) return;
+    if (any_contains(allowed_, peer.address)) return;
     if (peer.port == session_.listen_port() && source_address_for(peer.address) == peer.address) return;
     std::set<Endpoint>& peers = refused_[torrent];
     if (std::ssize(peers) < TorrentStatus::kMaxPeersRefused) peers.insert(peer);

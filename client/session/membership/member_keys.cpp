@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/net/ip_networks.hpp"
+
 namespace shoal::client {
 
 MemberKeys::MemberKeys(MembershipSource source)
@@ -27,8 +29,7 @@ std::shared_ptr<const Membership> MemberKeys::current() const {
 }
 
 bool MemberKeys::admits(const IpAddress& address) const {
-    return std::ranges::any_of(current()->admitted,
-                               [&](const IpNetwork& network) { return network.contains(address); });
+    return any_contains(current()->admitted, address);
 }
 
 }  // namespace shoal::client

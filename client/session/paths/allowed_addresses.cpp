@@ -16,6 +16,7 @@
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/paths/card_list.hpp"
 #include "client/session/wire/endpoint.hpp"
+#include "common/net/ip_networks.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -111,10 +112,8 @@ class AllowedAddresses : public lt::plugin, public std::enable_shared_from_this<
 
     void dial(const lt::tcp::endpoint& peer, const std::vector<PeerCard>& cards) {
         const auto waiting = waiting_.extract(peer);
-        const auto fastest = std::ranges::find_if(cards, [&](const PeerCard& card) {
-            return std::ranges::any_of(
-                allowed_, [&](const IpNetwork& network) { return network.contains(card.address); });
-        });
+        const auto fastest = std::ranges::find_if(
+            cards, [&](const PeerCard& card) { return any_contains(allowed_, card.address); });
         if (fastest == cards.end()) return;
         for (const lt::torrent_handle& torrent : waiting.mapped())
             DialNow::connect(torrent, to_libtorrent(Endpoint{fastest->address, peer.port()}));

@@ -21,6 +21,7 @@
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/endpoint.hpp"
 #include "common/base/log.hpp"
+#include "common/net/ip_networks.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -78,8 +79,7 @@ class FastPaths : public lt::plugin,
         const Card* const used = card_with(own->cards, local);
         return faster_addresses(
             remote, used == nullptr ? 0 : used->mbit, peer, [&](const IpAddress& address) {
-                const auto admits = [&](const IpNetwork& network) { return network.contains(address); };
-                if (!peers_from_.empty() && std::ranges::none_of(peers_from_, admits)) return std::int64_t{0};
+                if (!peers_from_.empty() && !any_contains(peers_from_, address)) return std::int64_t{0};
                 // Each host may have the same address on a network that they do not share.
                 const Card* const card =
                     card_with(own->cards, address) ? nullptr : card_towards(own->cards, address);
