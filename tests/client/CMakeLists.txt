@@ -8,8 +8,6 @@ shoal_unit_test(policy_tests
     policy/link_window_test.cpp
     policy/parts_test.cpp
     policy/places_test.cpp
-    policy/rack_imports_test.cpp
-    policy/rack_test.cpp
     policy/rarest_first_test.cpp
     policy/ration_peers_test.cpp
     policy/ration_test.cpp
@@ -19,7 +17,8 @@ shoal_unit_test(policy_tests
     policy/slots_test.cpp
     policy/standard_share_test.cpp
     policy/suppliers_test.cpp
-    policy/window_test.cpp)
+    policy/window_test.cpp
+    policy/zone_member_test.cpp)
 
 # Sockets on loopback, so not a unit test.
 add_executable(policy_plugin_tests
@@ -132,6 +131,7 @@ shoal_unit_test(client_tests
     metainfo/torrent_list_test.cpp
     swarm/network_cards_test.cpp
     swarm/network_profile_test.cpp
+    swarm/host_zone_test.cpp
     swarm/network_threads_test.cpp
     swarm/reannounce_rule_test.cpp
     swarm/slow_reason_test.cpp
@@ -193,6 +193,7 @@ shoal_unit_test(push_tests
     push/addresses_test.cpp
     push/host_status_test.cpp
     push/hosts_test.cpp
+    push/zones_test.cpp
     push/introductions_test.cpp
     push/launcher_test.cpp
     push/old_agent_test.cpp

@@ -15,7 +15,7 @@ from swarm_faults.hostile_peer import Peer
 
 
 class GarbagePeer(unittest.TestCase):
-    SPOILT = ("handshake", "shoal_origins", "shoal_slots", "shoal_import", "ut_pex", "ut_metadata")
+    SPOILT = ("handshake", "shoal_origins", "shoal_slots", "shoal_zone", "ut_pex", "ut_metadata")
 
     def test_it_reaches_each_extension_and_the_seed_goes_on(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-garbage-")))

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "client/policy/rack_imports.hpp"
 #include "client/policy/ration.hpp"
 #include "client/policy/suppliers.hpp"
+#include "client/policy/zones/zone_member.hpp"
 #include "client/session/discovery/lsd_message.hpp"
 #include "client/session/paths/card_list.hpp"
 #include "client/session/wire/wire.hpp"
@@ -171,24 +171,29 @@ bool talk_to_origin(std::string_view bytes) {
     return true;
 }
 
-/// A host in a rack, and neighbours that say whatever the bytes make them say, as above. Those with even
-/// numbers are its mates.
-class RackHost {
+/// A host in a zone, and neighbours that say whatever the bytes make them say, as above. Those with odd
+/// numbers are in other zones.
+class ZoneHost {
   public:
-    RackHost() { suppliers_.begin({kPieces, kBlock, kBlock}); }
+    ZoneHost() {
+        suppliers_.begin({kPieces, kBlock, kBlock});
+        zone_.begin(kPieces, 1);
+        zone_.settle();
+    }
 
-    void take(int event, PeerId peer, PieceIndex piece) {
+    void take(int event, PeerId number, PieceIndex piece) {
+        const PeerId peer = number + 1;
         if (pieces_.try_emplace(peer).second) join(peer);
         switch (event) {
             case 0:
                 suppliers_.left(peer);
-                imports_.left(peer);
                 pieces_.erase(peer);
+                zone_.left(peer, now_);
                 break;
             case 1:
                 pieces_[peer].insert(piece);
                 suppliers_.announced(peer, piece);
-                imports_.announced(peer, piece);
+                zone_.announced(peer, piece, now_);
                 break;
             case 2:
                 if (suppliers_.offered(peer)) suppliers_.asked(peer, piece);
@@ -201,58 +206,71 @@ class RackHost {
                 break;
             case 5:
                 suppliers_.received(peer, piece, 0);
-                imports_.received(peer);
+                zone_.received_block(peer, now_);
                 break;
             case 6:
                 suppliers_.verified(piece);
                 suppliers_.compare_with(4 * peer);
-                imports_.verified(piece);
+                own_.insert(piece);
+                zone_.verified(piece, now_);
                 break;
             case 7:
                 suppliers_.failed(piece);
                 break;
             case 8:
-                suppliers_.bar(peer, imports_.divides());
+                suppliers_.bar(peer, zone_.mode() != policy::ZoneMode::kOpen);
+                zone_.receive(peer, message_of(piece), now_);
                 break;
             default:
                 suppliers_.tick();
-                imports_.tick();
+                now_ += std::chrono::seconds(1);
+                for (const PeerId stalled : zone_.tick(now_, false))
+                    require(pieces_.contains(stalled), "a peer that left is disconnected");
         }
         require(suppliers_.serving().size() <= policy::kEqualSlots + 1, "too many suppliers");
         for (const auto& answer : suppliers_.take_answers())
             require(pieces_.contains(answer.peer), "a message to a peer that left");
-        for (const auto& [from, one] : imports_.take_imports())
-            require(from % 2 == 1 && has_(from, one) && suppliers_.wanted().wants(one),
-                    "an import of no use");
+        for (const auto& [to, message] : zone_.decide(now_))
+            if (message.kind == policy::ZoneMessage::Kind::kShowPiece)
+                require(to % 2 == 1 && has_(to, message.piece) && !own_.contains(message.piece),
+                        "an import of no use");
     }
 
   private:
     static constexpr std::uint32_t kPieces = 48;
 
+    /// Any of the kinds between local peers, with few pieces and hosts so that the messages meet.
+    static policy::ZoneMessage message_of(std::uint32_t number) {
+        return {static_cast<policy::ZoneMessage::Kind>(number % 9),
+                number / 9,
+                number,
+                {number / 18, number % 2 == 0, number / 9 % 4, number, false}};
+    }
+
     void join(PeerId peer) {
         suppliers_.joined(peer, true);
         if (peer % 2 == 0)
-            imports_.mate_joined(peer, peer);
+            zone_.local_joined(peer, peer);
         else
-            imports_.outsider_joined(peer);
+            zone_.remote_joined(peer, peer + 1);
     }
 
     std::map<PeerId, std::set<PieceIndex>> pieces_;
+    std::set<PieceIndex> own_;
     std::function<bool(PeerId, PieceIndex)> has_ = [this](PeerId peer, PieceIndex piece) {
-        return pieces_.at(peer).contains(piece);
+        return (peer == policy::kThisHost ? own_ : pieces_.at(peer)).contains(piece);
     };
     policy::Suppliers suppliers_{has_};
-    policy::RackImports imports_{
-        1, suppliers_.wanted(), {has_, [this](PeerId peer) {
-                                     return static_cast<std::uint32_t>(pieces_.at(peer).size());
-                                 }}};
+    policy::ZoneMember zone_{1, has_};
+    policy::TimePoint now_;
 };
 
-bool talk_to_rack_host(std::string_view bytes) {
-    if (const auto piece = client::wire::parse_import_request(bytes))
-        require(client::wire::import_request(client::wire::kImportId, *piece).ends_with(bytes),
-                "another piece than was sent");
-    RackHost host;
+bool talk_to_host(std::string_view bytes) {
+    if (const auto message = client::wire::parse_zone(bytes))
+        require(client::wire::parse_zone(client::wire::zone(client::wire::kZoneId, *message).substr(6)) ==
+                    message,
+                "another message than was sent");
+    ZoneHost host;
     play_events(bytes, host);
     return !bytes.empty();
 }
@@ -267,7 +285,7 @@ std::vector<Reader> peer_readers() {
                  return std::vector<std::string>{"\4\12\1\0\1\0\0\3\350\4\12\2\0\1\0\0\141\250"s};
              }},
             {"local_announce", read_local_announce, local_announces},
-            {"slots", talk_to_rack_host,
+            {"slots", talk_to_host,
              [] { return std::vector<std::string>{"\1\2\3\1\4\4\1\1\5\2\2\3\5\2\3\6\2\3\x09\1\1"}; }},
             {"ration", talk_to_origin, [] {
                  using namespace std::string_literals;

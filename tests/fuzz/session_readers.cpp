@@ -190,22 +190,24 @@ std::string change_talk(const std::string& bytes, const std::string& other, std:
 
 std::vector<std::string> talks() {
     const auto handshake = [](char flags, const std::string& shoal) {
-        return flags +
-               "\x14\0d1:md11:lt_donthavei7e12:shoal_importi31e10:shoal_itemi29e13:shoal_originsi27e"s +
-               "11:shoal_slotsi30e11:ut_metadatai2ee13:metadata_sizei400e1:pi6881e4:reqqi500e" + shoal + "e";
+        return flags + "\x14\0d1:md11:lt_donthavei7e10:shoal_itemi29e13:shoal_originsi27e"s +
+               "11:shoal_slotsi30e10:shoal_zonei31e11:ut_metadatai2ee13:metadata_sizei400e1:pi6881e4:"
+               "reqqi500e" +
+               shoal + "e";
     };
-    const std::string mate = handshake(0, "5:shoald4:hosti5e4:rack2:r1e");
-    const std::string outsider = handshake(kOfSecondPeer, "5:shoald4:hosti6e4:rack2:r2e");
+    const std::string mate = handshake(0, "5:shoalde10:shoal_zone2:r115:shoal_zone_hosti5e");
+    const std::string outsider = handshake(kOfSecondPeer, "5:shoalde10:shoal_zone2:r2");
     const std::string origin = handshake(kOfSecondPeer, "5:shoald6:rationi9ee");
     const std::string request = "\0\6\0\0\0\1\0\0\0\0\0\0\x40\0"s;
     const std::string piece = "\2\7\0\0\0\1\0\0\0\0"s;
     const std::string have = "\0\4\0\0\0\1"s;
     std::vector<std::string> talks;
     for (const char* const role : {"0", "1", "3"}) {
-        talks.push_back(
-            joined({role, mate, outsider, "\0\x0f"s, "\1\x0f", "\0\2"s, "\0\x14\x1e\0"s, "\0\x14\x1e\1"s,
-                    "\0\x14\x1e\2"s, "\0\x14\x1b"s + "12345678", "\1\x14\x1f\0\0\0\1"s, request, have,
-                    "\0\x14\x1d"s + "item", "\0\x14\7\0\0\0\1"s}));
+        talks.push_back(joined(
+            {role, mate, outsider, "\0\x0f"s, "\1\x0f", "\0\2"s, "\0\x14\x1e\0"s, "\0\x14\x1e\1"s,
+             "\0\x14\x1e\2"s, "\0\x14\x1b"s + "12345678", "\1\x14\x1f\x09\0\0\0\1\0\0\0\0"s,
+             "\1\x14\x1f\x0c\0\0\0\0\0\0\0\2"s, "\0\x14\x1f\0\0\0\0\1\0\0\0\1\0\0\0\0\0\0\0\5\0"s,
+             "\0\x14\x1f\1\0\0\0\1\0\0\0\0"s, request, have, "\0\x14\x1d"s + "item", "\0\x14\7\0\0\0\1"s}));
         talks.push_back(joined({role, handshake(0, ""), origin, "\0\5\x40\0"s, "\1\x0f", "\1\4\0\0\0\2"s,
                                 "\1\x14\x1e\0"s, "\1\x11\0\0\0\2"s, "\0\1"s, piece, "\0\0"s,
                                 "\1\x10\0\0\0\2\0\0\0\0\0\0\x40\0"s, "\1\x0e"}));

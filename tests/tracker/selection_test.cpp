@@ -1,9 +1,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 
+#include "common/net/zone_tag.hpp"
 #include "tests/tracker/samples.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 
@@ -24,8 +26,8 @@ class SelectionTest : public testing::Test {
                             AddressFamily family = AddressFamily::kBoth, bool v6 = false) {
         AnnounceRequest request;
         request.info_hash = *InfoHash::from_bytes(std::string(20, 'a'));
-        request.peer_id =
-            *PeerId::from_bytes("-SH0001-" + std::to_string(1'000'000'000'000 + host).substr(1));
+        request.peer_id = *PeerId::from_bytes(
+            "-SH0001-" + tag + std::to_string(1'000'000'000'000 + host).substr(1 + tag.size()));
         request.key = host;
         request.left = left;
         request.family = family;
@@ -40,6 +42,8 @@ class SelectionTest : public testing::Test {
         failure = table->announce(request, contact, now, answer);
         return answer;
     }
+
+    std::string tag;  ///< of the zone of the next announce
 
     /// Peers of an answer by site; "seeds" counts hosts whose low byte is below 10.
     static std::map<std::string, int> tally(const AnnounceAnswer& answer) {
@@ -162,6 +166,31 @@ TEST_F(SelectionTest, StopsAtItsCaps) {
     other.info_hash = *InfoHash::from_bytes(std::string(20, 'b'));
     AnnounceAnswer answer;
     EXPECT_TRUE(table->announce(other, {}, now, answer));
+}
+
+TEST_F(SelectionTest, AHostGetsItsShareFromTheZoneOfItsPeerId) {
+    constexpr std::uint32_t kFirst = 1024;  // outside the sites
+    constexpr std::uint32_t kZones = 25;
+    AnnounceAnswer last;
+    for (std::uint32_t host = kFirst; host < kFirst + 1000; ++host) {
+        tag = zone_tag::of_zone(std::to_string(host % kZones), false);
+        last = announce(host, 100);
+    }
+    const auto local = std::ranges::count_if(last.peers, [](const PeerContact& peer) {
+        return (peer.ipv4[2] * 256U + peer.ipv4[3]) % kZones == (kFirst + 999) % kZones;
+    });
+    EXPECT_EQ(last.peers.size(), 50U);
+    EXPECT_GE(local, 30);
+    EXPECT_LT(local, 39);
+    EXPECT_EQ(last.site, "");
+}
+
+TEST_F(SelectionTest, OnlyAHostWhoseZoneIsItsSubnetIsToldItsSite) {
+    EXPECT_EQ(announce(1, 100).site, "");
+    tag = zone_tag::of_zone("own", true);
+    EXPECT_EQ(announce(2, 100).site, "");
+    tag = zone_tag::of_zone("10.0.0.0/24", false);
+    EXPECT_EQ(announce(3, 100).site, "a");
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
     FirstCopies copies(std::make_shared<FirstCopies::Link>());
     const TimePoint now;
-    for (const PieceIndex piece : {0U, 1U, 2U}) copies.added(piece);
+    for (const PieceIndex piece : {0U, 1U, 2U}) copies.added(piece, {});
     EXPECT_TRUE(copies.request(7, 0, now));
     EXPECT_TRUE(copies.request(7, 0, now));
     EXPECT_FALSE(copies.request(8, 0, now));
@@ -26,7 +26,7 @@ TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
 TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
     FirstCopies copies(std::make_shared<FirstCopies::Link>());
     const TimePoint start;
-    for (const PieceIndex piece : {0U, 1U}) copies.added(piece);
+    for (const PieceIndex piece : {0U, 1U}) copies.added(piece, {});
     EXPECT_TRUE(copies.request(7, 0, start));
     copies.sent(7, 0, start + 3s);
     EXPECT_FALSE(copies.request(8, 0, start + 4s));
@@ -42,8 +42,8 @@ TEST(FirstCopies, ASecondCopyWaitsForTheFirstCopiesOfOtherTorrents) {
     FirstCopies layer(link);
     std::optional<FirstCopies> other(link);
     const TimePoint now;
-    layer.added(0);
-    other->added(0);
+    layer.added(0, {});
+    other->added(0, {});
     EXPECT_TRUE(layer.request(7, 0, now));
     layer.sent(7, 0, now);
     // No peer has asked for the other torrent, so the link is free.

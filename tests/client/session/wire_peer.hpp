@@ -70,7 +70,7 @@ class WirePeer {
     }
     /// @param kind  an EqualSlots::Message
     void slots(std::uint8_t kind) { send(wire::slots(wire::kSlotsId, kind)); }
-    void import_request(policy::PieceIndex piece) { send(wire::import_request(wire::kImportId, piece)); }
+    void zone(const policy::ZoneMessage& message) { send(wire::zone(wire::kZoneId, message)); }
     void have(policy::PieceIndex piece) { send(wire::have(piece)); }
 
     void read_handshake() { read(68); }

@@ -21,10 +21,10 @@ TEST(NetworkThreads, FillTheLinkAsFarAsThereAreCores) {
     EXPECT_EQ(choose_network_threads(fleet, 2, 40'000), 1);
 }
 
-TEST(NetworkThreads, AreOneOutsideAFlatFleetUnlessTheUserChooses) {
+TEST(NetworkThreads, DoNotDependOnTheZoneAndAreOneInTheWanProfileUnlessTheUserChooses) {
     SessionProfile profile;
-    profile.rack = "a";
-    EXPECT_EQ(choose_network_threads(profile, 64, 40'000), 1);
+    profile.zone = "a";
+    EXPECT_EQ(choose_network_threads(profile, 64, 40'000), 8);
     profile = {};
     profile.network = Network::kWan;
     EXPECT_EQ(choose_network_threads(profile, 64, 40'000), 1);

@@ -60,7 +60,7 @@ class Garbage:
     """What is said on one connection. A victim hangs up at the first message that it cannot bear, so each connection
     spoils one thing only: what comes before is right, and the noise gets as far as the code that reads it."""
 
-    OURS = ("shoal_origins", "shoal_slots", "shoal_import", "shoal_item", "ut_pex", "ut_metadata", "lt_donthave", "upload_only")
+    OURS = ("shoal_origins", "shoal_slots", "shoal_zone", "shoal_item", "ut_pex", "ut_metadata", "lt_donthave", "upload_only")
     KEYS = {"ut_pex": ("added", "added.f", "added6", "added6.f", "dropped", "dropped6"),
             "ut_metadata": ("msg_type", "piece", "total_size")}
     # Bytes that follow the kind: have, request, cancel, and suggest, have all, have none, reject and allowed fast of BEP 6.
@@ -90,16 +90,18 @@ class Garbage:
         whole = bencode({key: self.value() for key in keys if self.noise.random() < 0.8})
         return self.noise.choice([
             whole, whole, whole + self.noise.randbytes(BLOCK), whole[: self.noise.randrange(len(whole))], b"l" * 2000, b"d99999999999:",
-            b"", bytes([self.noise.randrange(8)]), self.words(4), self.words(8), self.noise.randbytes(self.noise.choice([1, 7, 800, 1201]))])
+            b"", bytes([self.noise.randrange(8)]), self.words(4), self.words(8), bytes([self.noise.randrange(14)]) + self.words(20),
+            self.noise.randbytes(self.noise.choice([1, 7, 800, 1201]))])
 
     def handshake(self):
         """That of a shoal, leecher or origin: a victim listens to some messages only from its like."""
-        role = self.noise.choice([{}, {"ration": self.noise.getrandbits(62)}, {"rack": b"far", "host": self.noise.getrandbits(62)}])
-        return {"m": {name: number for number, name in enumerate(self.OURS, 1)}, "shoal": role, "p": PORT, "reqq": 250}
+        role = self.noise.choice([{}, {"ration": self.noise.getrandbits(62)}])
+        zone = {"shoal_zone": self.noise.choice([b"far", b"10.77.0.0/16"]), "shoal_zone_host": self.noise.getrandbits(62)}
+        return {"m": {name: number for number, name in enumerate(self.OURS, 1)}, "shoal": role, "p": PORT, "reqq": 250, **zone}
 
     def wrong_handshake(self):
         fields = self.handshake()
-        inner, keys = self.noise.choice([(fields["m"], self.OURS), (fields["shoal"], ("ration", "rack", "host")),
+        inner, keys = self.noise.choice([(fields["m"], self.OURS), (fields["shoal"], ("ration", "unknown")), (fields, ("shoal_zone", "shoal_zone_host")),
                                          (fields, ("m", "shoal", "p", "v", "reqq", "metadata_size", "yourip", "upload_only"))])
         inner.update({key: self.value() for key in self.noise.sample(keys, 2)})
         return bencode(fields) if self.noise.random() < 0.8 else self.body(list(fields))

@@ -27,6 +27,7 @@ class Route(contextlib.ExitStack):
     `options` returns additional options for a host's program."""
 
     closed = False  # whether the hosts have a fleet file
+    tracker_options = ()
 
     def __init__(self, cluster, size, options=lambda host: ()):
         super().__init__()
@@ -77,7 +78,7 @@ class Route(contextlib.ExitStack):
         if self.closed:
             self.finish(self.shoal(self.server, "init", "--tracker", self.announce_url, "-o", self.folder / "fleet"))
             self.environment["SHOAL_FLEET"] = str(self.folder / "fleet" / "fleet.toml")
-        self.enter_context(Tracker("--interval", "5s", **self._process_options(self.server, "tracker")))
+        self.enter_context(Tracker("--interval", "5s", *self.tracker_options, **self._process_options(self.server, "tracker")))
 
     def start_daemons(self, *options):
         return {host: self.enter_context(Daemon(self.directory(host) / "state", self.directory(host), *options, *self.options(host),
@@ -153,7 +154,7 @@ class Channel(Route):
 
     def start(self):
         self.start_tracker()
-        self.start_daemons()
+        self.daemons = self.start_daemons()
 
     def offer(self):
         self.finish(self.shoal(self.origin, "publish", "models", self.source))

@@ -37,14 +37,12 @@ class Host : public LoopbackHost {
     Host(const LoopbackContent& content, int number, bool seed, const std::optional<FanOutOptions>& plugin)
         : LoopbackHost(number) {
         if (plugin) {
-            rack = plugin->rack;
             fan_out = std::make_unique<FanOut>(*plugin);
             fan_out->attach(session);
         }
         add_torrent(content.info(), content.folder_for(number, seed), seed);
     }
 
-    std::string rack;
     std::unique_ptr<FanOut> fan_out;
 };
 
@@ -118,67 +116,47 @@ TEST_F(FanOutSwarm, OneOriginRationsAndEveryLeecherFinishes) {
     EXPECT_TRUE(all_done());
 }
 
-TEST_F(FanOutSwarm, FewConnectionsLeaveARackAndEveryRackFinishes) {
-    FanOutOptions options;
-    options.neighbours = {.connections = 4, .outside = 1, .settled = 1h};
-    for (int host = 0; host < 8; ++host) {
-        options.rack = host % 2 == 0 ? "even" : "odd";
-        add(false, options);
-    }
-    const auto settled = [&] {
-        return std::all_of(hosts_.begin(), hosts_.end(), [&](const auto& host) {
-            const auto peers = host->peers();
-            std::size_t mates = 0;
-            for (const auto& other : hosts_)
-                mates += other->rack == host->rack ? peers.count(other->address) : 0;
-            return mates == 3 && peers.size() <= 3 + 1;
-        });
-    };
-    bool found = false;
-    for (int n = 0; n < 1200 && !found; ++n) {
-        if (n % 100 == 0) dial_all();
-        std::this_thread::sleep_for(50ms);
-        found = settled();
-    }
-    EXPECT_TRUE(found) << "nobody has content yet: who left did so for the rack's sake";
-    Host& origin = add(true, true);
-    for (const auto& host : hosts_) {
-        if (host.get() != &origin) origin.dial(*host);
-    }
-    EXPECT_TRUE(all_done());
-}
-
-TEST_F(FanOutSwarm, ARackThatDoesNotReachTheOriginImportsEverything) {
+FanOutOptions in_zone(const char* name) {
     FanOutOptions options;
     options.short_trips = true;
-    for (int host = 0; host < 8; ++host) {
-        options.rack = host < 4 ? "near" : "far";
-        add(false, options);
-    }
+    options.zone = std::make_shared<OwnZone>(ZoneName{name, true});
+    return options;
+}
+
+TEST_F(FanOutSwarm, AZoneThatDoesNotReachTheOriginImportsEverything) {
+    const FanOutOptions near = in_zone("near");
+    const FanOutOptions far = in_zone("far");
+    for (int host = 0; host < 8; ++host) add(false, host < 4 ? near : far);
     dial_all();
     ASSERT_TRUE(eventually([&] { return hosts_.back()->peers().size() == 7; }));
     for (const auto& host : hosts_) host->torrent.set_flags(lt::torrent_flags::disable_pex);
-    options.rack.clear();
-    Host& origin = add(true, options);
-    for (const auto& host : hosts_) {
-        if (host->rack == "near") origin.dial(*host);
-    }
+    Host& origin = add(true, near);
+    for (std::size_t host = 0; host < 4; ++host) origin.dial(*hosts_[host]);
+    EXPECT_TRUE(all_done());
+    EXPECT_GE(copies(far.zone->received), 1.0);
+    EXPECT_LT(copies(far.zone->received), 2.0) << "four hosts, and no second copy";
+}
+
+TEST_F(FanOutSwarm, HostsWithoutAZoneSupplyThoseWithOne) {
+    add(true, true);
+    add(false, true);
+    for (const char* zone : {"a", "a", "b", "b"}) add(false, in_zone(zone));
+    dial_all();
     EXPECT_TRUE(all_done());
 }
 
-TEST_F(FanOutSwarm, AHostOfAnotherRackIsAllowedThePieceThatItImports) {
-    FanOutOptions options;
-    options.short_trips = true;
-    options.rack = "here";
-    const Host& host = add(false, options);
-    ASSERT_TRUE(eventually([&] { return host.torrent.status().state == lt::torrent_status::downloading; }));
-    WirePeer outsider(host.endpoint(), content_.info().info_hashes().v1, "outsider");
-    outsider.read_handshake();
-    outsider.extended_handshake("d1:md12:shoal_importi8e11:shoal_slotsi9ee5:shoald4:hosti1e4:rack5:thereee");
-    outsider.import_request(7);
+TEST_F(FanOutSwarm, ASeedRepeatsTheHaveOfThePieceThatAnotherZoneImports) {
+    FanOutOptions options = in_zone("here");
+    options.ration = false;
+    const Host& host = add(true, options);
+    ASSERT_TRUE(eventually([&] { return host.done(); }));
+    WirePeer importer(host.endpoint(), content_.info().info_hashes().v1, "importer");
+    importer.read_handshake();
+    importer.extended_handshake("d1:md10:shoal_zonei8ee10:shoal_zone5:theree");
+    importer.zone({policy::ZoneMessage::Kind::kShowPiece, 7});
     EXPECT_TRUE(eventually([&] {
-        while (outsider.has_more()) outsider.heard.insert(outsider.read_message());
-        return outsider.heard.contains(std::string{17, 0, 0, 0, 7});
+        while (importer.has_more()) importer.heard.insert(importer.read_message());
+        return importer.heard.contains(wire::have(7).substr(4));
     }));
 }
 

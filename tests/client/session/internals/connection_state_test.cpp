@@ -89,14 +89,14 @@ TEST_F(ConnectionState, HoldsMessagesUntilTheyAreReleased) {
     ASSERT_TRUE(eventually([&] {
         return with_connection([&](const auto& connection) { return hold.emplace(connection).hold(); });
     }));
-    with_connection([](const auto& connection) { send(connection, wire::allowed_fast(77)); });
+    with_connection([](const auto& connection) { send(connection, wire::have(77)); });
     with_connection([&](const auto& connection) {
         EXPECT_GE(internals::unsent_bytes(connection), 9);
         EXPECT_EQ(internals::unsent_bytes(connection), info().used_send_buffer);
         EXPECT_TRUE(info().write_state & lt::peer_info::bw_limit);
         hold->release();
     });
-    while (peer_->read_message() != wire::allowed_fast(77).substr(4)) {
+    while (peer_->read_message() != wire::have(77).substr(4)) {
     }
 }
 

@@ -20,7 +20,7 @@ class Shoal(Client):
         return [self._program(), "seed", place.torrent, place.source, *self._options(place)]
 
     def leech(self, place):
-        rack = [] if place.host.rack is None else ["--rack", f"rack-{place.host.rack}"]
+        rack = [] if place.host.rack is None else ["--zone", f"rack-{place.host.rack}"]
         files = [word for path, take in place.choices.files.items() if take for word in ("--files", path)]
         return [self._program(), "get", place.torrent, "-o", place.target, "--seed-for", _STAY, *self._options(place), *rack, *files]
 
