@@ -103,6 +103,7 @@ class Answers(DaemonTest):
         self.tracker_api()
         self.channels()
         self.recovery()
+        self.manifest_from_peers()
         self.leases()
         self.answers()
         self.unwritable_database()
@@ -278,6 +279,24 @@ class Answers(DaemonTest):
         self.check(port, "GET", all_of, 401)
         self.check(port, "GET", one + "?hosts", 401, **name)
         self.check(port, "PUT", one, 401, new, **name)
+
+    def manifest_from_peers(self):
+        """The fifth of many followers gets a large manifest's torrent."""
+        one, name = "/api/v1/channels/{channel}", {"channel": "camera/large"}
+        tracker = self.tracker_of("--admin-token", TOKEN)
+        self.signed("channel", "create", "camera/large", "--root", "root.key", "--publisher", "camera.pub", "--tracker", tracker.announce_url)
+        self.signed("channel", "register", "camera/large", "--admin-token-file", "token")
+        (self.folder / "large").mkdir()
+        for number in range(200):
+            (self.folder / "large" / f"{number:0200}").write_text("x")
+        self.signed("publish", "camera/large", "large", "--key", "camera.key", "--seed-for", "0s", "--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
+        for number in range(30):
+            report = {"host": str(number), "name": f"node{number}", "labels": [], "state": "healthy", "why": "", "current": 0, "newest": 0,
+                      "sequence": 0}
+            self.check(tracker.port, "PUT", one + "?host", 200, json.dumps(report), **name)
+        digest = self.check(tracker.port, "GET", one + "?status", 200, **name)[1]["releases"][0]["digest"]
+        for status in (200, 200, 200, 200, 202):
+            self.check(tracker.port, "GET", f"{one}?release={digest}", status, headers={"Shoal-Package": "whole"}, **name)
 
     def recovery(self):
         """A tracker that has lost release 2 gets it back from a follower."""
