@@ -39,6 +39,16 @@ class PushBench(unittest.TestCase):
             self.assertIn(tools[name]["tenth"]["origin_bytes"] >> 20, range(1, 6))
             self.assertLess(tools[name]["shifted"]["origin_bytes"], 2 << 20)
 
+    def test_a_resumed_push_is_compared_with_a_whole_one(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        done = run([sys.executable, BENCH.with_name("resume.py"), "--hosts", "1", "--size", "8MiB", "--disk-rate", "4MiB", "--stop-at", "10",
+                    "--rounds", "1", "--dir", folder, "--json", folder / "report.json"])
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertEqual(os.listdir(folder), ["report.json"])
+        row = json.loads((folder / "report.json").read_text())["medians"]
+        self.assertGreaterEqual(row["stopped_at"], 10)
+        self.assertAlmostEqual(row["ratio"], row["resumed"] / row["whole"])
+
     def test_a_missing_copy_gives_no_result(self):
         done = self.bench("--cases", "warm", "--push-options=--dry-run")
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
