@@ -114,10 +114,11 @@ class Agent final : public DownloadListener {
         if (!stop_.requested()) swarm_.reset();  // it frees the port
     }
 
-    bool on_checking(std::uint64_t bytes_done, std::uint64_t) override {
-        if (const auto now = Clock::now(); now >= next_check_report_) {
+    bool on_checking(std::uint64_t bytes_done, std::uint64_t bytes_total) override {
+        if (const auto now = Clock::now(); now >= next_check_report_.load()) {
             next_check_report_ = now + std::chrono::milliseconds(500);
-            link_.send(Progress{Progress::Step::kChecking, bytes_done, 0, 0, 0, {}, verified_bytes_});
+            link_.send(Progress{
+                Progress::Step::kChecking, bytes_done, 0, 0, 0, {}, verified_bytes_, 0, bytes_total});
         }
         return !stop_.requested();
     }
@@ -383,13 +384,13 @@ class Agent final : public DownloadListener {
     std::shared_ptr<LateHashes> late_hashes_;  ///< null unless the origin has sent a draft
     PushedContent pushed_;
     bool origin_reports_changes_ = false;
-    std::uint64_t steps_ = 0;
-    std::uint64_t verified_bytes_ = 0;  ///< 0 until the download is complete
+    std::atomic<std::uint64_t> steps_ = 0;  ///< other threads report a flush
+    std::uint64_t verified_bytes_ = 0;      ///< 0 until the download is complete
     std::unique_ptr<Swarm> swarm_;
     TorrentId torrent_ = 0;
     std::vector<Endpoint> listening_;
     std::string listen_failure_;
-    Clock::time_point next_check_report_{};
+    std::atomic<Clock::time_point> next_check_report_{};
     Clock::time_point pause_until_{};
     std::uint64_t downloaded_ = 0;
 };

@@ -23,7 +23,7 @@ StallGuard::StallGuard(std::string source, const Job& job)
     // A signal would wait for this thread, which cannot handle it during a call into the file system.
     sigset_t signals;
     sigemptyset(&signals);
-    for (const int number : {SIGINT, SIGTERM}) sigaddset(&signals, number);
+    for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, number);
     ::pthread_sigmask(SIG_BLOCK, &signals, &previous_mask_);
 }
 
