@@ -124,6 +124,18 @@ class Resume(LauncherCase):
         self.assert_arrived()
 
 
+class ResumedUpdate(LauncherCase):
+    def test_a_file_that_was_left_in_place_and_has_changed_since_is_downloaded(self):
+        self.environment["XDG_CACHE_HOME"] = str(self.folder / "cache")
+        self.push("a")
+        with self.withheld_push("a") as push:
+            self.assertEqual(push.stop(signal.SIGINT), 130)
+        self.assertTrue(list(self.out("a").glob(".shoal-*/resume")))
+        overwrite(self.out("a") / "model" / "weights.bin", MIB)
+        self.assertLess(by_host(self.push("a", "--json"), "host_done", "downloaded")["a"], 24 * MIB)
+        self.assert_delivered(self.out("a"))
+
+
 class RemoteResume(RemoteCase):
     def test_the_host_receives_more_before_the_origin_has_everything(self):
         self.upload({"model.bin": noise(40 * MIB)})
