@@ -19,6 +19,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
@@ -102,7 +103,7 @@ class Pushes:
 
 def main(arguments: list[str]) -> None:
     asked = parse(arguments)
-    record = {**results.begin(), "options": vars(asked)}
+    record: dict[str, Any] = {**results.begin(), "options": vars(asked)}
     with contextlib.ExitStack() as stack:
         folder = stack.enter_context(guard.Guard(asked.dir, "resume", 3 * TIME_LIMIT * asked.rounds)).folder
         cluster = stack.enter_context(Cluster(folder / "hosts", asked.hosts, prefix=guard.PREFIX, silent=True))
