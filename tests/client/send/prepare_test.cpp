@@ -114,8 +114,11 @@ TEST_F(Prepare, ShareCachesTheManifestThatHasNoPadding) {
     const auto bytes_shared = [this] {
         std::uint64_t bytes = 0;
         UserCache cache(create.content, ".share");
-        const auto progress = [&](const manifest::CreateProgress& done) { return (bytes = done.bytes_total) > 0; };
-        const Prepared prepared = prepare_share({create, [](const std::string&) {}, progress}, cache.record());
+        const auto progress = [&](const manifest::CreateProgress& done) {
+            return (bytes = done.bytes_total) > 0;
+        };
+        const Prepared prepared =
+            prepare_share({create, [](const std::string&) {}, progress}, cache.record());
         cache.save();
         EXPECT_TRUE(prepared.seed.manifest == manifest::create_manifest(create, {}).bytes);
         return bytes;
@@ -186,8 +189,9 @@ TEST_F(Checkpoint, ForgetsTheBytesThatAreDownloadedAgain) {
     for (auto& [key, group] : groups) group.pieces.at(1) = {};
     EXPECT_FALSE(resume() == whole);
     EXPECT_TRUE(resume([this](const manifest::HashCache& hashes) {
-        manifest::limit_unfinished(create, walk, hashes, [](const auto&) { return (2u << 20) - 1; });
-    }) == whole);
+                    manifest::limit_unfinished(create, walk, hashes,
+                                               [](const auto&) { return (2u << 20) - 1; });
+                }) == whole);
 }
 
 TEST_F(Prepare, ContinuesAfterAFailureAndThenDeletesTheCheckpoint) {
@@ -197,7 +201,9 @@ TEST_F(Prepare, ContinuesAfterAFailureAndThenDeletesTheCheckpoint) {
         return true;
     };
     const PrepareOptions options{create, [](const std::string&) {}, interrupt};
-    EXPECT_THROW(prepare_release(list_checked(options), options, cache.record(), [](const auto&) { return nullptr; }), std::runtime_error);
+    EXPECT_THROW(
+        prepare_release(list_checked(options), options, cache.record(), [](const auto&) { return nullptr; }),
+        std::runtime_error);
     EXPECT_EQ(load_checkpoint(cache.record().checkpoint_file()).size(), 2u);
     write("a", kFile, 'c');
     EXPECT_EQ(bytes_hashed(), 2 * kFile);

@@ -15,6 +15,7 @@
 
 #include "common/posix/file_io.hpp"
 #include "manifest/create.hpp"
+#include "tests/client/session/loopback_swarm.hpp"
 #include "tests/client/swarm/fake_swarm.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -204,8 +205,23 @@ TEST_F(DownloadSteps, ReadASavedDownloadThatSomebodyTouched) {
     say(ResumeDataReady{id(), {true, false}, "state"});
     write(file, 'x');
     start();
+    // The record of a run that ends during the check must not make the piece count as checked.
+    download_->interrupt(now_);
+    say(Flushed{id()});
+    say(ResumeDataReady{id(), {true, false}, "state"});
+
+    start();
+    const TorrentId first = id();
+    finish();
+    EXPECT_FALSE(fs::exists(target_ / "show")) << "before the check has ended";
+    ASSERT_TRUE(eventually([&] {
+        wait(0s);
+        return id() != first;
+    }));
     EXPECT_THAT(torrent().spec.have, ElementsAre(false, false));
     EXPECT_EQ(torrent().spec.swarm_state, "");
+    finish();
+    expect_delivered();
 }
 
 TEST_F(DownloadSteps, EndInTimeWhereTheSessionDoesNotAnswer) {
