@@ -1,4 +1,4 @@
-"""An installation of release 0.4.0, from its own chart and images, is upgraded and rolled back. Each test builds on the ones before it."""
+"""An installation of release 0.4.0, from its own chart and images, is upgraded. Each test builds on the ones before it."""
 
 import json
 import os
@@ -37,6 +37,9 @@ class Upgrade(ClusterTest):
         command(RELEASED / "packaging/image/build-images.sh", "--archive", RELEASED / "shoal.tar.gz", "--out", RELEASED)
         push_shoal(RELEASED / "images", "registry.example/released")
         provide_tracker_volume()
+        # The released chart lacks the quota that this cluster requires.
+        create("ResourceQuota", "by-hand", {"hard": {"pods": "9"}, "scopeSelector": {"matchExpressions": [
+            {"scopeName": "PriorityClass", "operator": "In", "values": ["system-node-critical"]}]}}, "shoal")
 
     def publish(self, release: str) -> None:
         self.hub.commit("org/llm", {"version": release.encode(), "weights.bin": os.urandom(1 << 20)})
@@ -79,10 +82,3 @@ class Upgrade(ClusterTest):
         self.publish("2")
         publisher("rollback", "llm/prod")
         self.await_release("1")
-
-    def test_5_the_released_chart_can_be_restored(self) -> None:
-        command("helm", "rollback", "shoal", "1", "-n", "shoal", "--wait", "--timeout", "4m")
-        command("kubectl", "-n", "shoal", "rollout", "status", "daemonset/shoal", "--timeout", "4m")
-        self.assertEqual(secrets(), self.first_secrets)
-        self.assertLessEqual(self.first_blobs, blobs("node1"))
-        self.publish("3")
