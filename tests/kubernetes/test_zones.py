@@ -73,9 +73,10 @@ class Zones(ClusterTest):
         upstream = self.registry.blob_bytes(image, to_mirrors=True) / SIZE
         self.assertTrue(2 <= copies_from_other_zone("a") + copies_from_other_zone("b") + upstream <= 1 + MAX_COPIES, f"and {upstream} upstream copies")
 
-    def test_4_a_release_crosses_from_the_zone_of_its_publisher_once(self) -> None:
+    def test_4_a_release_enters_each_zone_at_most_once(self) -> None:
         self.hub.commit("org/llm", {"weights.bin": os.urandom(SIZE)})
         publisher("publish", "llm/prod", "hf://org/llm")
         wait_until(lambda: all(release_label(node) == "1" for node in ZONES), "all nodes have the release")
-        self.assertLess(copies_from_other_zone("a"), MAX_COPIES - 1)
+        # The publisher sends each piece once, so its own zone imports those that went to the other zone first.
+        self.assertLess(copies_from_other_zone("a"), 1)
         self.assertTrue(1 <= copies_from_other_zone("b") <= MAX_COPIES)
