@@ -128,7 +128,7 @@ void set_up_links(CLI::App& app, Options& options) {
     Scenario& s = options.scenario;
     app.add_option("--hosts", s.hosts, "Leechers")->capture_default_str()->check(CLI::Range(1U, 1'000'000U));
     app.add_option("--origins", s.origins, "Origins")->capture_default_str()->check(CLI::Range(1U, 64U));
-    app.add_option("--zones", s.zones, "To which the hosts are dealt out; their uplinks have no limit")
+    app.add_option("--zones", s.zones, "Among which the hosts are divided; their uplinks have no limit")
         ->capture_default_str()
         ->check(CLI::Range(1U, 1'000'001U));
     shoal::add_size(app, "--size", s.size, "Of the content");

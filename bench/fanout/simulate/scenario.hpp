@@ -12,7 +12,7 @@ namespace shoal::simulate {
 struct Scenario {
     std::uint32_t hosts = 20;
     std::uint32_t origins = 1;
-    std::uint32_t zones = 1;  ///< the hosts are dealt out to them in turn, the origins first
+    std::uint32_t zones = 1;  ///< the hosts are assigned to them in turn, the origins first
     std::uint64_t size = 64 << 20;
     std::uint32_t piece_size = 64 << 10;
     double rate = 2.5e6;      ///< of every leecher's link, each way
