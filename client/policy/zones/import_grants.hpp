@@ -43,6 +43,11 @@ class ImportGrants {
     void grant(TimePoint now);
 
     [[nodiscard]] bool awaits_imports() const { return in_flight_ > 0; }
+    /// Whether this host has imported a piece that no other one has yet.
+    [[nodiscard]] bool has_unshared_imports() const {
+        const auto own = importers_.find(kThisHost);
+        return own != importers_.end() && own->second.unshared > 0;
+    }
 
   private:
     struct Ask {

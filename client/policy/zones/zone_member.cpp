@@ -72,7 +72,9 @@ void ZoneMember::receive(PeerId peer, const ZoneMessage& message, TimePoint now)
         case Kind::kGrant:
         case Kind::kDeny:
         case Kind::kInvite:
-            if (leader_ == peer) imports_.receive(message, now);
+            if (leader_ != peer) break;
+            has_imported_ = has_imported_ || message.kind == Kind::kGrant;
+            imports_.receive(message, now);
             break;
         default:
             break;
@@ -119,12 +121,18 @@ ZoneMode ZoneMember::mode() const {
 }
 
 void ZoneMember::follow_leader() {
-    election_.update(begun_ && settled_ && imports_.has_remotes(), complete_);
+    // A complete leader stops all imports. An importer may be complete because it does not pass its pieces
+    // on, so it leaves the decision about those to the leader that granted them.
+    const bool may_hold_pieces_back = leader_ == kThisHost ? grants_.has_unshared_imports()
+                                                           : has_imported_ && election_.leader() == leader_;
+    election_.update(complete_ || (begun_ && settled_ && imports_.has_remotes()),
+                     complete_ && !may_hold_pieces_back);
     const std::optional<PeerId> leader = election_.leader();
     if (leader == leader_ && election_.leadership().rank() == followed_.rank()) return;
     leader_ = leader;
     followed_ = election_.leadership();
     followers_.clear();
+    has_imported_ = false;
     imports_.follow(leader, followed_.complete);
     if (leader == kThisHost)
         grants_.restart();

@@ -74,6 +74,7 @@ class ZoneMember {
     Leadership followed_;
     bool begun_ = false;
     bool complete_ = false;
+    bool has_imported_ = false;  ///< under the current leader
     bool settled_ = false;
     bool had_local_peer_ = false;
     int stalled_ticks_ = 0;

@@ -250,6 +250,14 @@ TEST_F(OneZone, AnImporterThatForwardsNothingIsReplaced) {
     EXPECT_LE(imported_, kPieces + 8);
 }
 
+TEST_F(OneZone, ALeaderThatForwardsNothingLetsOthersImportItsPieces) {
+    add_hosts(4);
+    const PeerId leader = leaders().at(0);
+    no_upload_.insert(leader);
+    EXPECT_TRUE(complete_within(8s, all_but(leader)));
+    EXPECT_LE(imported_, kPieces + 8);
+}
+
 TEST_F(OneZone, EachPartOfASplitZoneImportsForItself) {
     add_host(1, {});
     add_host(2, {1});

@@ -31,7 +31,8 @@ class WirePeer {
     /// @param seed  nothing: a leecher without any piece
     /// @param name  what it says in its extended handshake; also its peer id, so of at most 20 characters
     WirePeer(const boost::asio::ip::tcp::endpoint& host, const libtorrent::sha1_hash& torrent,
-             const std::string& name, const Seed* seed = nullptr, Kind kind = Kind::kShoal) {
+             const std::string& name, const Seed* seed = nullptr, Kind kind = Kind::kShoal,
+             const std::string& zone = {}) {
         socket_.connect(host);
         std::string reserved(8, '\0');
         reserved[5] = 0x10;  // extension protocol
@@ -43,8 +44,12 @@ class WirePeer {
         constexpr char kHaveNone = 15;
         constexpr char kExtended = 20;
         const std::string takes = seed != nullptr ? "4:reqqi" + std::to_string(seed->takes) + "e" : "";
-        const std::string handshake = "d1:mde" + takes + (kind == Kind::kStandard ? "" : "5:shoalde") +
-                                      "1:v" + std::to_string(name.size()) + ":" + name + "e";
+        const std::string messages = zone.empty() ? "de" : "d10:shoal_zonei8ee";
+        const std::string in_zone =
+            zone.empty() ? "" : "10:shoal_zone" + std::to_string(zone.size()) + ":" + zone;
+        const std::string handshake = "d1:m" + messages + takes +
+                                      (kind == Kind::kStandard ? "" : "5:shoalde") + in_zone + "1:v" +
+                                      std::to_string(name.size()) + ":" + name + "e";
         send(
             "\x13"
             "BitTorrent protocol" +

@@ -150,9 +150,9 @@ TEST_F(FanOutSwarm, ASeedRepeatsTheHaveOfThePieceThatAnotherZoneImports) {
     options.ration = false;
     const Host& host = add(true, options);
     ASSERT_TRUE(eventually([&] { return host.done(); }));
-    WirePeer importer(host.endpoint(), content_.info().info_hashes().v1, "importer");
+    WirePeer importer(host.endpoint(), content_.info().info_hashes().v1, "importer", nullptr,
+                      WirePeer::Kind::kShoal, "there");
     importer.read_handshake();
-    importer.extended_handshake("d1:md10:shoal_zonei8ee10:shoal_zone5:theree");
     importer.zone({policy::ZoneMessage::Kind::kShowPiece, 7});
     EXPECT_TRUE(eventually([&] {
         while (importer.has_more()) importer.heard.insert(importer.read_message());
