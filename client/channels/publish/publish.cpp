@@ -266,6 +266,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     manifest::Walk listed = list_checked(prepare);
     const auto current = publisher.current_without_warnings();
     prepare.create.piece_size = release_piece_size(listed, current ? current->manifest : "");
+    keep_recorded_piece_size(prepare.create, listed, record);
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));

@@ -80,6 +80,18 @@ std::uint32_t release_piece_size(const manifest::Walk& content, const std::strin
     }
 }
 
+void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
+                              SourceRecord& record) {
+    if (create.piece_size == manifest::kDefaultPieceSize || record.hashes().groups.empty()) return;
+    manifest::CreateOptions earlier = create;
+    earlier.piece_size = manifest::kDefaultPieceSize;
+    manifest::Walk walk = content;
+    record.validate_versions(walk);
+    manifest::mark_cached(earlier, walk, record.hashes());
+    if (std::ranges::all_of(walk.files, [](const auto& file) { return file.cached || file.size == 0; }))
+        create = std::move(earlier);
+}
+
 Seed seed_to_publish(const Publisher& publisher, const std::optional<CurrentHead>& current,
                      const PrepareOptions& options, Prepared prepared, bool offline_too) {
     for (const std::string& warning : prepared.warnings) options.warn(warning);

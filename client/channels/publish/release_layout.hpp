@@ -13,6 +13,11 @@ namespace shoal::client {
 /// @param last_manifest  of the channel's last release; empty: unknown
 std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest);
 
+/// Version 0.4.0 gave all content pieces of the default size. If the record has all hashes for that size,
+/// this restores it, so that unchanged content is not read again.
+void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
+                              SourceRecord& record);
+
 /// Returns the prepared content. It has the manifest of the channel's last release if that has the same
 /// content in another layout, as earlier versions created it. Throws Error.
 /// @param offline_too  also compare, by hashing everything, if no tracker can supply that release's manifest
