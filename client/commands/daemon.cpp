@@ -153,7 +153,7 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
     // What belongs to one transfer that somebody watches.
     for (const char* name : {"--peer", "--json", "--quiet"}) command.remove_option(command.get_option(name));
     show_in_help(command, {"--download-dir", "--state-dir", "--watch-dir", "--listen", "--on-done",
-                           "--rpc-listen", "--rpc-auth-file", "--check-config"});
+                           "--rpc-listen", "--rpc-auth-file"});
     command.footer(
         "SIGHUP reloads hooks, rate limits, seeding goals, credentials and the fleet.\n"
         "Examples:\n  shoal daemon --config /etc/shoal/daemon.toml --check-config\n"

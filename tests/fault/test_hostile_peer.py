@@ -22,7 +22,7 @@ class GarbagePeer(unittest.TestCase):
         content, torrent = folder / "model.bin", folder / "model.torrent"
         content.write_bytes(os.urandom(4 << 18))
         info_hash = make_torrent(content, torrent, "--piece-size", str(1 << 18))
-        args = [program("shoal"), "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd"]
+        args = [program("shoal"), "seed", torrent, content, "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd", "--zone", "near"]
         peer, said = Peer("garbage", 1, bytes.fromhex(info_hash), 4, "127.0.0.1", ""), io.StringIO()
 
         def visit_a_new_seed():

@@ -1,5 +1,6 @@
 """A zone gets its content although its importers die, freeze or are slow, and although it is split or wrongly named."""
 
+import os
 import signal
 import tempfile
 import unittest
@@ -47,7 +48,8 @@ class ZoneFaults(unittest.TestCase):
         self.await_part(0.2)
         for host in self.hosts[:3]:
             gets[host].process.send_signal(signal.SIGSTOP)
-            self.addCleanup(gets[host].kill)
+            # nsenter stops with its program, and continues it.
+            self.addCleanup(os.kill, gets[host].process.pid, signal.SIGCONT)
         self.assert_complete(self.hosts[3:])
 
     def test_one_downloads_slowly_and_one_uploads_slowly(self):

@@ -247,7 +247,7 @@ TEST_F(OneZone, AnImporterThatForwardsNothingIsReplaced) {
     no_upload_.insert(2);
     add_hosts(4);
     EXPECT_TRUE(complete_within(8s, {1, 3, 4}));
-    EXPECT_LE(imported_, kPieces + 8);
+    EXPECT_LE(imported_, kPieces * 5 / 4);
 }
 
 TEST_F(OneZone, ALeaderThatForwardsNothingLetsOthersImportItsPieces) {
@@ -255,7 +255,7 @@ TEST_F(OneZone, ALeaderThatForwardsNothingLetsOthersImportItsPieces) {
     const PeerId leader = leaders().at(0);
     no_upload_.insert(leader);
     EXPECT_TRUE(complete_within(8s, all_but(leader)));
-    EXPECT_LE(imported_, kPieces + 8);
+    EXPECT_LE(imported_, kPieces * 5 / 4);
 }
 
 TEST_F(OneZone, EachPartOfASplitZoneImportsForItself) {

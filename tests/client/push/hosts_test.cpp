@@ -49,8 +49,9 @@ TEST(PushHosts, ComeFromTheFilesOfMpiPbsAndPssh) {
                 ElementsAre("me|a|8", "|b|2222", "|c|22", "|d|8?"));
 }
 
-TEST(PushHosts, NameAnIgnoredSecondColumn) {
-    EXPECT_THAT(logins_of_file("a x\nb x\na y z\n"), ElementsAre(HasSubstr("'x', 'y z'"), "|a|", "|b|"));
+TEST(PushHosts, WarnOfASecondColumnOnlyIfItPutsAllIntoOneZone) {
+    EXPECT_THAT(logins_of_file("a x\nb x\n"), ElementsAre(HasSubstr("the zone 'x'"), "|a|", "|b|"));
+    EXPECT_THAT(logins_of_file("a x\nb x\nc y\n"), ElementsAre("|a|", "|b|", "|c|"));
 }
 
 TEST(PushHosts, ComeFromAnInventoryWithItsPrecedence) {

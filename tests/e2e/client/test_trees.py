@@ -85,14 +85,16 @@ class Sending(TreeCase):
                 self.shoal("share", source, *LOCAL, "--exclude", "bad*", "--seed-for", "0s")
 
     def test_the_three_commands_make_the_same_torrent_from_the_same_options(self):
-        source = make_tree(self.folder / "tree", TREE)
+        source = make_tree(self.folder / "tree", {**TREE, "weights": WEIGHTS[:1000]})  # publish pads no single piece
         self.start_publisher()
         hashes = set()
         for words in ([], ["--exclude", ".*"], ["--no-executable"], ["--symlinks", "skip"], ["--include", "w*"], ["--no-whole-tree"]):
             made = json.loads(self.torrentgen("create", source, "--whole-tree", *words, "--json", "--force"))["info_hash_v1"]
             self.assertIn(made, self.shoal("share", source, *words, *LOCAL, "--seed-for", "0s", "--force"), words)
-            self.assertIn(made, self.publish_tree(source, *words, "--json"), words)
             hashes.add(made)
+            # publish gives so little content its smallest pieces.
+            made = json.loads(self.torrentgen("create", source, "--whole-tree", *words, "--piece-size", "32KiB", "--json", "--force"))
+            self.assertIn(made["info_hash_v1"], self.publish_tree(source, *words, "--json"), words)
         self.assertEqual(len(hashes), 6)
 
     def test_torrentgen_keeps_its_defaults_and_names_what_it_leaves_out(self):

@@ -33,10 +33,10 @@ class Messages(LauncherCase):
         for to in ("./a:", "10:30"):
             self.assertIn("would be created", self.push("a", "--dry-run", to=to).stdout)
 
-    def test_ignored_words_of_a_host_file_are_named(self):
+    def test_a_second_column_that_puts_all_hosts_into_one_zone_is_named(self):
         (self.folder / "list").write_text("a c\nb c\n")
         self.environment["HOME"] = str(self.folder)
-        self.assertIn("ignored: 'c'", self.push("@~/list", "--dry-run", "--quiet").stderr)
+        self.assertIn("all hosts in the zone 'c'", self.push("@~/list", "--dry-run", "--quiet").stderr)
 
     def test_install_names_another_architecture(self):
         write_script(self.folder / "uname", "echo Linux vax")
