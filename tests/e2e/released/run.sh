@@ -6,7 +6,7 @@
 # kept for later runs. Only the named releases are tested, or all if none is named.
 set -euo pipefail
 declare -A commits=([0.2.0]=df1f779 [0.3.0]=ee33dae [0.4.0]=9eb86eb)
-declare -A modules=([0.2.0]=real_pushes [0.3.0]=real_pushes_revision_2 [0.4.0]="real_pushes_revision_3 real_channels")
+declare -A modules=([0.2.0]=real_pushes [0.3.0]=real_pushes_revision_2 [0.4.0]="real_pushes_revision_3 real_channels real_zones")
 declare -A programs=([0.2.0]=shoal [0.3.0]=shoal [0.4.0]="shoal shoal-tracker")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$root/build/release/bin}")
