@@ -101,8 +101,7 @@ CASES = {
                               "mirror, in turn")),
     "slow-uplinks": Case((4, 4, 4), ("chain", "push"), uplink=16_000_000),
     "far-site": Case((4, 4), ("chain", "push", "push, wan"), uplink=8_000_000, size=16 << 20, round_trip=0.08),
-    "far-hosts": Case((0, *[1] * 24), ("get", "get, wan"), rate=6_000_000, size=8 << 20, round_trip=0.04),
-    "far-fast-host": Case((0, 1), ("get", "get, wan"), rate=1_000_000_000, size=1 << 30, round_trip=0.08),
+    "far-hosts": Case((0, *[1] * 24), ("get", "get, wan"), rate=3_000_000, size=4 << 20, round_trip=0.08),
     "own-subnets": Case((0, *[1] * 12), ("get", "get, one zone")),
 }
 

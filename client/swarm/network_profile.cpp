@@ -124,23 +124,9 @@ constexpr NetworkProfile wan() {
     p.request_timeout = 40;
     p.piece_timeout = 25;
 
-    p.num_want = 100;
+    // Equal slots pass to another peer after few pieces, and every change costs round trips.
     p.short_trips = false;
-    // A flow over 50 ms and one lost packet in a thousand carries about 1 MB/s, whatever the link (Mathis):
-    // only more of them at once fill it.
-    p.fewest_slots = 12;
-    p.most_slots = 40;
-    p.connections = 30;
-    p.origin_connections = 60;
-    // TCP takes some ten round trips to reach its rate: a slot that is held for longer sends at it for
-    // longer.
-    p.unchoke_interval = 8;
-    p.optimistic_unchoke_interval = 24;
 
-    // A site's firewall that is dialled a hundred times a second may see an attack.
-    p.torrent_connect_boost = 50;
-    p.connection_speed = 40;
-    p.smooth_connects = true;
     // Survives three lost SYNs, which Linux repeats after 1, 3 and 7 s.
     p.peer_connect_timeout = 12;
     // Encryption and the extended handshake take five round trips, each of which may meet a loss.

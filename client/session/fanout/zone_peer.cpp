@@ -31,7 +31,10 @@ ZonePeer::ZonePeer(Connection connection, const std::shared_ptr<TorrentZone>& zo
       takes_part_(takes_part) {}
 
 ZonePeer::~ZonePeer() {
-    leave();
+    try {
+        leave();
+    } catch (...) {  // the zone has forgotten this peer before anything can throw
+    }
 }
 
 std::string_view ZonePeer::zone_in(const lt::bdecode_node& handshake) {

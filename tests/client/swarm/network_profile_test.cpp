@@ -148,11 +148,10 @@ TEST(NetworkProfile, WanHasMoreUnderWayAndWaitsLonger) {
     for (const int setting :
          {pack::max_out_request_queue, pack::request_queue_time, pack::request_timeout, pack::piece_timeout,
           pack::peer_connect_timeout, pack::handshake_timeout, pack::min_reconnect_time, pack::max_failcount,
-          pack::unchoke_slots_limit, pack::unchoke_interval, pack::optimistic_unchoke_interval,
           pack::tracker_completion_timeout, pack::tracker_receive_timeout}) {
         EXPECT_GT(wan.get_int(setting), fleet.get_int(setting)) << lt::name_for_setting(setting);
     }
-    EXPECT_LT(wan.get_int(pack::connection_speed), fleet.get_int(pack::connection_speed));
+    EXPECT_FALSE(network_profile(Network::kWan).short_trips);
     // All of its machines are ours all the same.
     EXPECT_TRUE(network_profile(Network::kWan).ration);
     EXPECT_FALSE(wan.get_bool(pack::enable_outgoing_utp));
