@@ -71,9 +71,9 @@ ROUTES: dict[str, MakeRoute] = {
     "channel": Channel,
     "mirror": ColdMirror,
     "chain": Chain,
-    "push, wan": variant(PushWithHostFile, "--profile", "wan"),
     "get, wan": variant(GetInPieces, "--profile", "wan", pieces=512),
     "get, two threads": variant(GetInPieces, "--network-threads", "2", pieces=512),
+    "get, 32 pieces": variant(GetInPieces, pieces=32),
     "get, 8 pieces": variant(GetInPieces, pieces=8),
     "get, in turn": variant(GetInPieces, pieces=512, pause=1.5),
     "get, a seed in each": variant(SeedInEachZone, pieces=512),
@@ -81,6 +81,7 @@ ROUTES: dict[str, MakeRoute] = {
     "mirror, in turn": variant(ColdMirror, layers=16, pause=1.5),
     "push, one zone": lambda cluster, size: PushWithHostFile(cluster, size, lambda host: "all"),
     "get, one zone": variant(GetInPieces, "--zone", "all", pieces=512),
+    "mirror, one zone": variant(ColdMirror, "--zone", "all"),
 }
 
 
@@ -95,13 +96,13 @@ class Case:
 
 
 CASES = {
-    "four": Case((4, 4, 4), ("push", "push, one zone", "get", "get, one zone", "channel", "mirror")),
-    "sixteen": Case((16, 16, 16), ("push", "get", "channel", "mirror"), rate=4_000_000, size=16 << 20),
+    "four": Case((4, 4, 4), ("push", "push, one zone", "get", "get, one zone", "channel", "mirror", "mirror, one zone")),
+    "sixteen": Case((16, 16, 16), ("push", "get", "get, 32 pieces", "channel", "mirror"), rate=4_000_000, size=16 << 20),
     "kinds": Case((4, 4, 4), ("get, wan", "get, two threads", "get, 8 pieces", "get, in turn", "get, a seed in each", "mirror, 16 layers",
-                              "mirror, in turn")),
+                              "mirror, in turn"), size=16 << 20),
     "slow-uplinks": Case((4, 4, 4), ("chain", "push"), uplink=16_000_000),
-    "far-site": Case((4, 4), ("chain", "push", "push, wan"), uplink=8_000_000, size=16 << 20, round_trip=0.08),
-    "far-hosts": Case((0, *[1] * 24), ("get", "get, wan"), rate=3_000_000, size=4 << 20, round_trip=0.08),
+    "far-site": Case((4, 4), ("chain", "push"), uplink=8_000_000, size=16 << 20, round_trip=0.08),
+    "far-hosts": Case((0, *[1] * 24), ("get", "get, wan"), rate=3_000_000, size=8 << 20, round_trip=0.08),
     "own-subnets": Case((0, *[1] * 12), ("get", "get, one zone")),
 }
 
