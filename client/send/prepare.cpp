@@ -45,12 +45,6 @@ bool forget_changed(manifest::Walk& walk) {
     return any;
 }
 
-std::uint64_t listed_bytes(const manifest::Walk& walk) {
-    std::uint64_t bytes = 0;
-    for (const manifest::WalkedFile& file : walk.files) bytes += file.size;
-    return bytes;
-}
-
 manifest::CreatedManifest create_with_checkpoints(const manifest::CreateOptions& create,
                                                   const manifest::Walk& walk,
                                                   const manifest::CreateProgressFunction& progress,
@@ -148,6 +142,12 @@ void fetch_copy(manifest::Walk& walk, const PrepareOptions& options, const PushP
 }
 
 }  // namespace
+
+std::uint64_t listed_bytes(const manifest::Walk& walk) {
+    std::uint64_t bytes = 0;
+    for (const manifest::WalkedFile& file : walk.files) bytes += file.size;
+    return bytes;
+}
 
 manifest::Walk list_checked(const PrepareOptions& options) {
     manifest::Walk walk = list_source(options);

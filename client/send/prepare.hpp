@@ -43,6 +43,8 @@ struct Prepared {
 // These functions throw Error. A SourceRecord is a cache of hashes, which the caller saves. The hashes of an
 // interrupted call are stored beside it, and the next call continues from them.
 
+std::uint64_t listed_bytes(const manifest::Walk& walk);
+
 /// Lists the source, and refuses secrets in it.
 manifest::Walk list_checked(const PrepareOptions& options);
 

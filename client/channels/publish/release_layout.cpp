@@ -68,8 +68,7 @@ std::string manifest_if_same(const channel::Release& release, const std::string&
 }  // namespace
 
 std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest) {
-    std::uint64_t bytes = 0;
-    for (const manifest::WalkedFile& file : content.files) bytes += file.size;
+    const std::uint64_t bytes = listed_bytes(content);
     if (last_manifest.empty()) return manifest::piece_size_for(bytes);
     try {
         manifest::CreateOptions last;
