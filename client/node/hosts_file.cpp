@@ -16,7 +16,7 @@
 namespace shoal::node {
 namespace {
 
-// These lines are a stored format (docs/stored-formats.md).
+// These lines are a stored format (docs/dev/stored-formats.md).
 constexpr std::string_view kBegin = "# BEGIN shoal mirror 1";
 constexpr std::string_view kEnd = "# END shoal mirror 1\n";
 constexpr std::string_view kNewFile = ", in a new file";

@@ -13,7 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Each link leads through a second one in this directory, which distinguishes it from the links of others.
-/// This is a stored format (docs/stored-formats.md).
+/// This is a stored format (docs/dev/stored-formats.md).
 constexpr const char* kLinkDirectory = ".shoal-links-1";
 
 /// Is empty for anything but a link.

@@ -43,7 +43,7 @@ class OriginLink {
 /// time, whoever holds one soon has all that is here, and the link idles. So: a few, and one more for each
 /// piece a second. Where a piece takes milliseconds the transfer is over within a few samples. So what a host
 /// received until it had its first piece counts as one: links carry as much both ways. There slots would
-/// outlast the transfer, and all neighbours are served. See docs/fan-out.md.
+/// outlast the transfer, and all neighbours are served. See docs/dev/fan-out.md.
 class UnchokeSlots {
   public:
     struct Options {

@@ -16,7 +16,7 @@ namespace shoal::policy {
 /// So many neighbours a host serves at a time, and so many serve it (see Suppliers). That the two are equal
 /// is what counts: then every link is used both ways. With one more on either side some hosts are asked by
 /// many and others by nobody, and a quarter of all links idles. With few, a piece moves from host to host in
-/// fast hops. See docs/fan-out.md.
+/// fast hops. See docs/dev/fan-out.md.
 inline constexpr std::uint32_t kEqualSlots = 3;
 /// Pieces that a rationing origin hands out at once to such hosts, at first. A host takes from three others
 /// beside the origin, so that four hosts take all that the origin's link carries. Each piece more makes all

@@ -12,7 +12,7 @@ namespace shoal::policy {
 
 /// What a rationing origin gives to standard peers: their share of its upload, in turns. Served all at once,
 /// six of them each need six times as long for a piece, and nobody can pass on a part of one. So one of them
-/// may ask at a time, until it was sent a piece's worth. See docs/fan-out.md.
+/// may ask at a time, until it was sent a piece's worth. See docs/dev/fan-out.md.
 ///
 /// Nothing is limited until limit() says so, and from unlimit() on.
 class StandardShare {

@@ -10,7 +10,7 @@ namespace shoal::policy {
 /// each torrent that has all it dials for, to make room for a peer it has not tried: `peer_turnover` percent
 /// of them, but at least one, also where that is 0. The worst is the one with nothing for us at that moment:
 /// the origin that rations. Among 100 hosts 52 of its 60 peers left it within seconds
-/// (docs/fan-out.md). The interval can be set, the first 90 s cannot. It closes
+/// (docs/dev/fan-out.md). The interval can be set, the first 90 s cannot. It closes
 /// nothing where there is nobody to dial.
 class TurnoverPause {
   public:

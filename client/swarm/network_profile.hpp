@@ -34,7 +34,7 @@ struct NetworkProfile {
     int send_not_sent_low_watermark;  ///< bytes that a socket holds and has not sent
 
     // Whom we serve.
-    bool ration;       ///< an origin rations its pieces (docs/fan-out.md)
+    bool ration;       ///< an origin rations its pieces (docs/dev/fan-out.md)
     bool short_trips;  ///< a round trip takes less than a piece (see FanOutOptions)
     std::uint32_t fewest_slots;
     std::uint32_t most_slots;

@@ -8,7 +8,7 @@
 #include "channel/wave.hpp"
 
 /// Followers pass a large Package on to each other as the content of a small torrent, so that the tracker
-/// sends it only a few times. docs/channel-format.md has the protocol.
+/// sends it only a few times. docs/dev/channel-format.md has the protocol.
 namespace shoal::channel {
 
 /// In a request for a release, this header allows an answer with a PackageTorrent, and says of which form.

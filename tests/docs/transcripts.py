@@ -269,7 +269,7 @@ def differences(document, printed):
 
 def documents():
     """Those that have transcripts."""
-    found = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md"))]
+    found = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").rglob("*.md"))]
     return [path for path in found if "\n```console" in path.read_text()]
 
 

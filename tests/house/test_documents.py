@@ -9,7 +9,7 @@ import house
 # 2026-12-26, 2026_12_26, 2026.12.26 or 20261226, but no digits within a hash.
 DATE = re.compile(r"(?<![0-9a-f])20\d\d([-_.]?)(0[1-9]|1[0-2])\1(0[1-9]|[12]\d|3[01])(?![0-9a-f])")
 # Pages that explain code name its classes; the others name what a user sees.
-OF_CODE = ("docs/architecture.md", "docs/fan-out.md")
+OF_CODE = ("docs/dev/architecture.md", "docs/dev/fan-out.md")
 FOLDERS = ("bench", "client", "cmake", "docs", "examples", "lib", "packaging", "tests", "torrentgen", "tracker")
 
 

@@ -35,7 +35,7 @@ def parser():
     made = argparse.ArgumentParser(
         prog="bench/fanout/run --simulate", epilog=_EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Brings one file to many simulated hosts, which the client's own swarm policy drives. Needs no root. "
-                    "docs/benchmarking.md describes the model.")
+                    "docs/dev/benchmarking.md describes the model.")
     add_shared(made, rounds=1, size=5 * 10**9)
     made.add_argument("--hosts", type=counts("hosts"), metavar="N,N,...", default=[1000], help="sizes of fleet (1000)")
     made.add_argument("--rate", type=checked(units.rate), metavar="RATE", default=10**10,

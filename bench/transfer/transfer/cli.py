@@ -33,7 +33,7 @@ _EXAMPLES = """examples:
   bench/transfer/run --json transfer.json
   bench/transfer/run --clients shoal,bare --baseline ../old/build/release/bin --leechers 1 --rounds 3
 
-docs/benchmarking.md explains the clients and the columns."""
+docs/dev/benchmarking.md explains the clients and the columns."""
 
 
 def main(arguments):

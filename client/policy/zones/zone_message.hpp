@@ -7,7 +7,7 @@
 
 #include "client/policy/types.hpp"
 
-/// A *local* peer is in this host's zone, and a *remote* peer is in another one. See docs/fan-out.md.
+/// A *local* peer is in this host's zone, and a *remote* peer is in another one. See docs/dev/fan-out.md.
 namespace shoal::policy {
 
 /// The hash of a zone's name; never 0.

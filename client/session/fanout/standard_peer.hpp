@@ -13,8 +13,8 @@ class TorrentPolicy;
 /// One connection of a host that downloads to another client, which gets nothing while our own neighbours
 /// wait for content. Many clients give little until they are complete: beside ten Transmissions a host
 /// spent half of its uplink on them, and took one and a half times as long as among its own
-/// (docs/fan-out.md). When ours are complete all of them serve the others. Lets go of a connection to one of
-/// us.
+/// (docs/dev/fan-out.md). When ours are complete all of them serve the others. Lets go of a connection to one
+/// of us.
 class StandardPeer : public libtorrent::peer_plugin {
   public:
     StandardPeer(libtorrent::peer_connection_handle connection, std::weak_ptr<TorrentPolicy> torrent)

@@ -7,7 +7,7 @@
 #include "common/net/ip_address.hpp"
 
 /// Mutual challenge and response with HMAC-SHA-256, as in ISO/IEC 9798-4. The challenges are the two peer
-/// ids, which libtorrent chooses at random for each connection. docs/fan-out.md has the format.
+/// ids, which libtorrent chooses at random for each connection. docs/dev/fan-out.md has the format.
 namespace shoal::client {
 
 /// One end of a connection.

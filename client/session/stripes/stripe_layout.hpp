@@ -7,7 +7,7 @@
 
 /// One libtorrent session has one network thread, which limits its rate. To use more threads, hosts divide a
 /// large torrent into stripes: derived torrents, each of every Nth piece, that run in additional sessions on
-/// the same files. docs/fan-out.md describes the protocol.
+/// the same files. docs/dev/fan-out.md describes the protocol.
 namespace shoal::client {
 
 /// Returns the most stripes that the torrent may be divided into; 1 for a torrent that stays whole.
