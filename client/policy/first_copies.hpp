@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "client/policy/types.hpp"
@@ -27,26 +29,26 @@ class FirstCopies {
     ~FirstCopies() { link_->erase(this); }
 
     void added(PieceIndex piece, TimePoint now) {
-        unsent_.emplace(piece, now);
-        last_added_ = now;
+        if (unsent_.empty()) last_left_ = waiting_since_ = now;
+        unsent_.insert(piece);
     }
     /// A peer has got the piece.
     void seen(PieceIndex piece, TimePoint now) {
-        unsent_.erase(piece);
+        leave(piece, now);
         if (const auto found = first_.find(piece); found != first_.end()) found->second.time = now;
     }
 
-    /// Returns whether new pieces keep coming, and leave this host without a delay. Other zones should then
-    /// get them from its peers.
+    /// Returns whether first copies keep leaving this host, at half the rate of their arrival or more. Other
+    /// zones should then get them from its peers. The age of a piece would not show that, because peers
+    /// request in any order.
     [[nodiscard]] bool keeps_up(TimePoint now) const {
-        return now - last_added_ < kHeadStart && std::ranges::all_of(unsent_, [now](const auto& piece) {
-                   return now - piece.second < kHeadStart;
-               });
+        return now - last_left_ < kHeadStart &&
+               (now - waiting_since_ < kHeadStart || unsent_.size() <= left_);
     }
 
     /// Returns whether the request is to be served.
     bool request(PeerId peer, PieceIndex piece, TimePoint now) {
-        if (unsent_.erase(piece) > 0) first_[piece] = {peer, now};
+        if (leave(piece, now)) first_[piece] = {peer, now};
         return !is_reserved(piece, now) || first_.at(piece).peer == peer;
     }
     /// A block of the piece has been sent.
@@ -71,9 +73,19 @@ class FirstCopies {
         TimePoint time;  ///< of the piece's last progress
     };
 
+    /// Returns whether the piece was unsent.
+    bool leave(PieceIndex piece, TimePoint now) {
+        if (unsent_.erase(piece) == 0) return false;
+        left_ = unsent_.empty() ? 0 : left_ + 1;
+        last_left_ = now;
+        return true;
+    }
+
     std::shared_ptr<Link> link_;
-    std::unordered_map<PieceIndex, TimePoint> unsent_;  ///< with the time of their arrival
-    TimePoint last_added_{};
+    std::unordered_set<PieceIndex> unsent_;
+    TimePoint waiting_since_{};  ///< since when some piece has always been unsent
+    std::size_t left_ = 0;       ///< pieces that have left since then
+    TimePoint last_left_{};
     std::unordered_map<PieceIndex, Receiver> first_;
 };
 

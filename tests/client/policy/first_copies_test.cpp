@@ -23,6 +23,20 @@ TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
     EXPECT_TRUE(copies.request(7, 1, now));
 }
 
+TEST(FirstCopies, KeepsUpWhileHalfOfThePiecesLeaveInAnyOrder) {
+    for (const PieceIndex every : {2U, 3U}) {
+        FirstCopies copies(std::make_shared<FirstCopies::Link>());
+        TimePoint now = TimePoint() + 1h;
+        EXPECT_FALSE(copies.keeps_up(now)) << "a host that only downloads reserves nothing";
+        for (PieceIndex piece = 1; piece <= 60; ++piece) {
+            copies.added(piece, now += 100ms);
+            if (piece % every == 0) copies.request(7, piece, now);
+        }
+        EXPECT_EQ(copies.keeps_up(now), every == 2);
+        EXPECT_FALSE(copies.keeps_up(now + FirstCopies::kHeadStart));
+    }
+}
+
 TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
     FirstCopies copies(std::make_shared<FirstCopies::Link>());
     const TimePoint start;
