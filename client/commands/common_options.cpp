@@ -88,7 +88,7 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
         ->group(network);
     command
         .add_option("--zone,--rack", options.profile.zone,
-                    "Name of this host's rack, availability zone or site, which each piece enters only once; "
+                    "Name of this host's rack, availability zone or site, which imports about one copy; "
                     "by default Slurm's switch or the subnet")
         ->type_name("NAME")
         ->check(at_most(kMaxZoneLength))

@@ -44,8 +44,8 @@ std::uint32_t EqualSlots::median_pieces() const {
 
 bool EqualSlots::is_idle(policy::PeerId id) const {
     const Peer& peer = peers_.at(id);
-    // Imports are decided by who has which piece at this moment.
-    if (peer.role && (peer.role->hidden || peer.role->imports || peer.role->leads)) return false;
+    // The leader grants imports by who has which piece at this moment.
+    if (peer.role && peer.role->leads) return false;
     if (served_.serves(id) || suppliers_.serves(id)) return false;
     // An origin waits for the HAVE of each piece that it has shown.
     if (peer.rations) return peer.connection.native_handle() != nullptr && !peer.connection.is_interesting();
@@ -53,9 +53,16 @@ bool EqualSlots::is_idle(policy::PeerId id) const {
     return pieces_of(id) > 0;
 }
 
+std::optional<policy::ZoneId> EqualSlots::wait_of(policy::PeerId id) const {
+    const Peer& peer = peers_.at(id);
+    if (peer.role && peer.role->imports) return peer.role->zone;
+    return is_idle(id) ? std::optional<policy::ZoneId>(0) : std::nullopt;
+}
+
 void EqualSlots::begin(const policy::Layout& layout) {
     suppliers_.begin(layout);
     depth_.begin(layout);
+    blocks_per_piece_ = layout.piece_size / policy::WantedPieces::kBlock;
 }
 
 policy::PeerId EqualSlots::add(const Connection& connection, std::uint8_t message_id) {
@@ -171,8 +178,9 @@ void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::ui
     set_depth(peer);
     answer();
     // The last block of a piece: its HAVEs come next.
-    if (!suppliers_.wanted().lacks(piece) && !suppliers_.wanted().complete())
-        batches_.hold(std::bind_front(&EqualSlots::is_idle, this));
+    if (suppliers_.wanted().lacks(piece) || suppliers_.wanted().complete()) return;
+    if (!needs_slot(peer)) new_to_zone_.insert(piece);
+    batches_.hold(std::bind_front(&EqualSlots::wait_of, this));
 }
 
 void EqualSlots::verified(policy::PieceIndex piece) {
@@ -183,6 +191,8 @@ void EqualSlots::verified(policy::PieceIndex piece) {
     for (const policy::PeerId supplier : suppliers_.serving()) set_depth(supplier);
     act();
     batches_.turns().got_piece();
+    if (new_to_zone_.erase(piece) > 0) batches_.turns().piece_is_new_to_zone(blocks_per_piece_);
+    if (suppliers_.wanted().complete()) batches_.turns().completed();
     send_haves();
 }
 

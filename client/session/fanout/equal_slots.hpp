@@ -4,6 +4,7 @@
 #include <libtorrent/peer_connection_handle.hpp>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 #include "client/policy/request_depth.hpp"
@@ -82,6 +83,8 @@ class EqualSlots {
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
     [[nodiscard]] std::uint32_t median_pieces() const;
     [[nodiscard]] bool is_idle(policy::PeerId peer) const;
+    /// See HaveBatches::hold().
+    [[nodiscard]] std::optional<policy::ZoneId> wait_of(policy::PeerId peer) const;
     /// To the idle neighbours whose turn it is.
     void send_haves();
     void limit_window(Peer& peer);
@@ -95,6 +98,9 @@ class EqualSlots {
     policy::Suppliers suppliers_;
     policy::RequestDepth depth_;
     HaveBatches batches_;
+    std::size_t blocks_per_piece_ = 1;
+    /// Pieces that await their check, and came from an origin or another zone.
+    std::set<policy::PieceIndex> new_to_zone_;
 };
 
 }  // namespace shoal::client

@@ -13,10 +13,11 @@ void HaveBatches::remove(policy::PeerId peer) {
     turns_.forget(peer);
 }
 
-void HaveBatches::hold(const std::function<bool(policy::PeerId)>& is_idle) {
+void HaveBatches::hold(const std::function<std::optional<policy::ZoneId>(policy::PeerId)>& wait_of) {
     std::erase_if(open_, [&](policy::PeerId peer) {
-        if (!is_idle(peer) || !holds_.at(peer).hold()) return false;
-        turns_.waits(peer);
+        const auto zone = wait_of(peer);
+        if (!zone || !holds_.at(peer).hold()) return false;
+        turns_.waits(peer, *zone);
         return true;
     });
 }

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <libtorrent/peer_connection_handle.hpp>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -20,8 +21,8 @@ class HaveBatches {
     void add(policy::PeerId peer, const libtorrent::peer_connection_handle& connection);
     void remove(policy::PeerId peer);
 
-    /// From now on messages to those peers wait for whom `is_idle` is true.
-    void hold(const std::function<bool(policy::PeerId)>& is_idle);
+    /// From now on, messages wait for each peer for which `wait_of` returns a zone; see HaveTurns::waits().
+    void hold(const std::function<std::optional<policy::ZoneId>(policy::PeerId)>& wait_of);
     /// What waits for the peer is sent, and so is all that follows until the next hold().
     void release(policy::PeerId peer);
     /// The same for the peers whose turn it is.

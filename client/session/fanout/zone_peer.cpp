@@ -130,7 +130,8 @@ bool ZonePeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     if (is_remote()) {
         const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
         rations_ = theirs && theirs.dict_find_int(std::string(wire::kRationKey));
-        zone->member().remote_joined(id_, zone_tag::hash(name));
+        role_->zone = zone_tag::hash(name);
+        zone->member().remote_joined(id_, role_->zone);
     } else {
         zone->own().has_other_hosts = true;
         zone->member().local_joined(

@@ -2,6 +2,8 @@
 
 #include <cstdint>
 
+#include "client/policy/zones/zone_message.hpp"
+
 namespace shoal::client {
 
 /// What ZonePeer tells EqualSlots about a connection.
@@ -9,6 +11,7 @@ struct ZoneRole {
     bool hidden = false;       ///< this host only imports from the peer, and so needs no slot there
     bool imports = false;      ///< the same in the other direction
     bool leads = false;        ///< the peer is this host's leader
+    policy::ZoneId zone = 0;   ///< of a remote peer
     std::uint32_t pieces = 0;  ///< that a remote peer has, of which libtorrent may know only some
 };
 

@@ -56,5 +56,33 @@ TEST_F(HaveTurnsTest, ComeToAllWhenNoPieceFollows) {
     EXPECT_EQ(told().size(), 60U);
 }
 
+TEST_F(HaveTurnsTest, ComeToAnImporterOnlyAfterManySmallPieces) {
+    turns_ = {};
+    for (PeerId peer = 1; peer <= 9; ++peer) turns_.waits(peer, 7);
+    const auto told_after_a_piece_of = [this](int blocks) {
+        for (int block = 0; block < blocks; ++block) turns_.got_block();
+        turns_.got_piece();
+        return told();
+    };
+    EXPECT_EQ(told_after_a_piece_of(16), Peers{});
+    EXPECT_EQ(told_after_a_piece_of(16), Peers{1});
+    EXPECT_EQ(told_after_a_piece_of(320), (Peers{2, 3}));
+    EXPECT_EQ(told_after_a_piece_of(1), Peers{}) << "turns are not saved up";
+    EXPECT_EQ(told_after_a_second_with(1000), Peers{4});
+    turns_.all_are_due();
+    EXPECT_EQ(told(), Peers{});
+    turns_.completed();
+    EXPECT_EQ(told(), (Peers{5, 6, 7, 8, 9}));
+}
+
+TEST_F(HaveTurnsTest, ComeToEachOtherZoneWithAPieceThatIsNewToThisOne) {
+    for (PeerId peer = 71; peer <= 74; ++peer) turns_.waits(peer, 7);
+    for (PeerId peer = 81; peer <= 84; ++peer) turns_.waits(peer, 8);
+    turns_.piece_is_new_to_zone(1);
+    EXPECT_EQ(told(), (Peers{71, 81}));
+    turns_.piece_is_new_to_zone(320);
+    EXPECT_EQ(told(), (Peers{72, 73, 74, 82, 83, 84}));
+}
+
 }  // namespace
 }  // namespace shoal::policy
