@@ -135,6 +135,8 @@ void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile&
     s.set_bool(pack::enable_dht, profile.dht);
     s.set_bool(pack::enable_lsd, false);  // see LocalDiscovery
     s.set_int(pack::dht_announce_interval, network.dht_announce_interval);
+    // libtorrent pings every peer of every reply, and gets a reply from each of about eight nodes.
+    if (!network.public_dht) s.set_int(pack::dht_max_peers_reply, network.num_want);
     // Never the public routers, which is libtorrent's default.
     s.set_str(pack::dht_bootstrap_nodes, join(profile.dht_bootstrap));
     s.set_bool(pack::dht_restrict_routing_ips, network.public_dht);

@@ -38,6 +38,7 @@ TEST(SessionSettings, GivesLibtorrentTheDocumentedResourceLimits) {
     EXPECT_EQ(s.get_int(pack::max_metadata_size), 256 << 20);
     EXPECT_EQ(s.get_int(pack::dht_max_torrents), 2000);
     EXPECT_EQ(s.get_int(pack::dht_max_peers), 500);
+    EXPECT_EQ(s.get_int(pack::dht_max_peers_reply), 20);
     EXPECT_EQ(s.get_int(pack::dht_max_dht_items), 700);
 }
 
