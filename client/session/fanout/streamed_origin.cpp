@@ -59,7 +59,9 @@ class StreamedPeer final : public lt::peer_plugin {
         if (dont_have_id_ == 0 || pieces_->copies.request(id_, piece, policy::TimePoint::clock::now()))
             return false;
         SlotPeer::become_origin(connection_);
-        if (withdrawn_.insert(piece).second) send(connection_, wire::dont_have(dont_have_id_, piece));
+        // An importer may have been sent another HAVE since the last rejection.
+        withdrawn_.insert(piece);
+        send(connection_, wire::dont_have(dont_have_id_, piece));
         send(connection_, wire::reject(piece, static_cast<std::uint32_t>(block.start),
                                        static_cast<std::uint32_t>(block.length)));
         return true;

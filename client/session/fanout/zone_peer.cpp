@@ -182,6 +182,11 @@ bool ZonePeer::on_have(lt::piece_index_t index) {
 bool ZonePeer::on_dont_have(lt::piece_index_t index) {
     const auto zone = this->zone();
     if (zone == nullptr || !is_remote() || static_cast<int>(index) < 0) return false;
+    if (has_all_ && !rations_ && !zone->pieces().empty()) {
+        has_all_ = false;
+        pieces_ = lt::bitfield(zone->pieces().size(), true);
+        role_->pieces = static_cast<std::uint32_t>(pieces_.size());
+    }
     record(from_libtorrent(index), false);
     zone->member().imports().lost(id_, from_libtorrent(index), policy::TimePoint::clock::now());
     zone->act();
