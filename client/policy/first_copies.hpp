@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
+#include "client/policy/link_backlog.hpp"
 #include "client/policy/types.hpp"
+#include "client/policy/wanted_pieces.hpp"
 
 namespace shoal::policy {
 
@@ -20,17 +23,25 @@ class FirstCopies {
     /// A piece that no further peer has got for this long has stopped spreading.
     static constexpr std::chrono::seconds kHeadStart{2};
 
-    /// When each torrent of a host last sent a block of a first copy.
-    using Link = std::unordered_map<const FirstCopies*, TimePoint>;
+    /// What the torrents of a host share.
+    struct Link {
+        /// When each one last sent a block of a first copy.
+        std::unordered_map<const FirstCopies*, TimePoint> last_sent;
+        LinkBacklog backlog;
+    };
 
-    explicit FirstCopies(std::shared_ptr<Link> link) : link_(std::move(link)) {}
+    /// @param piece_size  in bytes
+    FirstCopies(std::shared_ptr<Link> link, std::uint32_t piece_size)
+        : link_(std::move(link)), piece_size_(piece_size) {}
     FirstCopies(const FirstCopies&) = delete;
     FirstCopies& operator=(const FirstCopies&) = delete;
-    ~FirstCopies() { link_->erase(this); }
+    ~FirstCopies() {
+        link_->last_sent.erase(this);
+        link_->backlog.removed(unsent_.size());
+    }
 
     void added(PieceIndex piece, TimePoint now) {
-        if (unsent_.empty()) last_left_ = waiting_since_ = now;
-        unsent_.insert(piece);
+        if (unsent_.insert(piece).second) link_->backlog.added(piece_size_, now);
     }
     /// A peer has got the piece.
     void seen(PieceIndex piece, TimePoint now) {
@@ -38,12 +49,11 @@ class FirstCopies {
         if (const auto found = first_.find(piece); found != first_.end()) found->second.time = now;
     }
 
-    /// Returns whether first copies keep leaving this host, at half the rate of their arrival or more. Other
-    /// zones should then get them from its peers. The age of a piece would not show that, because peers
-    /// request in any order.
+    /// Returns whether this torrent has first copies to send, and the link sends those of all torrents fast
+    /// enough. Other zones should then get the pieces from this host's peers.
     [[nodiscard]] bool keeps_up(TimePoint now) const {
-        return now - last_left_ < kHeadStart &&
-               (now - waiting_since_ < kHeadStart || unsent_.size() <= left_);
+        const bool active = !unsent_.empty() || (last_left_ && now - *last_left_ < kHeadStart);
+        return active && !link_->backlog.drains_slowly(now);
     }
 
     /// Returns whether the request is to be served.
@@ -56,13 +66,15 @@ class FirstCopies {
         const auto found = first_.find(piece);
         if (found == first_.end() || found->second.peer != peer) return;
         found->second.time = now;
-        std::erase_if(*link_, [now](const auto& torrent) { return now - torrent.second >= kHeadStart; });
-        (*link_)[this] = now;
+        std::erase_if(link_->last_sent,
+                      [now](const auto& torrent) { return now - torrent.second >= kHeadStart; });
+        link_->last_sent[this] = now;
+        link_->backlog.sent(WantedPieces::kBlock, now);
     }
     [[nodiscard]] bool is_reserved(PieceIndex piece, TimePoint now) const {
         const auto found = first_.find(piece);
         if (found == first_.end() || now - found->second.time >= kHeadStart) return false;
-        return !unsent_.empty() || std::ranges::any_of(*link_, [&](const auto& torrent) {
+        return !unsent_.empty() || std::ranges::any_of(link_->last_sent, [&](const auto& torrent) {
             return torrent.first != this && now - torrent.second < kHeadStart;
         });
     }
@@ -76,16 +88,15 @@ class FirstCopies {
     /// Returns whether the piece was unsent.
     bool leave(PieceIndex piece, TimePoint now) {
         if (unsent_.erase(piece) == 0) return false;
-        left_ = unsent_.empty() ? 0 : left_ + 1;
+        link_->backlog.removed(1);
         last_left_ = now;
         return true;
     }
 
     std::shared_ptr<Link> link_;
+    std::uint32_t piece_size_;
     std::unordered_set<PieceIndex> unsent_;
-    TimePoint waiting_since_{};  ///< since when some piece has always been unsent
-    std::size_t left_ = 0;       ///< pieces that have left since then
-    TimePoint last_left_{};
+    std::optional<TimePoint> last_left_;
     std::unordered_map<PieceIndex, Receiver> first_;
 };
 

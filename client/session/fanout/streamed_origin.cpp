@@ -19,8 +19,9 @@ namespace lt = libtorrent;
 namespace {
 
 struct StreamedPieces {
-    StreamedPieces(std::shared_ptr<policy::FirstCopies::Link> link, int pieces)
-        : copies(std::move(link)), in_swarm(static_cast<std::size_t>(pieces)) {}
+    StreamedPieces(std::shared_ptr<policy::FirstCopies::Link> link, const lt::torrent_info& info)
+        : copies(std::move(link), static_cast<std::uint32_t>(info.piece_length())),
+          in_swarm(static_cast<std::size_t>(info.num_pieces())) {}
 
     policy::FirstCopies copies;
     std::vector<bool> in_swarm;
@@ -129,8 +130,7 @@ std::shared_ptr<lt::torrent_plugin> streamed_origin(const lt::torrent_handle& to
                                                     std::shared_ptr<policy::FirstCopies::Link> link) {
     const auto info = torrent.torrent_file();
     if (!info || !is_streamed(*info)) return nullptr;
-    return std::make_shared<StreamedOrigin>(
-        std::make_shared<StreamedPieces>(std::move(link), info->num_pieces()));
+    return std::make_shared<StreamedOrigin>(std::make_shared<StreamedPieces>(std::move(link), *info));
 }
 
 }  // namespace shoal::client

@@ -9,8 +9,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr std::uint32_t kPiece = WantedPieces::kBlock;
+
 TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
-    FirstCopies copies(std::make_shared<FirstCopies::Link>());
+    FirstCopies copies(std::make_shared<FirstCopies::Link>(), kPiece);
     const TimePoint now;
     for (const PieceIndex piece : {0U, 1U, 2U}) copies.added(piece, {});
     EXPECT_TRUE(copies.request(7, 0, now));
@@ -23,22 +25,39 @@ TEST(FirstCopies, ASecondCopyWaitsOnlyWhileOtherPiecesAreUnsent) {
     EXPECT_TRUE(copies.request(7, 1, now));
 }
 
+/// Ten pieces arrive each second, and the newest one of every `every` leaves.
+TimePoint stream(FirstCopies& copies, PieceIndex every, TimePoint now) {
+    for (PieceIndex piece = 1; piece <= 60; ++piece) {
+        copies.added(piece, now += 100ms);
+        if (piece % every != 0) continue;
+        copies.request(7, piece, now);
+        copies.sent(7, piece, now);
+    }
+    return now;
+}
+
 TEST(FirstCopies, KeepsUpWhileHalfOfThePiecesLeaveInAnyOrder) {
     for (const PieceIndex every : {2U, 3U}) {
-        FirstCopies copies(std::make_shared<FirstCopies::Link>());
-        TimePoint now = TimePoint() + 1h;
-        EXPECT_FALSE(copies.keeps_up(now)) << "a host that only downloads reserves nothing";
-        for (PieceIndex piece = 1; piece <= 60; ++piece) {
-            copies.added(piece, now += 100ms);
-            if (piece % every == 0) copies.request(7, piece, now);
-        }
-        EXPECT_EQ(copies.keeps_up(now), every == 2);
-        EXPECT_FALSE(copies.keeps_up(now + FirstCopies::kHeadStart));
+        FirstCopies copies(std::make_shared<FirstCopies::Link>(), kPiece);
+        EXPECT_FALSE(copies.keeps_up({})) << "a host that only downloads reserves nothing";
+        const TimePoint end = stream(copies, every, {});
+        EXPECT_EQ(copies.keeps_up(end), every == 2);
+        EXPECT_FALSE(copies.keeps_up(end + 1s));
     }
 }
 
+TEST(FirstCopies, KeepsUpWithATorrentThatWaitsBehindAnother) {
+    const auto link = std::make_shared<FirstCopies::Link>();
+    FirstCopies waiting(link, kPiece);
+    FirstCopies sending(link, kPiece);
+    waiting.added(0, {});
+    const TimePoint end = stream(sending, 1, {});
+    EXPECT_TRUE(waiting.keeps_up(end));
+    EXPECT_FALSE(waiting.keeps_up(end + 1s));
+}
+
 TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
-    FirstCopies copies(std::make_shared<FirstCopies::Link>());
+    FirstCopies copies(std::make_shared<FirstCopies::Link>(), kPiece);
     const TimePoint start;
     for (const PieceIndex piece : {0U, 1U}) copies.added(piece, {});
     EXPECT_TRUE(copies.request(7, 0, start));
@@ -53,8 +72,8 @@ TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
 
 TEST(FirstCopies, ASecondCopyWaitsForTheFirstCopiesOfOtherTorrents) {
     const auto link = std::make_shared<FirstCopies::Link>();
-    FirstCopies layer(link);
-    std::optional<FirstCopies> other(link);
+    FirstCopies layer(link, kPiece);
+    std::optional<FirstCopies> other(std::in_place, link, kPiece);
     const TimePoint now;
     layer.added(0, {});
     other->added(0, {});
