@@ -42,7 +42,9 @@ void ImportGrants::receive(PeerId peer, const ZoneMessage& message, TimePoint no
     if (piece >= pieces_) return;
     const auto grant = grants_.find(piece);
     if (message.kind == ZoneMessage::Kind::kClaim) {
-        if (grant == grants_.end() && !has_(peer, piece)) add_grant(peer, piece, now);
+        if (grant != grants_.end() || has_(peer, piece)) return;
+        add_grant(peer, piece, now);
+        grants_.at(piece).claimed = true;
     } else if (message.kind == ZoneMessage::Kind::kReturn) {
         if (grant == grants_.end() || grant->second.peer != peer) return;
         remove_grant(grant);
@@ -85,6 +87,7 @@ void ImportGrants::arrive(Grants::iterator found, TimePoint now) {
     --importer.in_flight;
     ++importer.unshared;
     importer.proven = true;
+    importer.last_arrival = now;
     const Duration took = now - grant.since;
     usual_ = usual_ == Duration::zero() ? took : usual_ + (took - usual_) / 4;
     timeouts_in_a_row_ = 0;
@@ -150,7 +153,11 @@ bool ImportGrants::is_late(const Grant& grant, TimePoint now) const {
     // If the uplink or the sources have stopped, another importer would only bring a second copy later.
     const Duration timeout =
         std::max<Duration>(4 * usual_, std::chrono::seconds(1)) * doubled(timeouts_in_a_row_);
-    if (!grant.arrived) return now - grant.since >= timeout;
+    if (!grant.arrived) {
+        // A host that was alone in its zone may claim hundreds of pieces, which arrive one after another.
+        const TimePoint progress = grant.claimed ? importers_.at(grant.peer).last_arrival : TimePoint();
+        return now - std::max(grant.since, progress) >= timeout;
+    }
     // The receivers may be busy with other pieces. They may also be the slow ones, unless one of them imports
     // well.
     return now - std::max(grant.since, last_shared_) >= 2 * timeout &&

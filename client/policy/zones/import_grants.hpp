@@ -60,11 +60,13 @@ class ImportGrants {
         PeerId peer = 0;
         TimePoint since;  ///< of the grant, and then of the arrival
         bool arrived = false;
+        bool claimed = false;
     };
     struct Importer {
         std::size_t in_flight = 0;
         std::size_t unshared = 0;  ///< pieces that have arrived, and that no other host has yet
         TimePoint asked{};
+        TimePoint last_arrival{};
         TimePoint rests_until{};
         unsigned timeouts = 0;
         bool proven = false;  ///< its last import arrived in time

@@ -188,6 +188,20 @@ TEST_F(OneZone, AHostThatIsAloneDownloadsFromAnybodyOnceItHasSettled) {
     EXPECT_EQ(hosts_.at(1)->mode(), ZoneMode::kOpen);
 }
 
+TEST_F(OneZone, KeepsTheRequestsOfAHostThatWasAloneWhileTheyArrive) {
+    add_host(1, {});
+    settle();
+    for (PieceIndex piece = 0; piece < kPieces; ++piece) hosts_.at(1)->imports().requested(kSeed, piece);
+    add_host(2, {1});
+    settle();
+    for (PieceIndex piece = 0; piece < kPieces; ++piece) {
+        give(1, piece);
+        step();
+    }
+    EXPECT_TRUE(complete_within(1s, {1, 2}));
+    EXPECT_EQ(imported_, 0U);
+}
+
 TEST_F(OneZone, WithASeedImportsNothingEvenTwoHopsAway) {
     fill(1);
     add_host(1, {}, {});
