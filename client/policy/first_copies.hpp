@@ -56,9 +56,13 @@ class FirstCopies {
         return active && !link_->backlog.drains_slowly(now);
     }
 
-    /// Returns whether the request is to be served.
-    bool request(PeerId peer, PieceIndex piece, TimePoint now) {
-        if (leave(piece, now)) first_[piece] = {peer, now};
+    /// Returns whether the request is to be served. A piece does not come back from another zone, so a copy
+    /// that went there does not count for this one.
+    /// @param remote  the peer is in another zone
+    bool request(PeerId peer, PieceIndex piece, TimePoint now, bool remote = false) {
+        const auto found = first_.find(piece);
+        const bool only_remote = found != first_.end() && found->second.remote;
+        if (leave(piece, now) || (only_remote && !remote)) first_[piece] = {peer, now, remote};
         return !is_reserved(piece, now) || first_.at(piece).peer == peer;
     }
     /// A block of the piece has been sent.
@@ -83,6 +87,7 @@ class FirstCopies {
     struct Receiver {
         PeerId peer = 0;
         TimePoint time;  ///< of the piece's last progress
+        bool remote = false;
     };
 
     /// Returns whether the piece was unsent.

@@ -44,6 +44,12 @@ class StreamedPeer final : public lt::peer_plugin {
         return true;
     }
 
+    // This follows the handshake, so the peer's zone is known.
+    bool on_have_none() override {
+        update_reservation();
+        return false;
+    }
+
     bool on_have(lt::piece_index_t piece) override {
         pieces_->seen(piece);
         offer_again();
@@ -57,7 +63,8 @@ class StreamedPeer final : public lt::peer_plugin {
 
     bool on_request(const lt::peer_request& block) override {
         const policy::PieceIndex piece = from_libtorrent(block.piece);
-        if (dont_have_id_ == 0 || pieces_->copies.request(id_, piece, policy::TimePoint::clock::now()))
+        if (dont_have_id_ == 0 || pieces_->copies.request(id_, piece, policy::TimePoint::clock::now(),
+                                                          ZonePeer::is_remote(connection_)))
             return false;
         SlotPeer::become_origin(connection_);
         // An importer may have been sent another HAVE since the last rejection.

@@ -46,6 +46,11 @@ IpAddress ZonePeer::address() const {
     return from_libtorrent(connection_.remote().address(), 0).address;
 }
 
+bool ZonePeer::is_remote(const Connection& connection) {
+    const auto* const peer = plugin_of<ZonePeer>(connection, kType);
+    return peer != nullptr && peer->is_remote();
+}
+
 void ZonePeer::suspend(const Connection& connection, bool suspended) {
     auto* const peer = plugin_of<ZonePeer>(connection, kType);
     const auto zone = peer == nullptr ? nullptr : peer->zone();

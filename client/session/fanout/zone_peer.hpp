@@ -32,6 +32,7 @@ class ZonePeer : public libtorrent::peer_plugin {
 
     /// Returns the zone that an extended handshake names, or nothing. It points into the message.
     static std::string_view zone_in(const libtorrent::bdecode_node& handshake);
+    static bool is_remote(const Connection& connection);
     /// While a connection is suspended, no new import uses it.
     static void suspend(const Connection& connection, bool suspended);
     /// Asks a remote peer not to import from this host, which needs its link for its local peers.

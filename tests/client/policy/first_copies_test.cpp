@@ -56,6 +56,15 @@ TEST(FirstCopies, KeepsUpWithATorrentThatWaitsBehindAnother) {
     EXPECT_FALSE(waiting.keeps_up(end + 1s));
 }
 
+TEST(FirstCopies, ACopyToAnotherZoneDoesNotCountForTheOwnOne) {
+    FirstCopies copies(std::make_shared<FirstCopies::Link>(), kPiece);
+    for (const PieceIndex piece : {0U, 1U}) copies.added(piece, {});
+    EXPECT_TRUE(copies.request(7, 0, {}, true));
+    EXPECT_FALSE(copies.request(8, 0, {}, true));
+    EXPECT_TRUE(copies.request(9, 0, {}));
+    EXPECT_FALSE(copies.request(10, 0, {}));
+}
+
 TEST(FirstCopies, APieceStaysReservedWhileItSpreads) {
     FirstCopies copies(std::make_shared<FirstCopies::Link>(), kPiece);
     const TimePoint start;
