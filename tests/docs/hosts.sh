@@ -90,3 +90,39 @@ start_services() {
     for i in 1 2 3 4 5; do ssh "gpu$i" "$ready"; done
     sh -c "$ready"
 } </dev/null >"$HOSTS_DIR/services.log" 2>&1
+
+# Starts a mock hub and a mock object store, and sets the variables that lead to them.
+start_sources() {
+    python3 -B "$SHOAL_ROOT/tests/docs/upstreams.py" sources </dev/null &
+    until [ -e .upstreams/ready ]; do kill -0 $! && sleep 0.1 || return; done
+    export HF_ENDPOINT=http://10.0.0.1:8000 HF_TOKEN=hf_example
+    export AWS_ENDPOINT_URL=http://10.0.0.1:9000 AWS_ACCESS_KEY_ID=example AWS_SECRET_ACCESS_KEY=example AWS_EC2_METADATA_DISABLED=true
+}
+
+# remove_shoal HOST: hides the built programs from that host, and any that the machine has installed.
+remove_shoal() {
+    ssh "$1" "mount -t tmpfs none '$SHOAL_BIN' && while found=\$(command -v shoal); do mount --bind /dev/null \"\$found\" || exit; done"
+}
+
+# block_origin HOST...: a firewall drops all packets between the origin and those hosts. The script for ssh needs none.
+block_origin() {
+    local host
+    for host; do
+        ssh "$host" "nft 'add table ip wall; add chain ip wall input { type filter hook input priority 0; }; add rule ip wall input ip saddr 10.0.0.1 drop'" || return
+    done
+}
+
+# Gives every machine a card eth1 of 100 Gbit/s in 10.99.0.0/24, and makes its first card one of 1 Gbit/s.
+# Virtual cards have a fixed speed, so a directory that describes physical ones covers /sys/class/net.
+# The origin's first card is throttled, so that it carries too little for the summary to name it, even if a busy machine moves the connections late.
+add_fast_network() {
+    local describe="mount -t tmpfs none /sys/class/net && cd /sys/class/net && mkdir -p lan/device eth0/device eth1/device &&
+        echo 1000 | tee lan/speed >eth0/speed && echo 100000 >eth1/speed"
+    ip link add eth1 type bridge && ip address add 10.99.0.1/24 dev eth1 && ip link set eth1 up && sh -c "$describe" || return
+    for i in 1 2 3 4 5; do
+        ip link add "fast$i" up master eth1 type veth peer name eth1 netns "$(cat "$HOSTS_DIR/gpu$i.pid")" &&
+            ssh "gpu$i" "ip address add 10.99.0.1$i/24 dev eth1 && ip link set eth1 up && $describe" || return
+    done
+    tc qdisc add dev lan root tbf rate 2mbit burst 16kb latency 20ms || return
+    timeout 60 sh -c 'until ip link show eth1 | grep -q "state UP"; do sleep 0.1; done'
+}
