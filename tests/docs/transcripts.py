@@ -4,6 +4,7 @@
     tests/docs/transcripts.py check  BIN [DOCUMENT]...     exit code 1 where a document says something else
     tests/docs/transcripts.py update BIN [DOCUMENT]...     writes what the programs print now into the documents
     tests/docs/transcripts.py renew  BIN [DOCUMENT]...     the same, with times and rates too that were right in their form
+    --slow NAME, as the last arguments                     also runs the blocks that need the programs of that slow check
 
 BIN is the folder of the built programs. A transcript is a fenced block that begins with ```console. A document's blocks
 are one session: they run in order, in one shell, in an empty folder, in a network of their own that has the address
@@ -16,6 +17,8 @@ In a block
                  follows is what it prints then
 A comment before a block, `<!-- transcript setup` with a line a command, is run and not shown; SHOAL_ROOT and SHOAL_BIN
 name the repository and the built programs there.
+A block that begins with ```console slow=NAME runs only in the check NAME of .ci/slow. Another kind of block, such as
+```yaml file=NAME, is in the session's folder as that file.
 
 What differs from run to run (times, rates, amounts under way) is compared by its form alone; in a block that begins with
 ```console loose every number is. Info-hashes and sizes are compared as they are.
@@ -44,7 +47,8 @@ SHOWN_FOLDER = "/home/me"
 _LOOK_FOR = 120  # seconds until the words of the document show; where they have changed `update` waits so long
 
 # Commands that only look. They are repeated until they show what the document shows: a reader would look again, too.
-_LOOKS = re.compile(r"^(transmission-remote( -t \d+)? -[li]|shoal (list|status|top --once|channel status|fleet list)|ls)\b")
+_LOOKS = re.compile(r"^(transmission-remote( -t \d+)? -[li]|shoal (list|status|top --once|channel status|fleet list)|ls"
+                    r"|kubectl (get|exec .* shoal node status))\b")
 
 _TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 _NUMBER = r"\d+(?:\.\d+)?"
@@ -73,12 +77,13 @@ _LOOSE = [
 class Command:
     """One `$` line with what the document says that it prints."""
 
-    def __init__(self, text, first, hidden=False, loose=False):
+    def __init__(self, text, first, hidden=False, loose=False, slow=None):
         self.text = text
         self.first = first  # index of the first line after it
         self.expected = []
         self.hidden = hidden
         self.loose = loose
+        self.slow = slow
 
     @property
     def stays(self):
@@ -86,10 +91,16 @@ class Command:
 
 
 class Document:
-    def __init__(self, path):
+    """@param slow  the slow check whose blocks are among the commands"""
+
+    def __init__(self, path, slow=None):
         self.path = pathlib.Path(path)
-        self.lines = self.path.read_text().split("\n")
-        self.commands = list(self._parse())
+        text = self.path.read_text()
+        self.lines = text.split("\n")
+        self.files = dict(re.findall(r"^```\w+ file=([\w.-]+)\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
+        found = list(self._parse())
+        self.checks = {command.slow for command in found if not command.hidden}  # None stands for the ordinary tests
+        self.commands = [command for command in found if command.slow in (None, slow)]
 
     def _parse(self):
         inside = None  # "setup", "console" or None
@@ -100,6 +111,7 @@ class Document:
                     inside = "setup"
                 elif line.startswith("```console"):
                     inside, loose, command = "console", "loose" in line.split(), None
+                    slow = next(iter(re.findall(r" slow=(\S+)", line)), None)
                 elif line.startswith("```"):
                     inside = "other"
             elif inside == "setup":
@@ -118,7 +130,7 @@ class Document:
                 elif line.startswith("$ "):
                     if command is not None:
                         yield command
-                    command = Command(line[2:], number + 1, loose=loose)
+                    command = Command(line[2:], number + 1, loose=loose, slow=slow)
                 elif command is None:
                     raise ValueError(f"{self.path}:{number + 1}: a transcript begins with `$ COMMAND`")
                 else:
@@ -149,9 +161,13 @@ def matches(expected, actual, loose=False):
 
 
 class Session:
-    """A shell in a folder and a network of its own; what it prints goes to one file a command."""
+    """A shell in a folder and a network of its own; what it prints goes to one file a command.
 
-    def __init__(self, programs):
+    @param isolated  False keeps the caller's network and environment, for a caller that is in a test cluster
+    """
+
+    def __init__(self, programs, isolated=True):
+        self._isolated = isolated
         self._programs = pathlib.Path(programs).resolve()
         self._running = []  # (command, process, file)
         self._count = 0
@@ -162,11 +178,7 @@ class Session:
         self._stack = contextlib.ExitStack()
         self.folder = pathlib.Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="shoal-docs-")))
         self._logs = pathlib.Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="shoal-docs-logs-")))
-        self._namespace = f"shoal-docs-{os.getpid()}"
-        self._stack.callback(namespaces.remove, [self._namespace])
-        for arguments in (["netns", "add", self._namespace], ["-n", self._namespace, "link", "set", "lo", "up"],
-                          ["-n", self._namespace, "address", "add", "10.0.0.1/24", "dev", "lo"]):
-            subprocess.run([tool("ip"), *arguments], check=True)
+        self._enter_network = self._create_network() if self._isolated else []
         self._shell = self._start("exec bash --noprofile --norc", subprocess.PIPE, self._log()[0])
         self._stack.callback(self._shell.kill)
         return self
@@ -197,6 +209,15 @@ class Session:
             printed[command] = before + ["^C"] + self._read(log)[len(before):]
         return printed
 
+    def _create_network(self):
+        """@return the words that run a command in it"""
+        name = f"shoal-docs-{os.getpid()}"
+        self._stack.callback(namespaces.remove, [name])
+        for arguments in (["netns", "add", name], ["-n", name, "link", "set", "lo", "up"],
+                          ["-n", name, "address", "add", "10.0.0.1/24", "dev", "lo"]):
+            subprocess.run([tool("ip"), *arguments], check=True)
+        return [tool("ip"), "netns", "exec", name]
+
     def _once(self, text):
         log, path = self._log()
         log.close()
@@ -225,10 +246,11 @@ class Session:
         return None
 
     def _start(self, text, stdin, out):
-        environment = {"PATH": f"{self._programs}:{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": str(self.folder),
+        environment = {**({} if self._isolated else os.environ),
+                       "PATH": f"{self._programs}:{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": str(self.folder),
                        "LANG": "C.UTF-8", "SHOAL_BIN": str(self._programs), "SHOAL_ROOT": str(ROOT)}
         # A line at a time, as on a terminal: else an error would stand before what was printed earlier.
-        return subprocess.Popen([tool("ip"), "netns", "exec", self._namespace, "stdbuf", "-oL", "bash", "-c", text],
+        return subprocess.Popen([*self._enter_network, "stdbuf", "-oL", "bash", "-c", text],
                                 cwd=self.folder, stdin=stdin, stdout=out, stderr=subprocess.STDOUT, text=True, env=environment)
 
     def _log(self):
@@ -241,10 +263,12 @@ class Session:
         return text.split("\n")[:-1] if text.endswith("\n") else text.split("\n") if text else []
 
 
-def run(document, programs):
+def run(document, programs, isolated=True):
     """(command, printed lines) for each command of the document whose output is shown."""
     shown = {}
-    with Session(programs) as session:
+    with Session(programs, isolated) as session:
+        for name, text in document.files.items():
+            (session.folder / name).write_text(text)
         for command in document.commands:
             printed = session.run(command)
             if not command.hidden:
@@ -268,18 +292,25 @@ def differences(document, printed):
 
 
 def documents():
-    """Those that have transcripts."""
+    """Those that have transcripts, for whichever check."""
     found = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").rglob("*.md"))]
     return [path for path in found if "\n```console" in path.read_text()]
 
 
 def main(arguments):
+    slow = None
+    if arguments[-2:-1] == ["--slow"]:
+        *arguments, _, slow = arguments
     if len(arguments) < 2 or arguments[0] not in ("check", "update", "renew"):
         print(__doc__, file=sys.stderr)
         return 2
     failed = False
-    for path in [pathlib.Path(name).resolve() for name in arguments[2:]] or documents():
-        document = Document(path)
+    named = [pathlib.Path(name).resolve() for name in arguments[2:]]
+    for path in named or [path for path in documents() if slow in Document(path).checks]:
+        document = Document(path, slow)
+        if slow not in document.checks:
+            print(f"{path}: no transcript for {f'the slow check {slow}' if slow else 'the ordinary tests'}", file=sys.stderr)
+            return 2
         printed = run(document, arguments[1])
         if arguments[0] != "check":
             document.replace({command: lines for command, lines in printed.items()

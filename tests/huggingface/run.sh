@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The real huggingface_hub through the mirror, against a mock hub. Not in the ctest suite, because Debian 12 has no package of it.
 #   tests/huggingface/run.sh ENVIRONMENT...      as root; SHOAL_BIN: the directory with the programs
-# It runs the tests once with each ENVIRONMENT/bin/python. Versions 0.x and 1.x resume differently, so give it both:
+# It runs the tests and docs/mirror.md once with each ENVIRONMENT/bin/python. Versions 0.x and 1.x resume differently, so give it both:
 #   micromamba create -y -p hf0 -c conda-forge python=3.12 'huggingface_hub<1'
 #   micromamba create -y -p hf1 -c conda-forge python=3.12 huggingface_hub
 # Everything runs in network namespaces without a route to the outside.
@@ -16,5 +16,6 @@ for environment in "$@"; do
     python=$(realpath "$environment")/bin/python
     "$python" -c 'import huggingface_hub; print("huggingface_hub", huggingface_hub.__version__)'
     HUB_PYTHON=$python python3 -m unittest -v test_huggingface || status=1
+    PATH=${python%/*}:$PATH "$root/tests/docs/transcripts.py" check "$SHOAL_BIN" "$root/docs/mirror.md" --slow huggingface || status=1
 done
 exit $status
