@@ -1,15 +1,21 @@
 """Every transcript in the documents is what the programs print, but for times, rates and the like."""
 
 import os
+import pathlib
+import tempfile
 import unittest
 
 import transcripts
+
+# The file that runs a document's blocks for a slow check.
+SLOW_RUNNERS = {("docs/mirror.md", "huggingface"): "tests/huggingface/run.sh",
+                ("docs/kubernetes.md", "kubernetes"): "tests/kubernetes/test_guide.py"}
 
 
 class Transcripts(unittest.TestCase):
     def check(self, name):
         document = transcripts.Document(transcripts.ROOT / name)
-        self.assertTrue(document.commands, "no transcript: is the list below still right?")
+        self.assertIn(None, document.checks, "no transcript: is the list below still right?")
         found = "\n".join(transcripts.differences(document, transcripts.run(document, os.environ["SHOAL_BIN"])))
         self.assertEqual(found, "", f"\n{found}\nWhere the program is right: tests/docs/transcripts.py update BIN {name}")
 
@@ -57,7 +63,29 @@ class Transcripts(unittest.TestCase):
 
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}
-        self.assertEqual({path.name.lower() for path in transcripts.documents()} - tested, set())
+        ordinary = {path.name.lower() for path in transcripts.documents() if None in transcripts.Document(path).checks}
+        self.assertEqual(ordinary - tested, set())
+
+    def test_no_slow_block_is_left_out(self):
+        found = {(str(path.relative_to(transcripts.ROOT)), check) for path in transcripts.documents()
+                 for check in transcripts.Document(path).checks - {None}}
+        self.assertEqual(found, set(SLOW_RUNNERS))
+        for (name, check), runner in SLOW_RUNNERS.items():
+            self.assertRegex((transcripts.ROOT / runner).read_text(), rf"{name}.*slow\W+{check}")
+
+
+class Blocks(unittest.TestCase):
+    def document(self, slow=None):
+        path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "page.md")
+        path.write_text("```console\n$ cat a.yaml\n```\n```yaml file=a.yaml\na: 1\n```\n```console loose slow=x\n$ echo slow\n```\n")
+        return transcripts.Document(path, slow)
+
+    def test_a_slow_block_runs_only_in_its_check(self):
+        for slow, count in ((None, 1), ("y", 1), ("x", 2)):
+            self.assertEqual([command.text for command in self.document(slow).commands], ["cat a.yaml", "echo slow"][:count])
+
+    def test_a_block_with_a_name_is_a_file(self):
+        self.assertEqual(list(transcripts.run(self.document(), os.environ["SHOAL_BIN"]).values()), [["a: 1"]])
 
 
 class Comparing(unittest.TestCase):

@@ -179,7 +179,7 @@ class Session:
         self.folder = pathlib.Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="shoal-docs-")))
         self._logs = pathlib.Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="shoal-docs-logs-")))
         self._enter_network = self._create_network() if self._isolated else []
-        self._shell = self._start("exec bash --noprofile --norc", subprocess.PIPE, self._log()[0])
+        self._shell = self._stack.enter_context(self._start("exec bash --noprofile --norc", subprocess.PIPE, self._log()[0]))
         self._stack.callback(self._shell.kill)
         return self
 
@@ -250,8 +250,9 @@ class Session:
                        "PATH": f"{self._programs}:{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": str(self.folder),
                        "LANG": "C.UTF-8", "SHOAL_BIN": str(self._programs), "SHOAL_ROOT": str(ROOT)}
         # A line at a time, as on a terminal: else an error would stand before what was printed earlier.
-        return subprocess.Popen([*self._enter_network, "stdbuf", "-oL", "bash", "-c", text],
-                                cwd=self.folder, stdin=stdin, stdout=out, stderr=subprocess.STDOUT, text=True, env=environment)
+        with out:
+            return subprocess.Popen([*self._enter_network, "stdbuf", "-oL", "bash", "-c", text],
+                                    cwd=self.folder, stdin=stdin, stdout=out, stderr=subprocess.STDOUT, text=True, env=environment)
 
     def _log(self):
         self._count += 1

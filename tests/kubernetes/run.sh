@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the Helm chart on real Kubernetes clusters in private namespaces, and removes everything.
-#   tests/kubernetes/run.sh               runs test_kubernetes.py, test_zones.py and test_upgrade.py, each on a new cluster
+#   tests/kubernetes/run.sh               runs test_kubernetes.py, test_zones.py, test_upgrade.py and test_guide.py, each on a new cluster
 #   tests/kubernetes/run.sh test_NAME     runs one of them
 #   tests/kubernetes/run.sh COMMAND...    runs COMMAND on the control host instead
 # SHOAL_BIN (build/release/bin) has the programs, SHOAL_RELEASED_BIN those of 0.4.0, and HF_ENVIRONMENT is a directory with bin/hf.
@@ -283,15 +283,15 @@ check_inputs() { # TEST...
     for program in helm skopeo; do command -v $program >/dev/null || die "$program is not on PATH"; done
 }
 
-declare -A nodes_of_test=([test_kubernetes]=3 [test_zones]=5 [test_upgrade]=2)
+declare -A nodes_of_test=([test_kubernetes]=3 [test_zones]=5 [test_upgrade]=2 [test_guide]=2)
 case "${1:-}" in
     '')
         check_inputs "${!nodes_of_test[@]}"
         for test in "${!nodes_of_test[@]}"; do "$self" "$test"; done ;;
-    test_kubernetes | test_zones | test_upgrade)
+    test_kubernetes | test_zones | test_upgrade | test_guide)
         check_inputs "$1"
         SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-${self%/*}/../../build/release/bin}")
-        export SHOAL_BIN NODES=${nodes_of_test[$1]} PYTHONPATH=${self%/*}:${self%/*}/../support PYTHONDONTWRITEBYTECODE=1
+        export SHOAL_BIN NODES=${nodes_of_test[$1]} PYTHONPATH=${self%/*}:${self%/*}/../support:${self%/*}/../docs PYTHONDONTWRITEBYTECODE=1
         outside python3 -m unittest --verbose --failfast "$@" ;;
     -h | --help) sed -n '2,/^$/s/^# \?//p' "$self" ;;
     --control | --node | --on | --add_node | --push_image)
