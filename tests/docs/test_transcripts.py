@@ -63,7 +63,8 @@ class Transcripts(unittest.TestCase):
 
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}
-        ordinary = {path.name.lower() for path in transcripts.documents() if None in transcripts.Document(path).checks}
+        ordinary = {path.name.lower().replace("-", "_") for path in transcripts.documents()
+                    if None in transcripts.Document(path).checks}
         self.assertEqual(ordinary - tested, set())
 
     def test_no_slow_block_is_left_out(self):
