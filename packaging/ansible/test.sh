@@ -123,6 +123,8 @@ for _ in $(seq 300); do
 done
 cmp "$work/head/srv/models/model.bin" "$work/node/srv/models/model.bin" || die "the follower does not have the content"
 echo "ok: the follower has the content"
+[ "$(stat -c %a "$work/node/srv/models/model.bin")" = 640 ] || die "the content's mode is not 640"
+echo "ok: only its group may read it"
 nsenter --target "$node" --mount --pid --net --root env SHOAL_RPC_AUTH=fleet:a-password shoal list
 nsenter --target "$head" --net curl -fsS http://10.78.0.1:6969/api/v1/torrents | grep -q '"registered": *true' || die "the torrent is not registered at the tracker"
 echo "ok: the tracker has it registered"

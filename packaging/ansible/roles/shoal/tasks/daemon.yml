@@ -40,6 +40,7 @@
     state: directory
     mode: "0755"
 
+# This replaces the package's drop-in of the same name, whose umask would let all users read the content.
 - name: The daemon may write there
   ansible.builtin.copy:
     dest: /etc/systemd/system/shoal.service.d/content.conf
