@@ -80,11 +80,10 @@ mkdir "$work/model"
 cp -a --reflink=auto "$system" "$root"
 echo gpu1 >"$root/etc/hostname"
 install "$bin/shoal" "$root/usr/bin/"
-install -m 644 "$repo/packaging/shoal.service" "$root/lib/systemd/system/"
+install -m 644 "$repo/packaging/shoal.service" "$repo"/packaging/debian/shoal-fleet-file.* "$root/lib/systemd/system/"
 install -D -m 644 "$repo/packaging/debian/shoal.fleet.conf" "$root/lib/systemd/system/shoal.service.d/fleet.conf"
 chroot "$root" sh -s configure <"$repo/packaging/debian/shoal.postinst"
-install -m 644 "$repo/examples/shoal-daemon.toml" "$root/etc/shoal/daemon.toml"
-install -m 640 "$work/fleet/fleet.toml" "$root/etc/shoal/"
+install -m 600 "$work/fleet/fleet.toml" "$root/root/"
 
 # The user's service. It keeps its model if the new weights are "unreadable", and dies if they are "fatal".
 install /dev/stdin "$root/usr/local/bin/llm" <<'END'
@@ -116,11 +115,11 @@ cat >"$root/etc/systemd/system/llm.service" <<'END'
 ExecStart=/usr/local/bin/llm
 ExecReload=/bin/sh -c 'kill -HUP "$MAINPID"'
 DynamicUser=yes
-SupplementaryGroups=content
 END
 boot
 inside systemctl --version | sed -n 1p
-inside sh -ec "systemctl enable --quiet shoal; $(block docs/tasks.md "Prepare the hosts")"
+inside systemctl enable --quiet --now shoal
+check "the host follows a channel as soon as it has the fleet file" inside sh -c 'cp /root/fleet.toml /etc/shoal/ && shoal follow llm/prod'
 
 step "Reload a service"
 # Each rejected release below waits for the whole timeout.
