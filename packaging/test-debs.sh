@@ -18,7 +18,7 @@ release_0_4=9eb86eba
 die() { echo "test-debs: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
     case "$1" in
-        -h | --help) sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
+        -h | --help) sed -n '2,7s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
         --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
         --no-build) build=; shift ;;
         --previous) [ -f "${2:-}" ] || { status=2 die "--previous needs a package file"; }; previous=$2; shift 2 ;;
