@@ -86,6 +86,21 @@ std::vector<Host> inventory_hosts(std::string_view text, const std::string& grou
     return hosts;
 }
 
+/// A file such as "gpu[1-3] hall-1", "gpu[4-5] hall-2" may also list seven hosts, and is read in that way.
+void warn_of_unshared_zones(std::string_view text, const WarnAboutHosts& warn) {
+    const std::vector<ListedHost> hosts = parse_hosts(text, SecondColumn::kSite);
+    std::set<std::string> words;
+    for (const ListedHost& host : hosts) {
+        if (host.site.empty() || host.site.find_first_of(" \t,[") != std::string::npos) return;
+        words.insert(host.site);
+    }
+    if (words.size() > 1 && words.size() < hosts.size())
+        warn(
+            printable(fmt::format("'{}' in the host file's second column is taken for a host: to name "
+                                  "zones, spread the hosts of one zone over two lines",
+                                  hosts.front().site)));
+}
+
 std::vector<Host> plain_hosts(std::string_view text, const WarnAboutHosts& warn) {
     constexpr int kSshPort = 22;
     constexpr int kMostProcesses = 1024;
@@ -102,6 +117,7 @@ std::vector<Host> plain_hosts(std::string_view text, const WarnAboutHosts& warn)
                         "use a shorter name, and separate hosts with commas");
         if (!host.zone.empty()) zones.insert(host.zone);
     }
+    if (zones.empty()) warn_of_unshared_zones(text, warn);
     // A second column of user names, as pssh once had, would also look like this.
     if (zones.size() == 1 && std::ranges::count(hosts, "", &Host::zone) == 0)
         warn(

@@ -38,6 +38,12 @@ class Messages(LauncherCase):
         self.environment["HOME"] = str(self.folder)
         self.assertIn("all hosts in the zone 'c'", self.push("@~/list", "--dry-run", "--quiet").stderr)
 
+    def test_a_second_column_that_may_have_been_meant_as_zones_is_named(self):
+        self.environment["HOME"] = str(self.folder)
+        for text, warns in (("n[1-2] x\nn[3-4] y\n", True), ("a b\nc d\n", False), ("n[1-2] x\nn[3-4] x\nc y\n", False)):
+            (self.folder / "list").write_text(text)
+            self.assertEqual("'x' in the host file's second column is taken for a host" in self.push("@~/list", "--dry-run", "--quiet").stderr, warns)
+
     def test_install_names_another_architecture(self):
         write_script(self.folder / "uname", "echo Linux vax")
         self.launcher(a=f"PATH={self.folder}:$PATH")
