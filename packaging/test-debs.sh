@@ -94,7 +94,7 @@ make_system() { # NAME PACKAGES: a fresh root folder $work/NAME, from a tarball 
     cp -r "$out/repository" "$work/$1/srv/repository"
 }
 
-# The same packages as a later version, in which the tracker's configuration has one line more.
+# The same packages as a later version, whose configuration has one line more.
 make_next_version() {
     rm -rf "$work/next"
     mkdir "$work/next"
@@ -104,7 +104,7 @@ make_next_version() {
         tree=$work/next/$name
         dpkg-deb --raw-extract "$package" "$tree"
         sed -i 's/^Version: .*/&+next/' "$tree/DEBIAN/control"
-        [ "$name" = shoal ] || echo "# A line of the next version." >>"$tree/etc/$name/$name.toml"
+        echo "# A line of the next version." >>"$(find "$tree/etc" -name '*.toml')"
         dpkg-deb --root-owner-group --build "$tree" "$work/next" >/dev/null
         rm -r "$tree"
     done
@@ -120,7 +120,6 @@ make_previous_version() {
     old packaging/shoal.service >"$tree/lib/systemd/system/shoal.service"
     old packaging/debian/shoal.fleet.conf >"$tree/lib/systemd/system/shoal.service.d/fleet.conf"
     old examples/shoal-daemon.toml >"$tree/etc/shoal/daemon.toml"
-    echo /etc/shoal/daemon.toml >"$tree/DEBIAN/conffiles"
     sed -i 's/^Version: .*/Version: 0.4.0~previous/' "$tree/DEBIAN/control"
     for script in postinst prerm postrm; do
         generated=$(sed -n '/^# Automatically added/,/^# End automatically added/p' "$tree/DEBIAN/$script")
@@ -213,14 +212,13 @@ test_bare() {
 
     step "Upgrade"
     run_bare "echo 'interval = \"45s\"' >> /etc/shoal-tracker/shoal-tracker.toml"
-    cp "$work/bare/etc/shoal/daemon.toml" "$work/daemon.toml"
     for unit in shoal shoal-tracker; do stand_in stop $unit.service; done
     run_bare "cd /root/next && apt install --yes -o Dpkg::Options::=--force-confold ./*.deb" | short
     for unit in shoal shoal-tracker; do stand_in start $unit.service; done
     check "the registered torrent is there" sh -c "ip netns exec $network curl -fsS http://127.0.0.1:6969/api/v1/torrents | grep -q model.bin"
     check "the operator's configuration is kept" bare grep -q '^interval = "45s"' /etc/shoal-tracker/shoal-tracker.toml
     check "the new one is beside it" bare grep -q 'next version' /etc/shoal-tracker/shoal-tracker.toml.dpkg-dist
-    check "the daemon's configuration is unchanged" cmp "$work/daemon.toml" "$work/bare/etc/shoal/daemon.toml"
+    check "the configuration that nobody changed is the new one" bare grep -q 'next version' /etc/shoal/daemon.toml
     check "the daemon answers" bare_there env SHOAL_RPC_AUTH=fleet:pass shoal list
 
     step "Remove and purge"
@@ -311,7 +309,7 @@ test_booted() {
     step "A file through tracker and daemon, into a folder that others may read"
     run_inside "groupadd --system models && install -d -g models -m 2775 /srv/models && mkdir -p /etc/systemd/system/shoal.service.d"
     run_inside "printf '[Service]\nSupplementaryGroups=models\nReadWritePaths=/srv/models\n' > /etc/systemd/system/shoal.service.d/models.conf"
-    run_inside "sed -i 's,/srv/shoal,/srv/models,' /etc/shoal/daemon.toml && systemctl daemon-reload && systemctl restart shoal"
+    run_inside "echo 'download-dir = \"/srv/models\"' >> /etc/shoal/daemon.toml && systemctl daemon-reload && systemctl restart shoal"
     run_inside "mkdir /srv/origin && head -c 20000000 /dev/urandom > /srv/origin/model.bin && torrentgen create /srv/origin/model.bin -o /root/model.torrent -a http://127.0.0.1:6969/announce"
     run_inside "systemd-run --quiet --unit origin shoal seed /root/model.torrent /srv/origin/model.bin --listen 127.0.0.1:7001 --no-dht --no-lsd"
     check "the torrent is registered" curl_inside -H 'Authorization: Bearer s3cret' --data-binary "@$work/booted/root/model.torrent" http://127.0.0.1:6969/api/v1/torrents
@@ -336,7 +334,7 @@ test_booted() {
 
     step "The commands that every host needed with 0.4.0 still work on a new one"
     run_inside "SHOAL_RPC_AUTH=fleet:pass shoal remove model.bin"
-    run_inside "rm /etc/systemd/system/shoal.service.d/models.conf && sed -i 's,/srv/models,/srv/shoal,' /etc/shoal/daemon.toml"
+    run_inside "rm /etc/systemd/system/shoal.service.d/models.conf && sed -i '/^download-dir/d' /etc/shoal/daemon.toml"
     run_inside "set -e; $(content_recipe)"
     run_inside "SHOAL_RPC_AUTH=fleet:pass shoal add /root/model.torrent"
     wait_for "the download is in /srv/shoal" inside cmp /srv/origin/model.bin /srv/shoal/model.bin
@@ -359,7 +357,7 @@ test_booted() {
 
 # --- Three: a new host, and one that has had release 0.4.0 -------------------------------------------------------------
 
-install_package() { run_inside "apt install --yes $1" | short; }
+install_package() { run_inside "apt install --yes -o Dpkg::Options::=--force-confold $1" | short; }
 purge_daemon() { run_inside "apt purge --yes shoal" | short; }
 create_fleet() { inside shoal init --tracker http://127.0.0.1:6969/announce --output /root/fleet >/dev/null; }
 # publish TEXT: a release of llm/prod from a directory of root's. Unless the daemon can read and serve it, the command does not end.
@@ -424,8 +422,9 @@ test_new_host() {
 
 # Prints what an upgrade must not change.
 installation() {
-    inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv /var/lib/private/shoal -path /srv/repository -prune -o -printf "%p %U %G %m\n" | sort
-        find /etc/shoal /etc/systemd/system/shoal* -type f -exec sha256sum {} + | sort
+    inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv /var/lib/private/shoal -path /srv/repository -prune -o ! -name "*.dpkg-dist" -printf "%p %U %G %m\n" | sort
+        find /etc/shoal /etc/systemd/system/shoal* -type f ! -name "daemon.toml*" -exec sha256sum {} + | sort
+        grep "^[^#]" /etc/shoal/daemon.toml
         cat /etc/passwd /etc/group
         systemctl is-active shoal-fleet-file.path' 2>/dev/null || true
     inside systemctl show --property UMask,User,Group,SupplementaryGroups,ReadWritePaths,DropInPaths shoal

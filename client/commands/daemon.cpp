@@ -16,7 +16,8 @@ namespace {
 void add_content_options(CLI::App& command, DaemonCommandOptions& options) {
     const OptionGroup group(command, "Content");
     add_value(command, "--download-dir", options.download_dir, "DIR",
-              "Default download directory; default: downloads/ in the state directory")
+              "Default download directory; default: $SHOAL_DEFAULT_DOWNLOAD_DIR, else downloads/ in the "
+              "state directory")
         ->check(not_empty());
     add_value(command, "--state-dir", options.state_dir, "DIR",
               "Directory for torrents, progress and settings; default: $STATE_DIRECTORY, /var/lib/shoal for "

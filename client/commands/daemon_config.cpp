@@ -110,8 +110,11 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
     engine.fitting = fitting_torrents();
     daemon::SessionView& session = engine.session;
     session.state_folder = state_dir.string();
+    // The package sets this variable. Unlike SHOAL_DAEMON_DOWNLOAD_DIR, it yields to the configuration.
+    const fs::path packaged = env_variable({"SHOAL_DEFAULT_DOWNLOAD_DIR"});
+    const fs::path fallback = packaged.empty() ? state_dir / "downloads" : packaged;
     session.download_folder =
-        fs::absolute(options.download_dir.empty() ? state_dir / "downloads" : options.download_dir).string();
+        fs::absolute(options.download_dir.empty() ? fallback : options.download_dir).string();
     session.limited_down = profile.limit_down > 0;
     session.limited_up = profile.limit_up > 0;
     session.limit_down = profile.limit_down;

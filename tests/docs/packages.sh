@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2029  # the commands for ssh are meant to be expanded here
 # For docs/tasks.md, after hosts.sh: `. packages.sh` runs the package's postinst on every machine and starts its daemon, and the origin's tracker.
 
-# Stands for systemd with the daemon's unit: its command, its user and the umask of the package's drop-in, but not its sandbox.
+# Stands for systemd with the daemon's unit: its command, its user, and the variable and umask of the package's drop-in, but not its sandbox.
 # packaging/test-debs.sh uses the real one.
 cat >"$HOSTS_DIR/bin/systemctl" <<'SCRIPT'
 #!/bin/bash
@@ -14,7 +14,7 @@ install -d -o shoal /var/lib/shoal
 install "$(command -v shoal)" /run/shoal.program # that user may be unable to reach the build directory
 cd /
 umask "$(sed -n 's/^UMask=//p' /etc/systemd/system/shoal.service.d/content.conf)"
-HOME=/ setpriv --reuid shoal --regid shoal --groups shoal-fleet \
+HOME=/ env "$(sed -n 's/^Environment=//p' /etc/systemd/system/shoal.service.d/content.conf)" setpriv --reuid shoal --regid shoal --groups shoal-fleet \
     /run/shoal.program daemon --config /etc/shoal/daemon.toml </dev/null >>/run/shoal.log 2>&1 &
 echo $! >/run/shoal.pid
 until shoal list >/dev/null 2>&1; do
@@ -27,6 +27,7 @@ chmod +x "$HOSTS_DIR/bin/systemctl"
 install_on_every_machine() {
     # The first three commands hide any installation on the machine that runs the test.
     local install="mount -t tmpfs none /var/lib && rm -rf /etc/systemd/system/shoal.service.d && rmdir /srv/shoal &&
+        install -D -m 644 $SHOAL_ROOT/examples/shoal-daemon.toml /etc/shoal/daemon.toml &&
         sh $SHOAL_ROOT/packaging/debian/shoal.postinst configure && systemctl restart shoal"
     sh -c "$install" || return
     for i in 1 2 3 4 5; do ssh "gpu$i" "$install" || return; done

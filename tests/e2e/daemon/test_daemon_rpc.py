@@ -8,6 +8,7 @@ from client_support import FileServer, Tracker
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import digest, large_file
+from shoal_testing.programs import Daemon
 
 STOPPED, DOWNLOADING, SEEDING = 0, 4, 6
 
@@ -253,6 +254,13 @@ class Torrents(RpcTest):
 
 
 class Session(RpcTest):
+    def test_the_configuration_overrides_the_packages_download_directory(self):
+        config = self.folder / "daemon.toml"
+        for name, line in (("packaged", ""), ("own", f'download-dir = "{self.folder}/own"')):
+            config.write_text(f"[daemon]\n{line}\n")
+            with Daemon(self.state, None, "--config", config, environment={"SHOAL_DEFAULT_DOWNLOAD_DIR": str(self.folder / "packaged")}) as daemon:
+                self.assertEqual(daemon.rpc("session-get")["download-dir"], str(self.folder / name))
+
     def test_settings(self):
         daemon = self.daemon()
         chosen = {"speed-limit-down": 400, "speed-limit-down-enabled": True, "speed-limit-up": 300, "speed-limit-up-enabled": True,
