@@ -73,7 +73,8 @@ ROUTES: dict[str, MakeRoute] = {
     "chain": Chain,
     "get, wan": variant(GetInPieces, "--profile", "wan", pieces=512),
     "get, two threads": variant(GetInPieces, "--network-threads", "2", pieces=512),
-    "get, 32 pieces": variant(GetInPieces, pieces=32),
+    "get, 48 pieces": variant(GetInPieces, pieces=48),
+    "the same, wan": variant(GetInPieces, "--profile", "wan", pieces=48),
     "get, 8 pieces": variant(GetInPieces, pieces=8),
     "get, in turn": variant(GetInPieces, pieces=512, pause=1.5),
     "get, a seed in each": variant(SeedInEachZone, pieces=512),
@@ -93,16 +94,18 @@ class Case:
     size: int = 32 << 20
     uplink: int | None = None
     round_trip: float = 0  # seconds that are added on the way into each zone but the first
+    send_buffer: int | None = None  # bytes, in place of the kernel's maximum for TCP
 
 
 CASES = {
     "four": Case((4, 4, 4), ("push", "push, one zone", "get", "get, one zone", "channel", "mirror", "mirror, one zone")),
-    "sixteen": Case((16, 16, 16), ("push", "get", "get, 32 pieces", "channel", "mirror"), rate=4_000_000, size=16 << 20),
+    "sixteen": Case((16, 16, 16), ("push", "get", "channel", "mirror"), rate=6_000_000, size=64 << 20),
     "kinds": Case((4, 4, 4), ("get, wan", "get, two threads", "get, 8 pieces", "get, in turn", "get, a seed in each", "mirror, 16 layers",
                               "mirror, in turn"), size=16 << 20),
     "slow-uplinks": Case((4, 4, 4), ("chain", "push"), uplink=16_000_000),
     "far-site": Case((4, 4), ("chain", "push"), uplink=8_000_000, size=16 << 20, round_trip=0.08),
     "far-hosts": Case((0, *[1] * 24), ("get", "get, wan"), rate=3_000_000, size=8 << 20, round_trip=0.08),
+    "far-host": Case((0, 1), ("get, 48 pieces", "the same, wan"), rate=200_000_000, size=240 << 20, round_trip=0.2, send_buffer=32 << 20),
     "own-subnets": Case((0, *[1] * 12), ("get", "get, one zone")),
 }
 
@@ -141,6 +144,8 @@ def run_case(case: Case, asked: argparse.Namespace) -> dict[str, list[dict[str, 
         folder = stack.enter_context(guard.Guard(asked.dir, "zones", 3 * TIMEOUT * len(rounds) * asked.rounds)).folder
         cluster = stack.enter_context(Zones(folder, case.zones, case.rate, case.uplink, prefix=guard.PREFIX, silent=True))
         cluster.network.use_congestion_control(Conditions().congestion)
+        for host in cluster.network.hosts if case.send_buffer else ():
+            host.run([tool("sysctl"), "-q", f"net.ipv4.tcp_wmem=4096 16384 {case.send_buffer}"], check=True)
         if case.round_trip:
             stack.enter_context(DelayLine(cluster.network, case.round_trip, cluster.uplinks[1:]))
         for _ in range(asked.rounds):
