@@ -21,29 +21,6 @@ cat >"$HOSTS_DIR/bin/scp" <<'SCRIPT'
 target=${2#*:}/${1##*/}
 ssh "${2%%:*}" "install -m $(stat -c %a "$1") /dev/stdin $target.part && mv $target.part $target" <"$1"
 SCRIPT
-# Stands for systemd with the daemon's unit: its command, its umask, an unprivileged user and the group of a drop-in, but not its sandbox.
-# packaging/test-debs.sh uses the real one.
-cat >"$HOSTS_DIR/bin/systemctl" <<'SCRIPT'
-#!/bin/bash
-set -e
-[ "$*" != daemon-reload ] || exit 0
-[ "$*" = "restart shoal" ]
-[ ! -e /run/shoal.pid ] || kill "$(cat /run/shoal.pid)"
-exec 9>/run/shoal.lock
-flock 9 # the daemon holds it until it ends
-group=$(sed -n 's/^Group=//p' /etc/systemd/system/shoal.service.d/*.conf)
-install -d -o nobody /run/shoal
-install "$(command -v shoal)" /run/shoal/program # that user may be unable to reach the build directory
-cd /
-umask 027
-HOME=/ STATE_DIRECTORY=/run/shoal setpriv --reuid nobody --regid "$group" --groups shoal-fleet \
-    /run/shoal/program daemon --config /etc/shoal/daemon.toml </dev/null >>/run/shoal.log 2>&1 &
-echo $! >/run/shoal.pid
-until shoal list >/dev/null 2>&1; do
-    kill -0 $! || { cat /run/shoal.log; exit 1; }
-    sleep 0.1
-done
-SCRIPT
 chmod +x "$HOSTS_DIR"/bin/*
 
 # shellcheck source=tests/support/lan.sh
@@ -69,15 +46,6 @@ start_upstreams() {
     python3 -B "$SHOAL_ROOT/tests/docs/upstreams.py" </dev/null &
     until [ -e .upstreams/ready ]; do kill -0 $! && sleep 0.1 || return; done
     export HF_ENDPOINT=http://10.0.0.1:8000
-}
-
-# Leaves every machine as the packages do, except that its daemon waits for `systemctl restart shoal`.
-install_packages() {
-    local install="rmdir /srv/shoal && sh $SHOAL_ROOT/packaging/debian/shoal.postinst configure &&
-        install -m 644 $SHOAL_ROOT/examples/shoal-daemon.toml /etc/shoal/daemon.toml"
-    sh -c "$install" || return
-    for i in 1 2 3 4 5; do ssh "gpu$i" "$install" || return; done
-    shoal-tracker --db :memory: </dev/null >"$HOSTS_DIR/services.log" 2>&1 &
 }
 
 # Starts what the packages would: the tracker on the origin, and a daemon on every machine.

@@ -61,6 +61,15 @@ class Transcripts(unittest.TestCase):
     def test_ci(self):
         self.check("docs/ci.md")
 
+    def test_networks(self):
+        self.check("docs/networks.md")
+
+    def test_push_hosts(self):
+        self.check("docs/push-hosts.md")
+
+    def test_trees(self):
+        self.check("docs/trees.md")
+
     def test_no_document_is_left_out(self):
         tested = {f"{name[len('test_'):]}.md" for name in dir(self) if name.startswith("test_")}
         ordinary = {path.name.lower().replace("-", "_") for path in transcripts.documents()
