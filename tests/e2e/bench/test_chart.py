@@ -16,13 +16,14 @@ class Chart(unittest.TestCase):
         races = [{"strategy": name, "hosts": 20, "ratio_bound": ratio} for name, ratio in [("leader", 21), ("mirrors", 2), *(("shoal", one) for one in shoal)]]
         (folder / "measured").write_text(json.dumps({"results": [{"races": races}]}))
         (folder / "simulated").write_text(json.dumps({"runs": [{"hosts": 100, "ratio_bound": 1.4}, {"hosts": 1000, "ratio_bound": 1.5}]}))
-        return run([CHART, "measured", "simulated", "chart.svg"], cwd=folder), folder / "chart.svg"
+        (folder / "large").write_text(json.dumps({"results": [{"races": [{"strategy": "shoal", "hosts": 1000, "ratio_bound": 1.3}]}]}))
+        return run([CHART, "measured", "large", "simulated", "chart.svg"], cwd=folder), folder / "chart.svg"
 
     def test_it_draws_and_prints_medians(self):
         done, chart = self.draw([1.1, 1.9, 1.2])
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertRegex(done.stdout, r"(?s)one server +\| 20 +\| 21\.00.*shoal +\| 20 +\| 1\.20.*shoal, simulated +\| 1000 +\| 1\.50")
-        for label in ("one server", "ten mirrors", "shoal", "measured", "simulated", "computed"):
+        self.assertRegex(done.stdout, r"(?s)one server +\| 20 +\| 21\.00.*shoal +\| 20 +\| 1\.20.*shoal +\| 1000 +\| 1\.30.*shoal, simulated +\| 1000 +\| 1\.50")
+        for label in ("one server", "ten servers", "shoal", "measured, scaled", "simulated", "computed"):
             self.assertIn(f">{label}<", chart.read_text())
 
     def test_an_incomplete_run_gives_no_chart(self):
