@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "client/policy/types.hpp"
-#include "client/policy/zones/zone_message.hpp"
 
 namespace shoal::policy {
 

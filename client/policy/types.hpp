@@ -18,6 +18,8 @@ using HostId = std::uint64_t;
 using PieceIndex = std::uint32_t;
 /// A random number that an origin draws when it starts.
 using OriginId = std::uint64_t;
+/// The hash of a zone's name; never 0.
+using ZoneId = std::uint32_t;
 
 /// The group of an origin's peers that are in its own zone.
 inline constexpr std::uint32_t kOwnGroup = UINT32_MAX;

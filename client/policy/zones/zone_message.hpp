@@ -10,9 +10,6 @@
 /// A *local* peer is in this host's zone, and a *remote* peer is in another one. See docs/dev/fan-out.md.
 namespace shoal::policy {
 
-/// The hash of a zone's name; never 0.
-using ZoneId = std::uint32_t;
-
 /// Stands for this host where a PeerId is expected.
 inline constexpr PeerId kThisHost = 0;
 

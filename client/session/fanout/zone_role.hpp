@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "client/policy/zones/zone_message.hpp"
+#include "client/policy/types.hpp"
 
 namespace shoal::client {
 
