@@ -99,7 +99,7 @@ class Case:
 
 CASES = {
     "four": Case((4, 4, 4), ("push", "push, one zone", "get", "get, one zone", "channel", "mirror", "mirror, one zone")),
-    "sixteen": Case((16, 16, 16), ("push", "get", "channel", "mirror"), rate=6_000_000, size=64 << 20),
+    "sixteen": Case((16, 16, 16), ("push", "get", "channel", "mirror"), rate=6_000_000),
     "kinds": Case((4, 4, 4), ("get, wan", "get, two threads", "get, 8 pieces", "get, in turn", "get, a seed in each", "mirror, 16 layers",
                               "mirror, in turn"), size=16 << 20),
     "slow-uplinks": Case((4, 4, 4), ("chain", "push"), uplink=16_000_000),
