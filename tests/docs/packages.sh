@@ -14,7 +14,7 @@ install -d -o shoal /var/lib/shoal
 install "$(command -v shoal)" /run/shoal.program # that user may be unable to reach the build directory
 cd /
 umask "$(sed -n 's/^UMask=//p' /etc/systemd/system/shoal.service.d/content.conf)"
-HOME=/ env "$(sed -n 's/^Environment=//p' /etc/systemd/system/shoal.service.d/content.conf)" setpriv --reuid shoal --regid shoal --groups shoal-fleet \
+HOME=/ STATE_DIRECTORY=/var/lib/shoal env "$(sed -n 's/^Environment=//p' /etc/systemd/system/shoal.service.d/content.conf)" setpriv --reuid shoal --regid shoal --groups shoal-fleet \
     /run/shoal.program daemon --config /etc/shoal/daemon.toml </dev/null >>/run/shoal.log 2>&1 &
 echo $! >/run/shoal.pid
 until shoal list >/dev/null 2>&1; do

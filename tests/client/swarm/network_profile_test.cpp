@@ -98,6 +98,7 @@ const std::vector<std::string> kFleetSettings{
     "alert_mask=1113",
     "resolver_cache_timeout=5",
     "send_not_sent_low_watermark=131072",
+    "dht_max_peers_reply=20",
     "metadata_token_limit=30000000",
     "allow_multiple_connections_per_ip=1",
     "rate_limit_ip_overhead=0",

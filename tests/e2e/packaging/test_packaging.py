@@ -92,6 +92,7 @@ class Packaging(unittest.TestCase):
         for path in installed:
             with self.subTest(path):
                 self.assertEqual(len([package for package, pattern in patterns if fnmatch.fnmatchcase(path, pattern)]), 1)
+        installed += [f"debian/{path.name}" for path in DEBIAN.iterdir()]
         for package, pattern in patterns:
             with self.subTest(pattern, package=package):
                 self.assertTrue(fnmatch.filter(installed, pattern), "nothing is installed there")
