@@ -155,9 +155,11 @@ bool Launcher::got_no_banner(int exit_code, const std::string& errors) const {
 }
 
 bool Launcher::lookup_failed_temporarily(int exit_code, const std::string& errors) const {
-    // The texts of EAI_AGAIN in glibc and in musl.
+    // The texts of EAI_AGAIN in glibc and in musl. glibc reports EAI_NODATA if only the query for the
+    // host's own address family failed.
     return program == "ssh" && exit_code == kSshFailed &&
-           mentions(errors, {"Temporary failure in name resolution", ": Try again"});
+           mentions(errors, {"Temporary failure in name resolution", ": Try again",
+                             "No address associated with hostname"});
 }
 
 bool Launcher::lacks_program(int exit_code, const std::string& errors) const {

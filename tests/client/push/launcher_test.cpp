@@ -21,6 +21,7 @@ TEST(Launcher, TellsATemporaryLookupFailureFromAnUnknownName) {
     const std::string failed = "ssh: Could not resolve hostname a: ";
     EXPECT_TRUE(Launcher().lookup_failed_temporarily(255, failed + "Temporary failure in name resolution"));
     EXPECT_TRUE(Launcher().lookup_failed_temporarily(255, failed + "Try again"));
+    EXPECT_TRUE(Launcher().lookup_failed_temporarily(255, failed + "No address associated with hostname"));
     EXPECT_FALSE(Launcher().lookup_failed_temporarily(255, failed + "Name or service not known"));
     EXPECT_FALSE(Launcher().lookup_failed_temporarily(1, "sudo: Temporary failure in name resolution"));
 }
