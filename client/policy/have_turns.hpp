@@ -29,13 +29,9 @@ class HaveTurns {
     /// A piece that is new to the zone gives a turn in each other zone for so many blocks, and at least one.
     static constexpr std::size_t kNewBlocksPerImporter = 4;
 
-    /// @param imports_into  the peer's zone if it only imports from this host, and otherwise 0
-    void waits(PeerId peer, ZoneId imports_into = 0) {
-        if (imports_into == 0)
-            waiting_.push_back(peer);
-        else
-            importers_.push_back({peer, imports_into});
-    }
+    void waits(PeerId peer) { waiting_.push_back(peer); }
+    /// The same for a peer in another zone that only imports from this host.
+    void importer_waits(PeerId peer, ZoneId zone) { importers_.push_back({peer, zone}); }
     /// It was told out of turn, or it left. @return whether it was waiting
     bool forget(PeerId peer) {
         const auto is_peer = [peer](const Importer& importer) { return importer.peer == peer; };
@@ -70,15 +66,16 @@ class HaveTurns {
     /// The next one to be told, who waits no longer. A turn for which nobody waits is lost.
     std::optional<PeerId> take_due() {
         due_ = std::min(due_, waiting_.size());
-        std::optional<PeerId> peer;
         if (due_ > 0) {
             --due_;
-            peer = waiting_.front();
-        } else if (const auto found = std::ranges::find_if(importers_, &Importer::due);
-                   found != importers_.end()) {
-            peer = found->peer;
+            const PeerId peer = waiting_.front();
+            waiting_.erase(waiting_.begin());
+            return peer;
         }
-        if (peer) forget(*peer);
+        const auto importer = std::ranges::find_if(importers_, &Importer::due);
+        if (importer == importers_.end()) return std::nullopt;
+        const PeerId peer = importer->peer;
+        importers_.erase(importer);
         return peer;
     }
 

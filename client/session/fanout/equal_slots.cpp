@@ -53,10 +53,10 @@ bool EqualSlots::is_idle(policy::PeerId id) const {
     return pieces_of(id) > 0;
 }
 
-std::optional<policy::ZoneId> EqualSlots::wait_of(policy::PeerId id) const {
+HaveBatches::Activity EqualSlots::activity_of(policy::PeerId id) const {
     const Peer& peer = peers_.at(id);
-    if (peer.role && peer.role->imports) return peer.role->zone;
-    return is_idle(id) ? std::optional<policy::ZoneId>(0) : std::nullopt;
+    if (peer.role && peer.role->imports) return {.imports_into = peer.role->zone};
+    return {.is_idle = is_idle(id), .imports_into = std::nullopt};
 }
 
 void EqualSlots::begin(const policy::Layout& layout) {
@@ -180,7 +180,7 @@ void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::ui
     // The last block of a piece: its HAVEs come next.
     if (suppliers_.wanted().lacks(piece) || suppliers_.wanted().complete()) return;
     if (!needs_slot(peer)) new_to_zone_.insert(piece);
-    batches_.hold(std::bind_front(&EqualSlots::wait_of, this));
+    batches_.hold(std::bind_front(&EqualSlots::activity_of, this));
 }
 
 void EqualSlots::verified(policy::PieceIndex piece) {

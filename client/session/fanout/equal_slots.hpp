@@ -83,8 +83,7 @@ class EqualSlots {
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
     [[nodiscard]] std::uint32_t median_pieces() const;
     [[nodiscard]] bool is_idle(policy::PeerId peer) const;
-    /// See HaveBatches::hold().
-    [[nodiscard]] std::optional<policy::ZoneId> wait_of(policy::PeerId peer) const;
+    [[nodiscard]] HaveBatches::Activity activity_of(policy::PeerId peer) const;
     /// To the idle neighbours whose turn it is.
     void send_haves();
     void limit_window(Peer& peer);

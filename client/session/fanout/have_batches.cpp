@@ -13,11 +13,14 @@ void HaveBatches::remove(policy::PeerId peer) {
     turns_.forget(peer);
 }
 
-void HaveBatches::hold(const std::function<std::optional<policy::ZoneId>(policy::PeerId)>& wait_of) {
+void HaveBatches::hold(const std::function<Activity(policy::PeerId)>& activity_of) {
     std::erase_if(open_, [&](policy::PeerId peer) {
-        const auto zone = wait_of(peer);
-        if (!zone || !holds_.at(peer).hold()) return false;
-        turns_.waits(peer, *zone);
+        const auto [is_idle, imports_into] = activity_of(peer);
+        if (!(is_idle || imports_into) || !holds_.at(peer).hold()) return false;
+        if (imports_into)
+            turns_.importer_waits(peer, *imports_into);
+        else
+            turns_.waits(peer);
         return true;
     });
 }

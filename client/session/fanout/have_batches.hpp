@@ -18,11 +18,17 @@ namespace shoal::client {
 /// and are acknowledged. Only three of those neighbours can fetch the piece. So the others are told in turns.
 class HaveBatches {
   public:
+    /// Messages may wait for a peer that is idle, or that imports.
+    struct Activity {
+        bool is_idle = false;
+        std::optional<policy::ZoneId> imports_into;  ///< the peer's zone, if it only imports from this host
+    };
+
     void add(policy::PeerId peer, const libtorrent::peer_connection_handle& connection);
     void remove(policy::PeerId peer);
 
-    /// From now on, messages wait for each peer for which `wait_of` returns a zone; see HaveTurns::waits().
-    void hold(const std::function<std::optional<policy::ZoneId>(policy::PeerId)>& wait_of);
+    /// From now on, messages wait for each peer whose activity allows it.
+    void hold(const std::function<Activity(policy::PeerId)>& activity_of);
     /// What waits for the peer is sent, and so is all that follows until the next hold().
     void release(policy::PeerId peer);
     /// The same for the peers whose turn it is.

@@ -58,7 +58,7 @@ TEST_F(HaveTurnsTest, ComeToAllWhenNoPieceFollows) {
 
 TEST_F(HaveTurnsTest, ComeToAnImporterOnlyAfterManySmallPieces) {
     turns_ = {};
-    for (PeerId peer = 1; peer <= 9; ++peer) turns_.waits(peer, 7);
+    for (PeerId peer = 1; peer <= 9; ++peer) turns_.importer_waits(peer, 7);
     const auto told_after_a_piece_of = [this](int blocks) {
         for (int block = 0; block < blocks; ++block) turns_.got_block();
         turns_.got_piece();
@@ -76,8 +76,8 @@ TEST_F(HaveTurnsTest, ComeToAnImporterOnlyAfterManySmallPieces) {
 }
 
 TEST_F(HaveTurnsTest, ComeToEachOtherZoneWithAPieceThatIsNewToThisOne) {
-    for (PeerId peer = 71; peer <= 74; ++peer) turns_.waits(peer, 7);
-    for (PeerId peer = 81; peer <= 84; ++peer) turns_.waits(peer, 8);
+    for (PeerId peer = 71; peer <= 74; ++peer) turns_.importer_waits(peer, 7);
+    for (PeerId peer = 81; peer <= 84; ++peer) turns_.importer_waits(peer, 8);
     turns_.piece_is_new_to_zone(1);
     EXPECT_EQ(told(), (Peers{71, 81}));
     turns_.piece_is_new_to_zone(320);
