@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
 #include <cstddef>
 #include <cstdint>
 
+#include "client/policy/decaying_sum.hpp"
 #include "client/policy/types.hpp"
 
 namespace shoal::policy {
@@ -22,35 +22,28 @@ class LinkBacklog {
             since_ = now;
             peak_ = 0;
         }
-        arrived_.add(bytes, now);
-        peak_ = std::max(peak_, arrived_.at(now));
+        arrived_.add(static_cast<double>(bytes), now, kAveragedOver);
+        peak_ = std::max(peak_, arrived_.latest());
     }
     /// So many pieces no longer wait for their first request.
     void removed(std::size_t pieces) { pieces_ -= pieces; }
-    void sent(std::uint64_t bytes, TimePoint now) { sent_.add(bytes, now); }
+    void sent(std::uint64_t bytes, TimePoint now) {
+        sent_.add(static_cast<double>(bytes), now, kAveragedOver);
+    }
 
     /// Whether pieces wait, and leave at less than half the rate at which they came.
     [[nodiscard]] bool drains_slowly(TimePoint now) const {
-        return pieces_ > 0 && now - since_ >= kGrace && 2 * sent_.at(now) < peak_;
+        return pieces_ > 0 && now - since_ >= kGrace && 2 * sent_.at(now, kAveragedOver) < peak_;
     }
 
   private:
-    /// Bytes a second, as an exponential average over one second.
-    struct Rate {
-        double value = 0;
-        TimePoint time{};
-
-        [[nodiscard]] double at(TimePoint now) const {
-            return value * std::exp(-std::chrono::duration<double>(now - time).count());
-        }
-        void add(std::uint64_t bytes, TimePoint now) { *this = {at(now) + static_cast<double>(bytes), now}; }
-    };
+    static constexpr std::chrono::seconds kAveragedOver{1};
 
     std::size_t pieces_ = 0;
-    TimePoint since_{};  ///< when `pieces_` was last 0
-    double peak_ = 0;    ///< of `arrived_` since then
-    Rate arrived_;
-    Rate sent_;
+    TimePoint since_{};    ///< when `pieces_` was last 0
+    double peak_ = 0;      ///< of `arrived_` since then
+    DecayingSum arrived_;  ///< bytes
+    DecayingSum sent_;
 };
 
 }  // namespace shoal::policy

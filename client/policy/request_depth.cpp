@@ -1,8 +1,6 @@
 #include "client/policy/request_depth.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <utility>
 
 #include "client/policy/served_peers.hpp"
 #include "client/policy/wanted_pieces.hpp"
@@ -30,8 +28,7 @@ void RequestDepth::received(Block block, TimePoint now) {
         round_trip_ = std::min(round_trip_.value_or(Duration::max()), now - probe_->asked);
         probe_.reset();
     }
-    const std::chrono::duration<double> age = now - std::exchange(last_block_, now);
-    recent_ = 1 + recent_ * std::exp(-age / horizon());
+    recent_.add(1, now, horizon());
 }
 
 Duration RequestDepth::horizon() const {
@@ -41,12 +38,12 @@ Duration RequestDepth::horizon() const {
 std::uint32_t RequestDepth::blocks(std::uint32_t by_rate, std::size_t suppliers,
                                    std::size_t neighbours) const {
     const auto sharing = static_cast<Duration::rep>(std::max<std::size_t>(suppliers, 1));
-    const double share = recent_ * std::max(kReserve, two_round_trips() / sharing) / horizon();
+    const double share = recent_.latest() * std::max(kReserve, two_round_trips() / sharing) / horizon();
     // While a request travels, another block must be on its way: from this supplier, or from the others.
     const std::uint32_t fewest = suppliers >= kEqualSlots && half_a_piece_ < 2 ? 1 : 2;
     const std::uint32_t needed = std::max(fewest, static_cast<std::uint32_t>(share));
     // More than is needed saves processor time, since blocks then come many at a time.
-    const std::uint32_t ample = std::max(by_rate, static_cast<std::uint32_t>(recent_));
+    const std::uint32_t ample = std::max(by_rate, static_cast<std::uint32_t>(recent_.latest()));
     return std::max(needed, neighbours > 1 ? std::min(ample, half_a_piece_) : ample);
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "client/policy/decaying_sum.hpp"
 #include "client/policy/types.hpp"
 
 namespace shoal::policy {
@@ -46,8 +47,7 @@ class RequestDepth {
     std::uint32_t half_a_piece_ = 0;      ///< blocks
     std::optional<Probe> probe_;          ///< the one request that is being timed
     std::optional<Duration> round_trip_;  ///< the shortest, from a request to its block
-    double recent_ = 0;                   ///< blocks received; each counts less as it ages
-    TimePoint last_block_{};
+    DecayingSum recent_;                  ///< blocks received
 };
 
 }  // namespace shoal::policy
