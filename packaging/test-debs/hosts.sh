@@ -1,0 +1,127 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # test-debs.sh sets the variables
+# Tests the daemon's package on a new host, and on one that has had release 0.4.0. It uses the functions of booted.sh.
+
+install_package() { run_inside "apt install --yes -o Dpkg::Options::=--force-confold $1" | short; }
+purge_daemon() { run_inside "apt purge --yes shoal" | short; }
+create_fleet() { inside shoal init --tracker http://127.0.0.1:6969/announce --output /root/fleet >/dev/null; }
+# publish TEXT: a release of llm/prod from a directory of root's. Unless the daemon can read and serve it, the command does not end.
+publish() {
+    inside sh -c "mkdir -p /opt/$1 && echo $1 >/opt/$1/weights"
+    check "the daemon serves release '$1'" inside env SHOAL_FLEET=/root/fleet/fleet.toml timeout 60 shoal publish llm/prod "/opt/$1"
+}
+arrives() { wait_for "release '$2' is in $1" prints "$2" inside cat "$1/llm-prod/current/weights"; } # DIRECTORY TEXT
+fleet_file_is() { prints "$1" inside stat -c '%U %G %a' /etc/shoal/fleet.toml; }
+
+test_new_host() {
+    step "A new host needs the package, the fleet file and one command"
+    start_system
+    install_package "/root/debs/shoal-tracker_*.deb /root/debs/shoal_*.deb"
+    create_fleet
+    run_inside "chmod 600 /root/fleet/fleet.toml && cp /root/fleet/fleet.toml /etc/shoal/"
+    wait_for "the services may read a fleet file that was copied with mode 600" fleet_file_is "root shoal-fleet 640"
+    publish first
+    run_inside "shoal follow llm/prod"
+    arrives /srv/shoal first
+    check "another user reads it" prints first as_other_user cat /srv/shoal/llm-prod/current/weights
+    check "so does a sandboxed service" inside systemd-run --quiet -p Type=oneshot -p DynamicUser=yes grep -q first /srv/shoal/llm-prod/current/weights
+    check "another user cannot write there" as_other_user sh -c '! touch /srv/shoal/x && ! touch /srv/shoal/llm-prod/x'
+    local path
+    for path in /etc/shoal/fleet.toml /var/lib/shoal/state.db /var/lib/shoal/channels /run/shoal; do
+        check "$path is private" is_private "$path"
+    done
+    run_inside "umask 077 && cp /root/fleet/fleet.toml /root/moved.toml && mv /root/moved.toml /etc/shoal/fleet.toml"
+    wait_for "the services may read a fleet file that was moved into place" fleet_file_is "root shoal-fleet 640"
+
+    step "Content that only a group may read, as docs/install.md describes it"
+    run_inside "groupadd --system models && chgrp models /srv/shoal && chmod o= /srv/shoal"
+    run_inside "groupadd --system recorder && install -d -g recorder -m 750 /opt/second && usermod -aG recorder shoal && systemctl restart shoal"
+    publish second
+    arrives /srv/shoal second
+    check "a member reads it" inside setpriv --reuid 1000 --regid 1000 --groups models cat /srv/shoal/llm-prod/current/weights
+    check "other users do not" is_private /srv/shoal/llm-prod/current/weights
+
+    step "Purge, and install again beside the fleet file"
+    purge_daemon
+    check "the content is kept" prints second inside cat /srv/shoal/llm-prod/current/weights
+    for path in /etc/shoal/daemon.toml /etc/systemd/system/shoal.service.d /var/lib/shoal /var/lib/private/shoal; do
+        check "$path is gone" gone "$work/booted$path"
+    done
+    run_inside "chown root:root /etc/shoal/fleet.toml && chmod 600 /etc/shoal/fleet.toml"
+    install_package "/root/debs/shoal_*.deb"
+    check "the directory keeps its access" prints "shoal models 750" inside stat -c '%U %G %a' /srv/shoal
+    publish third
+    run_inside "shoal follow llm/prod"
+    arrives /srv/shoal third
+
+    step "An empty directory, such as a new disk"
+    purge_daemon
+    run_inside "rm -r /srv/shoal && mkdir -p /srv/shoal/lost+found"
+    install_package "/root/debs/shoal_*.deb"
+    check "it is the daemon's" prints "shoal root 755" inside stat -c '%U %G %a' /srv/shoal
+    run_inside "rmdir /srv/shoal/lost+found"
+    purge_daemon
+    check "a purge removes it if it is empty" gone "$work/booted/srv/shoal"
+    stop_system
+}
+
+# Prints what an upgrade must not change.
+installation() {
+    inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv /var/lib/private/shoal -path /srv/repository -prune -o ! -name "*.dpkg-dist" -printf "%p %U %G %m\n" | sort
+        find /etc/shoal /etc/systemd/system/shoal* -type f ! -name "daemon.toml*" -exec sha256sum {} + | sort
+        grep "^[^#]" /etc/shoal/daemon.toml
+        cat /etc/passwd /etc/group
+        systemctl is-active shoal-fleet-file.path' 2>/dev/null || true
+    inside systemctl show --property UMask,User,Group,SupplementaryGroups,ReadWritePaths,DropInPaths shoal
+    inside grep -E '^(Umask|Uid|Gid|Groups):' "/proc/$(main_process shoal)/status"
+}
+
+# upgrade_keeps DIRECTORY: follows a channel with release 0.4.0, whose download directory that is, upgrades and purges.
+upgrade_keeps() {
+    local before=before-$RANDOM after=after-$RANDOM process
+    publish "$before"
+    run_inside "shoal follow llm/prod"
+    arrives "$1" "$before"
+    run_inside "systemctl restart shoal && shoal wait llm/prod"
+    installation >"$work/before"
+    process=$(main_process shoal)
+    install_package "/root/debs/shoal_*.deb"
+    check "the daemon is another process" test "$process" != "$(main_process shoal)"
+    run_inside "shoal wait llm/prod"
+    installation >"$work/after"
+    check "the comparison includes the content" grep "llm-prod/.*/weights .* 440$" "$work/before"
+    check "paths, owners, modes, users, configuration and drop-ins are the same" diff "$work/before" "$work/after"
+    publish "$after"
+    arrives "$1" "$after"
+    check "it is private" is_private "$1/llm-prod/current/weights"
+    purge_daemon
+    check "a purge keeps the content" prints "$after" inside cat "$1/llm-prod/current/weights"
+    check "it is still private" is_private "$1/llm-prod/current/weights"
+    check "the configuration is gone" gone "$work/booted/etc/shoal/daemon.toml"
+}
+
+test_upgrade() {
+    step "Upgrade from 0.4.0 with its default configuration"
+    start_system
+    if [ -n "$previous" ]; then cp "$previous" "$work/booted/root/previous.deb"; else make_previous_version "$work/booted/root/previous.deb"; fi
+    install_package "/root/debs/shoal-tracker_*.deb /root/previous.deb"
+    create_fleet
+    run_inside "cp /root/fleet/fleet.toml /etc/shoal/"
+    upgrade_keeps /var/lib/private/shoal/downloads
+    check "nothing else is left of the state" prints downloads inside ls -A /var/lib/private/shoal
+    check "there is no /srv/shoal" gone "$work/booted/srv/shoal"
+
+    step "Upgrade from 0.4.0 with a content directory"
+    install_package /root/previous.deb
+    run_inside "set -e; $(content_recipe)"
+    upgrade_keeps /srv/shoal
+    check "the operator's drop-in is kept" inside grep -qx Group=content /etc/systemd/system/shoal.service.d/content.conf
+
+    step "A first installation does not take over a directory that has content"
+    run_inside "rm -r /etc/systemd/system/shoal.service.d && chown root:root /srv/shoal && chmod 755 /srv/shoal"
+    install_package "/root/debs/shoal_*.deb"
+    check "the daemon answers" inside shoal status
+    check "the directory is unchanged" prints "root root 755" inside stat -c '%U %G %a' /srv/shoal
+    check "the daemon keeps its strict umask" prints 0027 inside systemctl show --property UMask --value shoal
+    stop_system
+}

@@ -1,0 +1,60 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # test-debs.sh sets the variables
+# Creates the Debian systems of test-debs.sh, and the later and earlier packages that it installs in them.
+
+make_system() { # NAME PACKAGES: a fresh root folder $work/NAME, from a tarball that is made once
+    if [ ! -e "$work/$1.tar" ]; then
+        step "Making a bare Debian system: $1"
+        # shellcheck disable=SC2016 # apt fills these in
+        apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' |
+            sort -u >"$work/sources.list"
+        mmdebstrap --quiet --variant=apt ${2:+"--include=$2"} bookworm "$work/$1.tar.part" "$work/sources.list" --format=tar
+        mv "$work/$1.tar.part" "$work/$1.tar"
+    fi
+    rm -rf --one-file-system "${work:?}/$1"
+    mkdir "$work/$1"
+    tar -C "$work/$1" -xf "$work/$1.tar"
+    # No services while packages are put there by chroot.
+    cp --remove-destination /etc/resolv.conf "$work/$1/etc/resolv.conf"
+    mkdir -p "$work/$1/root/debs" "$work/$1/root/next"
+    cp "$out"/*.deb "$work/$1/root/debs/"
+    rm -f "$work/$1/root/debs/"*-dbgsym_*
+    cp "$work"/next/*.deb "$work/$1/root/next/"
+    cp -r "$out/repository" "$work/$1/srv/repository"
+}
+
+# The same packages as a later version, whose configuration has one line more.
+make_next_version() {
+    rm -rf "$work/next"
+    mkdir "$work/next"
+    local package name tree
+    for package in "$out"/shoal_*.deb "$out"/shoal-tracker_*.deb; do
+        name=$(dpkg-deb --field "$package" Package)
+        tree=$work/next/$name
+        dpkg-deb --raw-extract "$package" "$tree"
+        sed -i 's/^Version: .*/&+next/' "$tree/DEBIAN/control"
+        echo "# A line of the next version." >>"$(find "$tree/etc" -name '*.toml')"
+        dpkg-deb --root-owner-group --build "$tree" "$work/next" >/dev/null
+        rm -r "$tree"
+    done
+}
+
+# make_previous_version FILE: the package shoal with the scripts, units and configuration of release 0.4.0.
+make_previous_version() {
+    local tree=$work/previous script generated text
+    old() { git -C "$repo" show "$release_0_4:$1"; }
+    rm -rf "$tree"
+    dpkg-deb --raw-extract "$out"/shoal_*.deb "$tree"
+    rm "$tree"/lib/systemd/system/shoal-fleet-file.* "$tree/DEBIAN/md5sums"
+    old packaging/shoal.service >"$tree/lib/systemd/system/shoal.service"
+    old packaging/debian/shoal.fleet.conf >"$tree/lib/systemd/system/shoal.service.d/fleet.conf"
+    old examples/shoal-daemon.toml >"$tree/etc/shoal/daemon.toml"
+    sed -i 's/^Version: .*/Version: 0.4.0~previous/' "$tree/DEBIAN/control"
+    for script in postinst prerm postrm; do
+        generated=$(sed -n '/^# Automatically added/,/^# End automatically added/p' "$tree/DEBIAN/$script")
+        text=$(old "packaging/debian/shoal.$script")
+        printf '%s\n' "${text%'#DEBHELPER#'*}$generated${text#*'#DEBHELPER#'}" >"$tree/DEBIAN/$script"
+    done
+    dpkg-deb --root-owner-group --build "$tree" "$1" >/dev/null
+    rm -r "$tree"
+}
