@@ -1,6 +1,7 @@
 """`shoal push` finds the nodes of its Slurm job and starts itself there with srun. Each test prints its job's output."""
 
 import json
+import os
 import pathlib
 import shlex
 import shutil
@@ -145,6 +146,15 @@ class Jobs(unittest.TestCase):
         push = self.start_push(job, "--json", "--limit-up", "600kB/s")
         push.wait_for("host_ready")
         self.slurm.run("scancel", "--signal=KILL", f"{job}.0").check_returncode()
+        self.assertEqual(push.wait(), 0, push.output())
+        self.assert_copies(["node1", "node2", "node3", "node4"])
+
+    def test_a_node_resumes_if_its_agent_is_killed_before_the_shell_of_its_task(self):
+        self.start()
+        push = self.start_push(self.slurm.allocate(), "--json", "--limit-up", "600kB/s")
+        push.wait_for('"host":"node3","address"')
+        (agent,) = [pid for pid, name in self.cluster["node3"].processes().items() if name == "shoal"]
+        os.kill(agent, signal.SIGKILL)
         self.assertEqual(push.wait(), 0, push.output())
         self.assert_copies(["node1", "node2", "node3", "node4"])
 

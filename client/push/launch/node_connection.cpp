@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <utility>
 #include "common/text/text.hpp"
 
@@ -34,6 +35,8 @@ HostConnection::Received NodeConnection::receive() {
     for (const std::string& line : exit_lines_.add(received.output))
         if (line.starts_with(kExitLine))
             received.exit_code = parse_number<int>(line.substr(kExitLine.size())).value_or(kCutOff);
+    // When Slurm aborts a step, it may kill the command before the shell that reports its exit code.
+    if (received.exit_code == 128 + SIGKILL) received.exit_code = kCutOff;
     if (received.exit_code) socket_.close();
     return received;
 }

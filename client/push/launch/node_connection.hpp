@@ -14,7 +14,7 @@ class NodeConnection final : public HostConnection {
   public:
     /// The task's last line is this and the command's exit code.
     static constexpr std::string_view kExitLine = "@shoal exit ";
-    /// The exit code if the connection ends without that line.
+    /// The exit code if the connection ends without that line, or if the command was killed.
     static constexpr int kCutOff = -1;
 
     /// The poller reports `owner` when exchange() has work.
