@@ -40,8 +40,12 @@ class HubCache(RemoteCase):
     def test_what_the_library_has_downloaded_stays(self):
         self.commit = self.upload({"\U0001F600": b"1"})
         old = self.files
-        self.snapshot(offline=False)
+        model = self.snapshot(offline=False).parents[1]
+        inodes = {blob: blob.stat().st_ino for blob in (model / "blobs").iterdir()}
+        if not (model / "trees").exists():  # version 0 of the library does not store the listing, so the push adds it
+            self.assertIn("updated", self.push("a", "--hf-cache").stdout)
         self.assertIn("up to date", self.push("a", "--hf-cache").stdout)
+        self.assertEqual({blob: blob.stat().st_ino for blob in (model / "blobs").iterdir()}, inodes)
         self.upload({"config.json": b"[]"})
         self.push("a", "--hf-cache")
         self.assert_has(self.snapshot())
