@@ -33,12 +33,12 @@ start_mirrors() {
 
 configure_clients() {
     local directory
-    for directory in /var/lib /var/cache /opt /dev/shm; do mount -t tmpfs none "$directory" || return; done
+    for directory in /var/lib /var/cache /dev/shm; do mount -t tmpfs none "$directory" || return; done
     mkdir -p /etc/containerd/certs.d/registry.example /etc/containers/registries.conf.d
     cp hosts.toml /etc/containerd/certs.d/registry.example/ && cp shoal.conf /etc/containers/registries.conf.d/ || return
     echo password >password.txt
     printf '[engine]\ncgroup_manager = "cgroupfs"\nevents_logger = "none"\n' >/etc/containers/containers.conf
-    printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri"]\n' >/etc/containerd/config.toml
+    printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]\n' >/etc/containerd/config.toml
     export CONTAINERD_SNAPSHOTTER=native STORAGE_DRIVER=vfs
     containerd >containerd.log 2>&1 &
     until grep -qs 'successfully booted' containerd.log; do kill -0 $! && sleep 0.1 || return; done

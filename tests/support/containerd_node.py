@@ -99,7 +99,9 @@ class ContainerdNode(MirrorFleet):
 
     def start_on_node(self, *words: object) -> Background:
         """The program gets the node's /etc and /var/lib, and cannot reach the machine's own sockets."""
-        script = ('for d in /run /opt /dev/shm; do mount -t tmpfs tmpfs $d || exit; done; '
+        # containerd writes to /opt, which may also hold the programs under test.
+        script = ('for d in /run /dev/shm; do mount -t tmpfs tmpfs $d || exit; done; mkdir /run/opt /run/work && '
+                  'mount -t overlay none -o lowerdir=/opt,upperdir=/run/opt,workdir=/run/work /opt && '
                   'mount --bind "$0/var/lib" /var/lib && mount --bind "$0/etc" /etc && exec "$@"')
         command = [tool("unshare"), "--mount", "sh", "-c", script, self.root, *words]
         started: Background = self.keep(Background(command, host=self.member, **self.next_options(self.fleet)))
