@@ -82,6 +82,7 @@ echo gpu1 >"$root/etc/hostname"
 install "$bin/shoal" "$root/usr/bin/"
 install -m 644 "$repo/packaging/shoal.service" "$repo"/packaging/debian/shoal-fleet-file.* "$root/lib/systemd/system/"
 install -D -m 644 "$repo/packaging/debian/shoal.fleet.conf" "$root/lib/systemd/system/shoal.service.d/fleet.conf"
+install -D -m 644 "$repo/examples/shoal-daemon.toml" "$root/etc/shoal/daemon.toml"
 chroot "$root" sh -s configure <"$repo/packaging/debian/shoal.postinst"
 install -m 600 "$work/fleet/fleet.toml" "$root/root/"
 
@@ -118,7 +119,7 @@ DynamicUser=yes
 END
 boot
 inside systemctl --version | sed -n 1p
-inside systemctl enable --quiet --now shoal
+check "the daemon starts" inside systemctl enable --quiet --now shoal
 check "the host follows a channel as soon as it has the fleet file" inside sh -c 'cp /root/fleet.toml /etc/shoal/ && shoal follow llm/prod'
 
 step "Reload a service"
