@@ -1,4 +1,5 @@
 import pathlib
+import tempfile
 
 from ..tools import tool
 from .client import Client, first_line
@@ -28,7 +29,8 @@ class QBittorrent(Client):
         self._protocol = [] if utp else ["Session\\BTProtocol=TCP"]
 
     def version(self):
-        return first_line([tool("qbittorrent-nox"), "--version"])
+        with tempfile.TemporaryDirectory() as home:  # it creates its directories even for this
+            return first_line(command(pathlib.Path(home) / "profile", "--version"))
 
     def seed(self, place):
         place.take_source()
