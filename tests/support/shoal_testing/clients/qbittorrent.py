@@ -30,7 +30,7 @@ class QBittorrent(Client):
 
     def version(self):
         with tempfile.TemporaryDirectory() as home:  # it creates its directories even for this
-            return first_line(command(pathlib.Path(home) / "profile", "--version"))
+            return first_line(["/usr/bin/env", f"HOME={home}", f"XDG_CACHE_HOME={home}", tool("qbittorrent-nox"), "--version"])
 
     def seed(self, place):
         place.take_source()
