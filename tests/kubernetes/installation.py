@@ -54,7 +54,9 @@ def secrets() -> list[Json]:
 
 
 def with_read_token(url: str) -> str:
-    return command("curl", "-fsS", "--oauth2-bearer", base64.b64decode(secrets()[0]["read.token"]).decode(), url)
+    """kube-proxy opens the port of a Service a little after its pod is ready."""
+    token = base64.b64decode(secrets()[0]["read.token"]).decode()
+    return command("curl", "-fsS", "--retry", 5, "--retry-connrefused", "--oauth2-bearer", token, url)
 
 
 def release_label(node: str) -> str:
