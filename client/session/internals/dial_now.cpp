@@ -8,6 +8,21 @@
 #include <tuple>
 
 namespace shoal::client {
+namespace {
+
+/// In libtorrent 2.0.8 and 2.0.11, resuming restarts a torrent's clocks, and only a real pause adds their
+/// time to the totals. Release 2.0.14 has other clocks, which keep running.
+void resume_with_same_clocks(const lt::torrent_handle& torrent, auto& native) {
+    if constexpr (requires { native.m_became_seed; }) {
+        const std::tuple since(native.m_started, native.m_became_seed, native.m_became_finished);
+        torrent.resume();
+        std::tie(native.m_started, native.m_became_seed, native.m_became_finished) = since;
+    } else {
+        torrent.resume();
+    }
+}
+
+}  // namespace
 
 void DialNow::dial(const lt::torrent_handle& torrent) {
     const auto native = torrent.native_handle();
@@ -18,11 +33,8 @@ void DialNow::dial(const lt::torrent_handle& torrent) {
     // is dialled again, as every peer must whose connection was handed over to stripes.
     native->m_connect_boost_counter = static_cast<std::uint8_t>(
         native->session().settings().get_int(lt::settings_pack::torrent_connect_boost));
-    // Resuming restarts these clocks, and only a real pause adds their time to the totals.
-    const std::tuple since(native->m_started, native->m_became_seed, native->m_became_finished);
-    torrent.resume();
+    resume_with_same_clocks(torrent, *native);
     dialling_ = false;
-    std::tie(native->m_started, native->m_became_seed, native->m_became_finished) = since;
 }
 
 void DialNow::dial_if_running(const lt::torrent_handle& torrent) {
