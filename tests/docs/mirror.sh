@@ -39,7 +39,7 @@ configure_clients() {
     echo password >password.txt
     printf '[engine]\ncgroup_manager = "cgroupfs"\nevents_logger = "none"\n' >/etc/containers/containers.conf
     printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]\n' >/etc/containerd/config.toml
-    export CONTAINERD_SNAPSHOTTER=native STORAGE_DRIVER=vfs
+    export CONTAINERD_SNAPSHOTTER=native STORAGE_DRIVER=vfs PODMAN_IGNORE_CGROUPSV1_WARNING=1
     containerd >containerd.log 2>&1 &
     until grep -qs 'successfully booted' containerd.log; do kill -0 $! && sleep 0.1 || return; done
 }
