@@ -43,7 +43,7 @@ wanted=("${build[@]}")
 case "${1:-}" in
     "") ;;
     --archive) wanted+=(curl) ;;
-    --quickstart) wanted+=(aria2) ;;
+    --quickstart) wanted+=(aria2 ca-certificates) ;; # aria2 prints an error without certificates
     --tests) wanted+=("${tests[@]}") ;;
     --browser) wanted+=("${tests[@]}" "${browser[@]}") ;;
     --interop) wanted+=("${tests[@]}" "${interop[@]}") ;;
