@@ -13,12 +13,12 @@ namespace {
 /// In libtorrent 2.0.8 and 2.0.11, resuming restarts a torrent's clocks, and only a real pause adds their
 /// time to the totals. Release 2.0.14 has other clocks, which keep running.
 void resume_with_same_clocks(const lt::torrent_handle& torrent, auto& native) {
-    if constexpr (requires { native.m_became_seed; }) {
+    if constexpr (requires { native.m_seeding_timer; }) {
+        torrent.resume();
+    } else {
         const std::tuple since(native.m_started, native.m_became_seed, native.m_became_finished);
         torrent.resume();
         std::tie(native.m_started, native.m_became_seed, native.m_became_finished) = since;
-    } else {
-        torrent.resume();
     }
 }
 
