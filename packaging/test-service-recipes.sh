@@ -36,13 +36,8 @@ check() { # TEXT COMMAND...
     "${@:2}" || fail "$1"
     echo "ok: $1"
 }
-wait_for() { # TEXT COMMAND...
-    for _ in $(seq 300); do
-        if "${@:2}" >/dev/null 2>&1; then echo "ok: $1"; return; fi
-        sleep 0.2
-    done
-    fail "$1"
-}
+# shellcheck source=packaging/wait-for.sh
+. "$repo/packaging/wait-for.sh"
 block() { "$repo/tests/docs/block.sh" "$@"; }
 operator() { (cd "$work/fleet/operator" && SHOAL_FLEET=$work/fleet/fleet.toml "$bin/shoal" "$@"); }
 publish() { # EXIT_CODE WEIGHTS

@@ -45,16 +45,9 @@ check() { # TEXT COMMAND...
     "$@" >"$work/check.log" 2>&1 || { cat "$work/check.log" "$work"/*.log >&2; die "check failed: $text"; }
     echo "ok: $text"
 }
-wait_for() { # TEXT COMMAND...: for a minute
-    local text=$1
-    shift
-    for _ in $(seq 300); do
-        if "$@" >/dev/null 2>&1; then echo "ok: $text"; return 0; fi
-        sleep 0.2
-    done
-    cat "$work"/*.log >&2
-    die "check failed after a minute: $text"
-}
+fail() { cat "$work"/*.log >&2; die "check failed after a minute: $1"; }
+# shellcheck source=packaging/wait-for.sh
+. "$repo/packaging/wait-for.sh"
 
 # One container NAME of an image: what the image says, with a network address and a state folder of its own.
 start() { # NAME IMAGE STATE-DIR ADDRESS

@@ -5,15 +5,9 @@
 leader=
 inside() { nsenter --target "$leader" --mount --uts --ipc --net --pid --root --wd "${clean_environment[@]}" "$@"; }
 run_inside() { echo "# $*"; inside sh -c "$*" 2>&1; }
-wait_for() { # TEXT COMMAND...: for a minute
-    local text=$1
-    shift
-    for _ in $(seq 300); do
-        if "$@" >/dev/null 2>&1; then echo "ok: $text"; return 0; fi
-        sleep 0.2
-    done
-    die "check failed after a minute: $text"
-}
+fail() { die "check failed after a minute: $1"; }
+# shellcheck source=packaging/wait-for.sh
+. "$repo/packaging/wait-for.sh"
 curl_inside() { nsenter --target "$leader" --net curl -fsS "$@"; }
 has() { inside sh -c "$1" | grep -q "$2"; }
 main_process() { inside systemctl show --property MainPID --value "$1"; }
