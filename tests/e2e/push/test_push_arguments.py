@@ -41,8 +41,10 @@ class SeveralSources(RsyncCase):
         files[1].write_text("changed")
         self.assert_like_rsync([self.source, *files], *files, "--delete")
         self.launcher(b="echo login >>logins", down="exit 255")
-        self.assertEqual([event["name"] for event in events(self.push("down,b", *files, "--json", code=4).stdout, "done")], ["model", "files"])
-        self.assertEqual((self.out("b").parent / "logins").read_text().split(), ["login"])
+        output = self.push("down,b", *files, "--json", code=4).stdout
+        self.assertEqual([event["name"] for event in events(output, "done")], ["model", "files"])
+        self.assertEqual([(event["host"], event["outcome"]) for event in events(output, "host_done")], [("b", "created"), ("b", "replaced")], output)
+        self.assertEqual((self.out("b").parent / "logins").read_text().split(), ["login"], output)
         self.assertEqual((self.out("b") / "10.bin").read_text(), "changed")
 
     def test_a_file_replaces_no_directory(self):
