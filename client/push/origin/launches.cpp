@@ -137,9 +137,12 @@ void Launches::handle_exit(std::size_t host, int code, const std::string& errors
     const bool connecting = status.state == HostState::kConnecting;
     Failed failure = launcher.explain_exit(options_.hosts[host], code, !status.launching(), errors);
     const bool lacks_program = connecting && launcher.lacks_program(code, errors);
+    const bool reused = reused_.erase(host) > 0;
     if (lacks_program) note_login(host, now);
     if (code == NodeConnection::kCutOff) {
         relaunch_alone(host, now);  // Slurm aborts a whole step if it cannot start one of its tasks
+    } else if (reused && status.state < HostState::kDownloading) {
+        relaunch(host, now);
     } else if (connecting && launcher.lookup_failed_temporarily(code, errors)) {
         if (!queue_.retry_lookup(host, status.progressed, launcher.connect_timeout, now))
             return fail_(host, std::move(failure));

@@ -21,10 +21,15 @@ class Launches {
     Launches(const PushOptions& options, std::vector<HostStatus>& hosts, HostConnections& connections,
              Poller& poller, SharedSteps& steps, OnFailure fail);
 
-    /// For a host that has a connection already, or has failed.
+    /// For a host that has failed.
     void skip(std::size_t host) {
         queue_.remove(host);
         launched_any_ = true;
+    }
+    /// For a host that has the connection of the previous source, which may have been lost since then.
+    void reuse_login(std::size_t host) {
+        skip(host);
+        reused_.insert(host);
     }
     /// Throws Error if the first launcher cannot be started.
     void launch_more();
@@ -56,6 +61,7 @@ class Launches {
     const bool polls_for_exits_;  ///< which notices them later, but saves a descriptor for each host
     LaunchQueue queue_;
     std::set<std::size_t> alone_;  ///< nodes for which a shared step has not worked
+    std::set<std::size_t> reused_;
     std::map<std::size_t, Failed> lacking_;
     bool launched_any_ = false;
 };

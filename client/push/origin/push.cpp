@@ -97,7 +97,7 @@ class Push {
             fail(host, failure, {});
         }
         for (const auto& [host, hello] : logins_.take_idle()) {
-            launches_.skip(host);
+            launches_.reuse_login(host);
             handle(host, hello);
         }
     }

@@ -28,6 +28,14 @@ class Logins(LauncherCase):
             self.assertEqual(tree(self.out("b") / source.name), tree(source))
         self.assertFalse(self.processes())
 
+    def test_a_login_that_is_lost_between_sources_is_repeated(self):
+        # The agent gets no input after the end of its first source, and the launcher reports that only later.
+        self.launcher(a='''echo >>logins; sed -u '/"type":"restart"/q' | sh -c "$2"; sleep 1; exit 255''')
+        self.push("a", *self.others)
+        self.assertEqual(self.logins("a"), 3)
+        for source in (self.source, *self.others):
+            self.assertEqual(tree(self.out("a") / source.name), tree(source))
+
     def test_a_source_that_fails_on_a_host_does_not_stop_the_next(self):
         random_file(self.out("a") / "model" / ".ssh" / "authorized_keys", 10)
         os.mkfifo(self.others[0] / "pipe")
