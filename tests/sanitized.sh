@@ -9,8 +9,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 preset=${SHOAL_PRESET:-clang}
 reports=$PWD/build/$preset/reports
 cmake --preset "$preset"
-cmake --build --preset "$preset" --target {shoal,shoal-tracker,torrentgen}_manual shoal-simulate \
-    crash_point shifted_clock reflinks other_libtorrent time_scale time_scale_probe
+# These three directories have the other programs and the preloaded libraries that the tests use.
+cmake --build --preset "$preset" --target {shoal,shoal-tracker,torrentgen}_manual {tests/e2e,tests/fault,bench/fanout}/all
 rm -rf "$reports"
 mkdir -p "$reports"
 
