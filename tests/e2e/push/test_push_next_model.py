@@ -9,7 +9,7 @@ from client_support import MIB, random_file, tree
 from push_support import WITHOUT_HASHES, LauncherCase, by_host, events
 from remote_support import RemoteCase, noise
 from shoal_testing.processes import Background, run, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, tool, traced
 
 SHARD = 20 * MIB
 
@@ -111,7 +111,7 @@ class NextModel(LauncherCase):
         seed = [program("shoal"), "seed", manifest, self.source, "--listen", "127.0.0.1:7001"]
         self.enterContext(Background(seed, self.folder / "seed.log", self.origin))
         get = [program("shoal"), "get", manifest, "-o", self.out("a"), "--force", "--peer", "127.0.0.1:7001", "--seed-for", "0s"]
-        run([tool("strace"), "-fyo", log, "-e", "trace=copy_file_range", *get], self.origin).check_returncode()
+        run([*traced(log, "copy_file_range"), *get], self.origin).check_returncode()
         self.assertEqual(tree(self.model), tree(self.source))
         self.assertEqual({os.path.basename(path) for path in re.findall(r"/out/model/(\S+\.bin)>", log.read_text())}, {"weights.bin"})
 

@@ -9,7 +9,7 @@ from push_site import Site, errors, require_same, snapshot
 from push_support import LauncherCase, by_host, events
 from shoal_testing.access import identities
 from shoal_testing.processes import Background, run, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, tool, traced
 
 
 def stamp(path):
@@ -42,7 +42,7 @@ class Update(LauncherCase):
     def opened(self, *options):
         """The names of the .bin files that the origin and the host read."""
         log = self.folder / "opened"
-        trace = [tool("strace"), "-fyo", log, "-e", "trace=read,pread64,preadv2,mmap,copy_file_range"]
+        trace = traced(log, "read,pread64,preadv2,mmap,copy_file_range")
         run([*trace, *self.command("a", "out", options)], self.origin, env=self.environment).check_returncode()
         return set(re.findall(r"/(source|out)/model/([\w/]+)\.bin>", log.read_text()))
 

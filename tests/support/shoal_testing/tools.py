@@ -66,3 +66,8 @@ def tool(name):
         package = _DEBIAN_PACKAGES.get(name, name)
         raise AssertionError(f"{name} is not installed: apt-get install {package}")
     return path
+
+
+def traced(log, calls):
+    """The prefix of a command that logs these system calls with the paths of their files. LeakSanitizer cannot run under a tracer."""
+    return [tool("strace"), "-fyo", log, "-e", f"trace={calls}", "-E", "LSAN_OPTIONS=detect_leaks=0"]
