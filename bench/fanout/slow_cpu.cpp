@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <ctime>
+#include <string_view>
 
 namespace {
 
@@ -38,7 +39,9 @@ using Function = long (*)(long, long, long, long, long, long, long);
 
 Function next_function(const char* name) {
     // For condition variables on x86-64, dlsym before glibc 2.36 returns an obsolete version.
-    void* function = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+    // Other names are not tried: a failed lookup allocates memory, and an allocator may read the clock.
+    const bool is_condition = std::string_view(name).starts_with("pthread_cond_");
+    void* function = is_condition ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2") : nullptr;
     return reinterpret_cast<Function>(function != nullptr ? function : dlsym(RTLD_NEXT, name));
 }
 
