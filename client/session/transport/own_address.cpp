@@ -17,7 +17,12 @@ namespace lt = libtorrent;
 
 class OwnAddress::Dials : public lt::torrent_plugin {
   public:
-    void listens(const lt::tcp::endpoint& at) { listening_.push_back(at); }
+    /// The address's earlier port may now belong to another program.
+    void listens(const lt::tcp::endpoint& at) {
+        std::erase_if(listening_,
+                      [&](const lt::tcp::endpoint& old) { return old.address() == at.address(); });
+        listening_.push_back(at);
+    }
 
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
         const bool dials = connection.type() == lt::connection_type::bittorrent && connection.is_outgoing();
@@ -51,7 +56,8 @@ class OwnAddress::Dials : public lt::torrent_plugin {
         return std::any_of(listening_.begin(), listening_.end(), [&](const lt::tcp::endpoint& own) {
             const bool here = own.address() == remote.address() ||
                               (own.address().is_unspecified() && from == remote.address());
-            return here && own.port() == remote.port();
+            // The same port number of the other address family may belong to another program.
+            return here && own.protocol() == remote.protocol() && own.port() == remote.port();
         });
     }
 

@@ -75,6 +75,11 @@ class ConcurrentPushes(LauncherCase):
         hosts = [f"h{number}" for number in range(12)]
         self.assertEqual(by_host(self.push(",".join(hosts), "--json"), "host_done", "outcome"), dict.fromkeys(hosts, "created"))
 
+    def test_the_origin_and_an_agent_may_have_each_others_port_in_the_other_address_family(self):
+        result = self.push("a", "--json", "--listen", "0.0.0.0:6881", "--listen", "[::]:6882")
+        self.assertEqual(by_host(result, "host_ready", "address"), {"a": f"{self.origin.address}:6882"})
+        self.assert_delivered(self.out("a"))
+
 
 class Reports(LauncherCase):
     def test_an_interrupted_push_says_what_has_changed(self):

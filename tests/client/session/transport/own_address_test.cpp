@@ -52,5 +52,27 @@ TEST(OwnAddress, DialsOthersWithTheSamePort) {
     EXPECT_TRUE(eventually([&] { return host.done(); }));
 }
 
+TEST(OwnAddress, DialsOthersAtAPortThatItHasLeft) {
+    const LoopbackContent content;
+    lt::session_params params = LoopbackHost::params(1);
+    params.extensions.push_back(std::make_shared<OwnAddress>());
+    LoopbackHost host(1, std::move(params));
+    const auto old_port = host.session.listen_port();
+    lt::settings_pack moved;
+    moved.set_str(lt::settings_pack::listen_interfaces, "");
+    host.session.apply_settings(moved);
+    ASSERT_FALSE(host.session.is_listening());
+    lt::session_params successor = LoopbackHost::params(1);
+    successor.settings.set_str(lt::settings_pack::listen_interfaces, "127.7.0.1:" + std::to_string(old_port));
+    LoopbackHost seed(1, std::move(successor));
+    ASSERT_EQ(seed.session.listen_port(), old_port);
+    moved.set_str(lt::settings_pack::listen_interfaces, "127.7.0.1:0");
+    host.session.apply_settings(moved);
+    seed.add_torrent(content.info(), content.folder_for(2, true), true);
+    host.add_torrent(content.info(), content.folder_for(1, false), false);
+    host.dial(seed);
+    EXPECT_TRUE(eventually([&] { return host.done(); }));
+}
+
 }  // namespace
 }  // namespace shoal::client
