@@ -7,7 +7,7 @@
 #include <memory>
 #include <type_traits>
 
-// Release 2.0.8 takes clang for g++ 4, and then aligns the entries of a send buffer differently.
+// Release 2.0.8 mistakes clang for g++ 4, and then aligns the entries of a send buffer differently.
 #if __has_include(<libtorrent/aux_/aligned_storage.hpp>)
 #pragma push_macro("__GNUC__")
 #undef __GNUC__

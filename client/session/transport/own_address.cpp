@@ -17,7 +17,7 @@ namespace lt = libtorrent;
 
 class OwnAddress::Dials : public lt::torrent_plugin {
   public:
-    /// The address's earlier port may now belong to another program.
+    /// Forgets the address's previous port, which may now belong to another program.
     void listens(const lt::tcp::endpoint& at) {
         std::erase_if(listening_,
                       [&](const lt::tcp::endpoint& old) { return old.address() == at.address(); });
