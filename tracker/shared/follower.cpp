@@ -10,6 +10,7 @@
 
 #include "common/base/log.hpp"
 #include "common/text/text.hpp"
+#include "tracker/shared/channel_bytes.hpp"
 #include "tracker/shared/host_details.hpp"
 #include "tracker/shared/record_bytes.hpp"
 #include "tracker/shared/redis_connection.hpp"

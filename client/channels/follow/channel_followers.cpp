@@ -211,8 +211,8 @@ void ChannelFollowers::take_release_item(Followed& one, const client::ItemReceiv
         log::warning("release refused", {{"channel", one.follower->name()}, {"why", failure.what()}});
         return;
     }
-    constexpr std::size_t kMostPeers = 10;
-    if (received.from.port != 0 && one.peers.size() < kMostPeers)
+    constexpr std::size_t kMaxManifestPeers = 10;
+    if (received.from.port != 0 && one.peers.size() < kMaxManifestPeers)
         one.peers.push_back(received.from.to_string());
     help(one);
 }
