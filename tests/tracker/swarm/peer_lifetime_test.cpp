@@ -31,9 +31,9 @@ TEST_F(SwarmTableTest, BelievesAClientThatAnnouncesSlowerThanItWasTold) {
 }
 
 TEST_F(SwarmTableTest, BelievesAClientThatIsKnownToAnnounceRarelyFromTheStart) {
-    PeerContact seed = contact(1);
-    seed.peer_id = *PeerId::from_bytes("-lt0D80-123456789012");
-    announce_from(seed, 0, Event::kStarted);
+    PeerContact rtorrent = contact(1);
+    rtorrent.peer_id = *PeerId::from_bytes("-lt0D80-123456789012");
+    announce_from(rtorrent, 0, Event::kStarted);
     now += 600;
     sweep();
     EXPECT_EQ(announce(2, 100).peers.size(), 1u) << "it comes back only now";

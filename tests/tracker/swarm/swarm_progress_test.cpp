@@ -113,8 +113,9 @@ TEST_F(SwarmTableTest, TellsWhenNearlyAllAreDone) {
     EXPECT_FALSE(table.swarm(hash('a'), now)->progress->seconds_left) << "all have stalled";
     EXPECT_EQ(table.swarm(hash('a'), now)->progress->stalled, 199u);
     table.sweep(now);
-    table.look_at_all(
-        [](const SwarmGlance& swarm) { EXPECT_EQ(swarm.stalled, 199u) << "lists are put in order by this"; });
+    table.look_at_all([](const SwarmGlance& glance) {
+        EXPECT_EQ(glance.stalled, 199u) << "lists are put in order by this";
+    });
 }
 
 TEST_F(SwarmTableTest, TellsWhatPeersHaveOfASizeThatNobodyRegistered) {
