@@ -4,12 +4,14 @@ aria2 runs first under the same check, which proves that the network works and t
 
 import concurrent.futures
 import contextlib
+import subprocess
 import time
 
 import layouts
 from network_case import Links, NetworkCase
 from shoal_testing.processes import wait_until
 from shoal_testing.routes import TIMEOUT, Aria2, Channel, GetByDht, GetByTracker, Mirror, Push
+from shoal_testing.tools import tool
 from shoal_testing.withholding import withheld_data
 
 ROUTES = [Aria2, Push, GetByTracker, GetByDht, Channel, Mirror]
@@ -27,6 +29,9 @@ class LateLinks(Links):
             time.sleep(1)  # for the programs' first attempts to fail
         finally:
             self._set(self.network.plug, hosts, "up")
+        # A neighbour lookup whose last probe was lost still times out, and fails any program's connections that have joined it.
+        lookups = [tool("ip"), "neighbour", "show", "nud", "incomplete"]
+        wait_until(lambda: not any(subprocess.check_output(host.link.command(lookups)) for host in hosts), "the neighbour lookups have ended")
 
     def _set(self, change, hosts, state):
         for host in hosts:
