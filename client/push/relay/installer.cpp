@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "client/portable/archive_file.hpp"
+#include "client/portable/frames.hpp"
 #include "client/portable/gzip.hpp"
 #include "hashing/hex_digest.hpp"
 
