@@ -79,7 +79,7 @@ target_link_libraries(shoal_session_plugins
   PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS} shoal_warnings)
 # libtorrent hides the type information of the classes that internals/ uses.
 if(SHOAL_SANITIZE)
-  target_compile_options(shoal_session_plugins PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr>)
+  target_compile_options(shoal_session_plugins PRIVATE -fno-sanitize=vptr)
   target_compile_options(shoal_session_private PRIVATE -fno-sanitize=vptr)
 endif()
 # It needs the kernel's own TCP header, which clashes with the C library's.
