@@ -50,8 +50,8 @@ std::string changed(const std::string& from, const std::string& other, std::mt19
                 bytes.insert(at, bytes.substr(at, count));
                 break;
             case 3: {
-                const std::size_t from = below(other.size());
-                bytes.insert(at, other.substr(from, below(other.size() - from) + 1));
+                const std::size_t start = below(other.size());
+                bytes.insert(at, other.substr(start, below(other.size() - start) + 1));
                 break;
             }
             case 4:
