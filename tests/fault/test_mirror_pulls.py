@@ -92,6 +92,7 @@ class Pulls(MirrorFleet):
         self.tracker.stop(signal.SIGKILL)
         self.start_tracker(self.fleet)
         self.wait_until_shared(self.image)
+        self.wait_until_seeded(self.image)
         self.assert_finished([self.pool.submit(self.clients(1, self.registry).skopeo, "app:v1")])
 
     def test_the_only_seed_is_killed(self) -> None:

@@ -59,6 +59,13 @@ class MirrorFleet(FleetCase):
             path = "/api/v1/answers/" + hashlib.sha1(f"blob {digest}".encode()).hexdigest()
             wait_until(lambda: self.request(self.origin, path, headers=bearer(self.token("read")))[1], f"the tracker has {digest}")
 
+    def wait_until_seeded(self, image):
+        """Until the tracker lists a seed for each blob of the fleet's only image. Without a database, it forgets them when it restarts."""
+        def seeded():
+            torrents = json.loads(self.request(self.origin, "/api/v1/torrents", headers=bearer(self.token("read")))[1])["torrents"]
+            return sum(torrent["seeds"] > 0 for torrent in torrents)
+        wait_until(lambda: seeded() == len(image.blobs), "the seeds have announced")
+
     def clients(self, number, registry, name="images", login=""):
         return Clients(self.hosts[number], self.folder, registry, f"{MIRROR}/{name}", login)
 
