@@ -156,7 +156,8 @@ void Ration::State::withdraw(Peer& peer, PieceIndex piece) {
 
 void Ration::State::take_back(Peer& peer, PieceIndex piece, TimePoint now) {
     withdraw(peer, piece);
-    if (peer.standard) return;
+    // All pieces of a peer stall together, which counts as one stall.
+    if (peer.standard || peer.rests_until) return;
     const double rest = std::chrono::duration<double>(options_.rest).count() *
                         static_cast<double>(1ULL << std::min(peer.stalls, 16U));
     peer.rests_until = now + std::min(to_duration(rest), options_.longest_rest);

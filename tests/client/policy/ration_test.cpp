@@ -74,6 +74,20 @@ TEST(Ration, TakesBackWhatWasNeverAskedFor) {
     EXPECT_EQ(origin.shown[1].size(), 1U) << "and may try again";
 }
 
+TEST(Ration, DoublesTheBackoffForEachStallAndNotForEachPiece) {
+    Origin origin(64, 8);
+    origin.join(1);
+    origin.finish_one(1);
+    ASSERT_EQ(origin.shown[1].size(), 8U);
+    for (const auto backoff : {2s, 4s, 8s}) {
+        origin.after(6s);
+        origin.after(backoff - 1s);
+        EXPECT_THAT(origin.shown[1], IsEmpty());
+        origin.after(1s);
+        ASSERT_FALSE(origin.shown[1].empty()) << "no offer after " << backoff.count() << " s";
+    }
+}
+
 TEST(Ration, TakesBackWhatOthersOvertake) {
     Origin origin(256, 4);
     for (PeerId peer = 1; peer <= 4; ++peer) origin.join(peer);
