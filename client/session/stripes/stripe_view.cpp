@@ -8,6 +8,27 @@
 
 namespace shoal::client {
 
+std::vector<PeerDetail> merge_stripe_peers(const std::vector<std::vector<PeerDetail>>& stripes) {
+    if (stripes.empty()) return {};
+    auto merged = std::ranges::max(stripes, {}, [](const auto& peers) { return peers.size(); });
+    for (const auto rate : {&PeerDetail::rate_down, &PeerDetail::rate_up}) {
+        const auto sum = [rate](const std::vector<PeerDetail>& peers) {
+            double result = 0;
+            for (const PeerDetail& peer : peers) result += static_cast<double>(peer.*rate);
+            return result;
+        };
+        double total = 0;
+        for (const auto& peers : stripes) total += sum(peers);
+        const double listed = sum(merged);
+        for (PeerDetail& peer : merged) {
+            const double part = listed > 0 ? static_cast<double>(peer.*rate) / listed
+                                           : 1 / static_cast<double>(merged.size());
+            peer.*rate = static_cast<std::uint64_t>(total * part);
+        }
+    }
+    return merged;
+}
+
 void StripeView::to_whole(lt::torrent_handle& torrent, std::uint32_t& piece) const {
     for (std::size_t index = 0; index < stripes.size(); ++index) {
         if (stripes[index].torrent != torrent) continue;
@@ -62,19 +83,10 @@ void StripeView::add_to(TorrentActivity& activity) const {
 }
 
 void StripeView::add_to(std::vector<PeerDetail>& peers) const {
-    std::vector<PeerDetail> busiest;
-    for (const Stripe& stripe : stripes) {
-        unless_removed([&] {
-            if (std::vector<PeerDetail> own = peers_of(stripe.torrent); own.size() > busiest.size())
-                busiest = std::move(own);
-        });
-    }
-    for (PeerDetail& peer : busiest) {
-        // An estimate: the other stripes run at about the same rate.
-        peer.rate_down *= stripes.size();
-        peer.rate_up *= stripes.size();
-        peers.push_back(std::move(peer));
-    }
+    std::vector<std::vector<PeerDetail>> of_stripes;
+    for (const Stripe& stripe : stripes)
+        unless_removed([&] { of_stripes.push_back(peers_of(stripe.torrent)); });
+    for (PeerDetail& peer : merge_stripe_peers(of_stripes)) peers.push_back(std::move(peer));
 }
 
 void StripeView::add_to(std::vector<int>& availability) const {

@@ -11,6 +11,10 @@
 
 namespace shoal::client {
 
+/// Returns the peers of the stripe that has the most, with rates that add up to those of all stripes. With
+/// several peers, each one's part is an estimate from that stripe.
+[[nodiscard]] std::vector<PeerDetail> merge_stripe_peers(const std::vector<std::vector<PeerDetail>>& stripes);
+
 /// A torrent's stripes at one moment, for the thread that drives the Swarm. Its functions add them to what
 /// the main session reports of the torrent. Bytes and rates are sums. A host has a connection in every
 /// stripe, so peers are taken from the stripe that has the most.

@@ -5,6 +5,7 @@
 
 #include "client/session/stripes/limit_shares.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
+#include "client/session/stripes/stripe_view.hpp"
 #include "client/session/wire/wire.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/posix/file_io.hpp"
@@ -154,6 +155,22 @@ TEST_F(Stripes, EndWithAPauseAndReturnAfterARecheck) {
     ASSERT_TRUE(drive([&] { return uses_stripes(leecher, seed); }));
     seed.swarm->limit_session(0, 0, 100);
     expect_complete(leecher);
+}
+
+TEST(StripePeers, HaveTheSumOfTheRatesOfUnequalStripes) {
+    const auto peer = [](std::uint64_t down, std::uint64_t up) {
+        PeerDetail detail;
+        detail.rate_down = down;
+        detail.rate_up = up;
+        return detail;
+    };
+    const auto merged = merge_stripe_peers({{peer(960, 50)}, {peer(10, 0), peer(30, 0)}, {}});
+    ASSERT_EQ(merged.size(), 2U);
+    EXPECT_EQ(merged[0].rate_down, 250U);
+    EXPECT_EQ(merged[1].rate_down, 750U);
+    EXPECT_EQ(merged[0].rate_up, 25U);
+    EXPECT_EQ(merged[1].rate_up, 25U);
+    EXPECT_TRUE(merge_stripe_peers({}).empty());
 }
 
 }  // namespace
