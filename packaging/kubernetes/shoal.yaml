@@ -108,6 +108,7 @@ spec:
             - prepare
             - /var/lib/shoal
             - /var/lib/shoal/control
+            - /var/lib/shoal/node
             - /var/lib/shoal/watch
             - /var/lib/shoal/downloads
           securityContext:

@@ -91,6 +91,7 @@ class Chart(unittest.TestCase):
             self.assertEqual(self.objects["ClusterRole", "shoal"]["rules"][0]["verbs"], verbs)
         self.render(node={"zone": False})
         self.assertNotIn(("ClusterRole", "shoal"), self.objects)
+        self.assertNotIn("hostPath", json.dumps(self.objects["Deployment", "shoal-publisher"]))
 
     def test_as_flux_takes_it_from_git(self) -> None:
         chart = pathlib.Path(shutil.copytree(CHART, self.directory / "shoal", symlinks=True))

@@ -56,6 +56,7 @@ class Zones(ClusterTest):
         for node, zone in ZONES.items():
             wait_until(lambda: {f"ready    zone: {zone}", "ready    tracker"} <= {line.partition(": answers")[0] for line in shoal(
                 node, "node", "status", container="agent").splitlines()}, f"{node} has its zone and the tracker")
+        wait_until(lambda: "in a zone zone=a" in command("kubectl", "-n", "shoal", "logs", "deploy/shoal-publisher"), "the publisher has its zone")
 
     def test_2_an_image_of_one_zone_crosses_to_the_other_once(self) -> None:
         image = push_workload("warm:1", SIZE)

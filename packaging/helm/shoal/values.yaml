@@ -57,7 +57,7 @@ preheat:
   hubTokenSecret: ""
 
 node:
-  # Give each daemon its node's label topology.kubernetes.io/zone, so that little traffic crosses between zones.
+  # Give each daemon and the publisher its node's label topology.kubernetes.io/zone, so that little traffic crosses between zones.
   zone: true
   # The next two let the agent change its own Node.
   # The key of a taint with which new nodes register. It is removed once the node has everything in `preheat` and `channels`.

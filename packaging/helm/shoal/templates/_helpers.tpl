@@ -143,7 +143,7 @@ securityContext:
 {{- $_ := set $config "mirror-cache-size" . }}
 {{- end }}
 {{- if dig "zone" true .Values.node }}
-{{- $_ := set $config "zone-file" "/var/lib/shoal/control/zone" }}
+{{- $_ := set $config "zone-file" "/var/lib/shoal/node/zone" }}
 {{- end -}}
 [daemon]
 {{- include "shoal.toml" (mergeOverwrite $config .Values.daemon.config) }}

@@ -85,6 +85,7 @@ spec:
             - prepare
             - /var/lib/shoal
             - /var/lib/shoal/control
+            - /var/lib/shoal/node
             - /var/lib/shoal/watch
             - /var/lib/shoal/downloads
             {{- range .Values.channels }}
@@ -169,7 +170,7 @@ spec:
             - --labels
             {{- end }}
             {{- if dig "zone" true .Values.node }}
-            - --zone-file=/var/lib/shoal/control/zone
+            - --zone-file=/var/lib/shoal/node/zone
             {{- end }}
             {{- if $usesNodeResolver }}
             - --tracker-service=$(NAMESPACE)/shoal-tracker

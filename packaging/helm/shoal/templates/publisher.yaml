@@ -31,6 +31,7 @@
 
 {{- if include "shoal.operatorSecret" . }}
 {{- $image := include "shoal.image" (list . "shoal") }}
+{{- $hasZone := dig "zone" true .Values.node }}
 # A daemon that seeds what `shoal publish` publishes in its container. It shares its node's network with that node's daemon.
 apiVersion: apps/v1
 kind: Deployment
@@ -56,6 +57,9 @@ spec:
           image: {{ .Values.publisher.image | default $image }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [/usr/bin/shoal, daemon, "--listen=0.0.0.0:6882", "--listen=[::]:6882", --no-rpc-port, --rpc-socket=/var/lib/shoal/control.sock]
+          {{- if $hasZone }}
+          args: [--zone-file=/run/node/zone]
+          {{- end }}
           workingDir: /var/lib/shoal
           env:
             {{- include "shoal.operatorEnv" . | nindent 12 }}
@@ -76,11 +80,19 @@ spec:
           resources: {{ toJson .Values.publisher.resources }}
           volumeMounts:
             {{- include "shoal.operatorMounts" . | nindent 12 }}
+            {{- if $hasZone }}
+            - {name: node-zone, mountPath: /run/node, readOnly: true}
+            {{- end }}
             {{- range .Values.publisher.volumeMounts }}
             - {{ toJson . }}
             {{- end }}
       volumes:
         {{- include "shoal.operatorVolumes" . | nindent 8 }}
+        {{- if $hasZone }}
+        # The node's agent writes the zone here, and nothing else.
+        - name: node-zone
+          hostPath: {path: {{ .Values.daemon.hostPath }}/node, type: DirectoryOrCreate}
+        {{- end }}
         {{- range .Values.publisher.volumes }}
         - {{ toJson . }}
         {{- end }}
