@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import unittest
 
 from shoal_testing.bittorrent import bdecode, bencode
@@ -78,7 +79,9 @@ class Keys(ChannelCase):
         self.minisign("-S", "-s", "camera.key", "-m", "f")
         self.assertIn("verified", self.minisign("-V", "-p", "camera.pub", "-m", "f"))
         self.minisign("-R", "-s", "camera.key", "-p", "again.pub")
-        self.assertEqual((self.folder / "again.pub").read_text(), (self.folder / "camera.pub").read_text())
+        # minisign 0.12 pads the key's ID in the comment with zeros, and 0.11 does not.
+        again = re.sub("public key 0+", "public key ", (self.folder / "again.pub").read_text())
+        self.assertEqual(again, (self.folder / "camera.pub").read_text())
 
 
 class Channels(ChannelCase):
