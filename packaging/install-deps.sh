@@ -19,7 +19,7 @@ build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev zlib1g-dev libexpat1-dev)
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl ca-certificates curl systemd
-    git jq shellcheck pyflakes3 openssh-server openssh-client
+    git jq tzdata shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     sudo nftables strace xfsprogs btrfs-progs docker-registry skopeo podman
     ffmpeg minisign casync rsync bindfs python3-fusepy nginx-light librsvg2-bin gnuplot-nox redis-server groff-base mandoc zsh fish)
