@@ -1,6 +1,7 @@
 """The base class of tests that run the real programs."""
 
 import itertools
+import os
 import pathlib
 import tempfile
 import unittest
@@ -20,9 +21,11 @@ class ProgramTest(unittest.TestCase):
         """Writes text or bytes to a file below `folder`, and returns its path."""
         path = self.folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content.encode() if isinstance(content, str) else content)
-        if mode is not None:
-            path.chmod(mode)
+        with path.open("wb") as file:
+            # A program that watches the directory may move the file as soon as it is closed.
+            if mode is not None:
+                os.fchmod(file.fileno(), mode)
+            file.write(content.encode() if isinstance(content, str) else content)
         return path
 
     def script(self, name, commands):
