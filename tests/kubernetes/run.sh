@@ -277,10 +277,12 @@ push_image() {
 }
 
 check_inputs() { # TEST...
-    local program
+    local program available total
     [[ $* != *test_kubernetes* || -x ${HF_ENVIRONMENT:-}/bin/hf ]] || die "set HF_ENVIRONMENT to a directory with bin/hf"
     [[ $* != *test_upgrade* || -x ${SHOAL_RELEASED_BIN:-}/shoal ]] || die "set SHOAL_RELEASED_BIN to a directory with the programs of 0.4.0"
     for program in helm skopeo; do command -v $program >/dev/null || die "$program is not on PATH"; done
+    read -r available total < <(stat --file-system --format '%a %b' "${TMPDIR:-/tmp}")
+    ((100 * available / total > 20)) || die "more than 20 % of ${TMPDIR:-/tmp} must be free, or the chart's mirror caches nothing"
 }
 
 declare -A nodes_of_test=([test_kubernetes]=3 [test_zones]=5 [test_upgrade]=2 [test_guide]=2)
