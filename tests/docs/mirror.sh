@@ -44,4 +44,12 @@ configure_clients() {
     until grep -qs 'successfully booted' containerd.log; do kill -0 $! && sleep 0.1 || return; done
 }
 
+# If a pull ends while ctr updates its progress display, ctr logs the display's cancelled request as an error, although the pull succeeded.
+ctr() {
+    local code=0
+    command ctr "$@" 2>ctr.log || code=$?
+    sed -E '/msg="(failed to get content info|active check failed)" error=".*context canceled/d' ctr.log >&2
+    return "$code"
+}
+
 start_registry && start_mirrors && configure_clients
