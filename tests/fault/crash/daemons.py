@@ -15,7 +15,7 @@ from shoal_testing import programs
 from shoal_testing.processes import PATIENCE, wait_until
 from shoal_testing.tools import tool
 
-from .scenario import Scenario, ready, require, tree
+from .scenario import Scenario, ready, require, reserved_address, tree
 
 
 class Daemon(Scenario):
@@ -39,6 +39,7 @@ class Daemon(Scenario):
 
     def start(self, log, environment=None):
         return programs.Daemon(self.folder / "state", self.target, "--on-done", self.hook, *self.shared.thread_options, *self.more_options,
+                               network=("--listen", "127.0.0.1:0", *programs.NO_DISCOVERY, "--rpc-listen", reserved_address()),
                                log=self.folder / log, prefix=self.rebooted, environment=environment, wait=False)
 
     def torrents(self, daemon):

@@ -7,10 +7,11 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import threading
 
 from shoal_testing.clients import make_torrent
 from shoal_testing.content import digest, large_file
-from shoal_testing.processes import PATIENCE, Background
+from shoal_testing.processes import PATIENCE, Background, free_port
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program
 
@@ -19,6 +20,7 @@ from .power_loss import Disk
 LIBRARY = pathlib.Path(program("shoal")).with_name("libcrash_point.so")
 KIB = 1 << 10
 PIECE = 64 * KIB
+_thread = threading.local()
 
 
 class Broken(AssertionError):
@@ -28,6 +30,14 @@ class Broken(AssertionError):
 def require(holds, what):
     if not holds:
         raise Broken(what)
+
+
+def reserved_address():
+    """The address for the servers that this thread kills. A scenario still sends requests after the kill, and the kernel could by then have
+    given a port of its own choice to another program."""
+    if not hasattr(_thread, "port"):
+        _thread.port = free_port()
+    return f"127.0.0.1:{_thread.port}"
 
 
 def ready(server):

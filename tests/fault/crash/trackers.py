@@ -10,7 +10,7 @@ from shoal_testing.programs import Tracker
 from shoal_testing.web import bearer
 
 from .followers import Channel
-from .scenario import Broken, Scenario, ready, require
+from .scenario import Broken, Scenario, ready, require, reserved_address
 
 
 class TrackerDatabase(Scenario):
@@ -25,7 +25,7 @@ class TrackerDatabase(Scenario):
 
     def start(self, log, environment=None):
         return Tracker("--admin-token", self.TOKEN, db=self.folder / "target" / "tracker.db", log=self.folder / log, environment=environment,
-                       wait=False)
+                       listen=[reserved_address()], wait=False)
 
     def steps(self, tracker):
         for torrent in self.torrents:
