@@ -21,6 +21,8 @@ TEST(ReleaseReaders, AVolumeKeepsTheTreeThatWasCurrent) {
     EXPECT_TRUE(readers.is_in_use(".tree-1", 1));
     EXPECT_FALSE(readers.is_in_use(".tree-2", 1));
     ASSERT_EQ(::umount2((folder / "volume").c_str(), MNT_DETACH), 0);
+    // A mount namespace that another test has just created has a copy of the mount, which this detaches.
+    std::filesystem::remove(folder / "volume");
     EXPECT_FALSE(readers.is_in_use(".tree-1", 2));
 }
 
