@@ -57,7 +57,7 @@ class Sessions {
     void announce_locally(const libtorrent::torrent_handle& torrent) const;
 
     /// For the main network thread.
-    void expect_draft(DraftHooks hooks) { (*disk_)->expect_draft(std::move(hooks)); }
+    disk::Disk& main_disk() { return **disk_; }
 
     [[nodiscard]] std::vector<StripeView> stripe_views() const {
         return stripes_ ? stripes_->views() : std::vector<StripeView>();

@@ -79,8 +79,10 @@ class TorrentSession final : public Swarm {
         const bool lacks_layers = info && lacks_piece_layers(*info);
         lt::error_code error;
         const lt::torrent_handle handle = on_network_thread(session_, [&] {
-            sessions_.expect_draft(spec.draft);
-            return session_.add_torrent(std::move(params), error);
+            sessions_.main_disk().expect_draft(spec.draft);
+            lt::torrent_handle added = session_.add_torrent(std::move(params), error);
+            sessions_.main_disk().expect_draft({});  // after an error, another torrent would get them
+            return added;
         });
         if (error == lt::errors::duplicate_torrent)
             throw Error(ExitCode::kFailed, spec.label, "this torrent has already been added");
@@ -101,6 +103,11 @@ class TorrentSession final : public Swarm {
         at(id).unset_flags(lt::torrent_flags::upload_mode);
         // Not before: libtorrent would hang up on the seeds, and dial them again half a second later.
         forget_unapproved(id);
+    }
+
+    void record_writes(TorrentId id, std::shared_ptr<WrittenFiles> written) override {
+        const lt::torrent_handle& handle = at(id);
+        on_network_thread(session_, [&] { sessions_.main_disk().record_writes(handle, std::move(written)); });
     }
 
     void retry(TorrentId id) override {

@@ -12,6 +12,8 @@
 
 namespace shoal::client {
 
+class WrittenFiles;
+
 /// Verifies the pieces of a draft (manifest/draft.hpp). Until the real hashes arrive, it accepts every piece
 /// and records its hash. For any thread.
 class LateHashes {
@@ -51,6 +53,8 @@ struct DraftHooks {
     std::function<void(std::uint32_t piece)> on_stored{};
     /// Each verified piece starts on its way to the disk at once, because the content will be synced.
     bool write_back = false;
+    /// Records the writes to the files of a download, which need not be a draft.
+    std::shared_ptr<WrittenFiles> written{};
 };
 
 }  // namespace shoal::client

@@ -40,6 +40,8 @@ class Swarm {
     virtual TorrentId add(const TorrentSpec& spec) = 0;
     /// After MetadataReceived: the content may be downloaded.
     virtual void approve(TorrentId torrent) = 0;
+    /// Sets DraftHooks::written for a torrent that was added by its magnet link. Call it before approve().
+    virtual void record_writes(TorrentId torrent, std::shared_ptr<WrittenFiles> written) = 0;
     /// Its files stay unless told otherwise.
     virtual void remove(TorrentId torrent, bool delete_content = false) = 0;
 

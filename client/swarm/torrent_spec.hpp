@@ -32,8 +32,9 @@ struct TorrentSpec {
     /// Of pieces that are not good: which of their blocks of 16 KiB may be. The piece's hash tells when the
     /// others are there.
     std::map<std::uint32_t, std::vector<bool>> blocks;
-    std::string swarm_state;            ///< of an earlier ResumeDataReady; may be empty
-    std::int64_t seconds_active = 0;    ///< until now, where `swarm_state` does not tell
+    std::string swarm_state;          ///< of an earlier ResumeDataReady; may be empty
+    bool keeps_blocks = true;         ///< the files still have the unfinished pieces that `swarm_state` lists
+    std::int64_t seconds_active = 0;  ///< until now, where `swarm_state` does not tell
     std::int64_t seconds_seeding = 0;   ///< of these, since it was complete
     std::vector<std::string> trackers;  ///< beside the manifest's own, all in one tier
     std::vector<Endpoint> peers;        ///< dialled at once

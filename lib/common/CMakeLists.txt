@@ -40,6 +40,7 @@ add_library(shoal_common STATIC
   posix/usable_cores.cpp
   posix/usable_memory.cpp
   posix/wake_event.cpp
+  posix/writer_watch.cpp
   text/base64.cpp
   text/bencode_writer.cpp
   text/display_width.cpp

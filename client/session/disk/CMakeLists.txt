@@ -15,6 +15,6 @@ add_library(shoal_disk STATIC
   storage_jobs.cpp
   writable_mapping.cpp)
 target_link_libraries(shoal_disk
-  PUBLIC shoal_common shoal_hashing shoal_metrics LibtorrentRasterbar::torrent-rasterbar
-  PRIVATE shoal_swarm shoal_warnings)
+  PUBLIC shoal_common shoal_hashing shoal_metrics shoal_swarm LibtorrentRasterbar::torrent-rasterbar
+  PRIVATE shoal_warnings)
 target_precompile_headers(shoal_disk PRIVATE <libtorrent/session.hpp> <libtorrent/disk_interface.hpp>)

@@ -107,6 +107,13 @@ class DiskIo final : public Disk {
 
     void expect_draft(DraftHooks hooks) override { next_draft_ = std::move(hooks); }
 
+    void record_writes(const lt::torrent_handle& torrent, std::shared_ptr<WrittenFiles> written) override {
+        for (const SlotPointer& slot : slots_)
+            if (slot && slot->torrent.lock() == torrent.native_handle())
+                alone<int>(
+                    slot, [written](Storage& storage, int&) { storage.record_writes(written); }, [](int) {});
+    }
+
     void async_read(storage_index_t index, const lt::peer_request& request, BlockReader::Handler handler,
                     disk_job_flags_t) override {
         ++sent_;

@@ -57,6 +57,8 @@ class Disk : public lt::disk_interface {
                                const Stripe& stripe) = 0;
     /// Gives these to the torrent that is added next.
     virtual void expect_draft(DraftHooks hooks) = 0;
+    /// See Swarm::record_writes.
+    virtual void record_writes(const lt::torrent_handle& torrent, std::shared_ptr<WrittenFiles> written) = 0;
 };
 
 std::unique_ptr<Disk> make_disk_io(lt::io_context& network, const lt::settings_interface& settings,

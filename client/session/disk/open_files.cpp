@@ -14,28 +14,28 @@
 namespace shoal::client::disk {
 namespace {
 
-int open_for_writing(const std::string& path, std::int64_t size, mode_t permissions) {
-    int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, permissions);
-    if (descriptor < 0 && errno == ENOENT) {
-        if (const std::error_code error = create_parents(path)) {
-            errno = error.value();
-            return -1;
-        }
-        descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, permissions);
-    }
-    if (descriptor < 0) return -1;
-    struct stat info {};
-    const bool known = ::fstat(descriptor, &info) == 0;
-    // Releases share read-only files, whose mode does not stop root.
-    const bool shared = known && info.st_nlink > 1 && (info.st_mode & S_IWUSR) == 0;
-    // Its full length at once, with holes: readers of the parts that are there then never meet an early end.
-    if (!known || shared || (info.st_size < size && ::ftruncate(descriptor, size) != 0)) {
-        const int reason = shared ? EACCES : errno;
-        ::close(descriptor);
-        errno = reason;
+/// Only its owner may create a staging directory, because it has a lock and may have to be private.
+bool is_in_deleted_staging(const std::string& path) {
+    const std::size_t name = path.find("/.shoal-");
+    const std::size_t below = name == std::string::npos ? name : path.find('/', name + 1);
+    return below != std::string::npos &&
+           ::access(path.substr(0, path.find('/', below + 1)).c_str(), F_OK) != 0;
+}
+
+int open_for_writing(const WriteTarget& target) {
+    const char* const path = target.path.c_str();
+    const int flags = O_RDWR | O_CLOEXEC | (target.written ? O_NOFOLLOW : 0);
+    // A new file would have zeros in place of the pieces that the session counts.
+    if (target.written && target.written->expected(target.number).value_or(FileStamp()).size > 0)
+        return ::open(path, flags);
+    const int descriptor = ::open(path, flags | O_CREAT, target.permissions);
+    if (descriptor >= 0 || errno != ENOENT || (target.written && is_in_deleted_staging(target.path)))
+        return descriptor;
+    if (const std::error_code error = create_parents(target.path)) {
+        errno = error.value();
         return -1;
     }
-    return descriptor;
+    return ::open(path, flags | O_CREAT, target.permissions);
 }
 
 }  // namespace
@@ -77,28 +77,51 @@ OpenFile::OpenFile(int descriptor, OnLoss on_loss)
     : descriptor_(descriptor), on_loss_(std::move(on_loss)), opened_(stamp()) {}
 
 FileStamp OpenFile::stamp() const {
-    struct stat info {};
-    return ::fstat(descriptor_, &info) == 0 ? FileStamp::of(info).size_and_time() : FileStamp();
+    return stamp_of_open_file(descriptor_).value_or(FileStamp()).size_and_time();
 }
 
 bool OpenFile::as_opened() const {
     return stamp() == opened_;
 }
 
-int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const {
-    // An ordinary write is the cheapest, but it would have to wait for the one in progress.
-    if (writers_ > 0) {
-        std::call_once(map_once_,
-                       [this] { mapping_.emplace(descriptor_, static_cast<std::int64_t>(opened_.size)); });
-        if (mapping_->write(offset, parts, bytes)) return 0;
+int OpenFile::prepare(const WriteTarget& target) {
+    constexpr std::int64_t kMinWatchedBytes = 1 << 20;  // a smaller file is written within a moment
+    struct stat info {};
+    if (::fstat(descriptor_, &info) != 0) return errno;
+    // Releases share read-only files, whose mode does not stop root.
+    if (info.st_nlink > 1 && (info.st_mode & S_IWUSR) == 0) return EACCES;
+    if (target.written) {
+        recorder_.emplace(target.written, target.number, descriptor_);
+        if (target.size >= kMinWatchedBytes || target.written->is_remote()) recorder_->watch(target.path);
     }
-    ++writers_;
-    const int reason = write_at(descriptor_, offset, parts);
-    --writers_;
-    return reason;
+    if (info.st_size >= target.size) return 0;
+    // Its full length at once, with holes: readers of the parts that are there then never meet an early end.
+    opened_.size = static_cast<std::uint64_t>(target.size);
+    return modify([&] { return ::ftruncate(descriptor_, target.size) == 0 ? 0 : errno; });
+}
+
+int OpenFile::modify(const std::function<int()>& operation) const {
+    return recorder_ ? recorder_->write(operation) : operation();
+}
+
+int OpenFile::write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const {
+    return modify([&] {
+        // An ordinary write is the cheapest, but it would have to wait for the one in progress.
+        if (writers_ > 0) {
+            std::call_once(map_once_, [this] {
+                mapping_.emplace(descriptor_, static_cast<std::int64_t>(opened_.size));
+            });
+            if (mapping_->write(offset, parts, bytes)) return 0;
+        }
+        ++writers_;
+        const int reason = write_at(descriptor_, offset, parts);
+        --writers_;
+        return reason;
+    });
 }
 
 OpenFile::~OpenFile() {
+    recorder_.reset();
     if (::close(descriptor_) != 0 && on_loss_) on_loss_(errno);
 }
 
@@ -118,17 +141,23 @@ OpenFiles::File OpenFiles::find(Owner owner, int index, bool for_writing) {
 }
 
 OpenFiles::File OpenFiles::open(Owner owner, int index, const std::string& path) {
-    return remember(owner, index, ::open(path.c_str(), O_RDONLY | O_CLOEXEC), nullptr);
+    const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+    return descriptor < 0 ? nullptr : remember(owner, index, std::make_shared<OpenFile>(descriptor, nullptr));
 }
 
-OpenFiles::File OpenFiles::create(Owner owner, int index, const std::string& path, std::int64_t size,
-                                  mode_t permissions, OpenFile::OnLoss on_loss) {
-    return remember(owner, index, open_for_writing(path, size, permissions), std::move(on_loss));
-}
-
-OpenFiles::File OpenFiles::remember(Owner owner, int index, int descriptor, OpenFile::OnLoss on_loss) {
+OpenFiles::File OpenFiles::create(Owner owner, int index, const WriteTarget& target,
+                                  OpenFile::OnLoss on_loss) {
+    const int descriptor = open_for_writing(target);
     if (descriptor < 0) return nullptr;
-    auto file = std::make_shared<const OpenFile>(descriptor, std::move(on_loss));
+    auto file = std::make_shared<OpenFile>(descriptor, std::move(on_loss));
+    const int reason = file->prepare(target);
+    if (reason == 0) return remember(owner, index, file);
+    file.reset();
+    errno = reason;
+    return nullptr;
+}
+
+OpenFiles::File OpenFiles::remember(Owner owner, int index, const File& file) {
     const Lock lock(mutex_);
     const Key key{owner, index};
     if (const auto found = by_key_.find(key); found != by_key_.end()) {

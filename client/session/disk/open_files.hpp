@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "client/session/disk/writable_mapping.hpp"
+#include "client/swarm/written_files.hpp"
 #include "common/base/mutex.hpp"
 #include "common/posix/file_stamp.hpp"
 
@@ -30,6 +31,15 @@ int write_at(int descriptor, std::int64_t offset, std::span<iovec> parts);
 
 /// Creates the missing directories above `path`.
 std::error_code create_parents(const std::string& path);
+
+/// A file to open for writing.
+struct WriteTarget {
+    std::string path;
+    std::int64_t size = 0;                    ///< a shorter file is extended to it
+    mode_t permissions = 0666;                ///< of a new file, before the umask applies
+    std::shared_ptr<WrittenFiles> written{};  ///< records the writes; may be null
+    std::size_t number = 0;                   ///< in `written`
+};
 
 /// A file descriptor that is closed with its last user.
 class OpenFile {
@@ -48,6 +58,10 @@ class OpenFile {
     [[nodiscard]] bool writable() const { return on_loss_ != nullptr; }
     /// Has it the size and the time of modification that it was opened with?
     [[nodiscard]] bool as_opened() const;
+    /// Call this once, before the first write. Returns 0 or errno.
+    int prepare(const WriteTarget& target);
+    /// Runs an operation that modifies the file, and records it. Both return 0 or errno.
+    int modify(const std::function<int()>& operation) const;
     /// Writes all of `parts`, which it may change. For any thread.
     /// @return 0, or errno
     int write(std::int64_t offset, std::span<iovec> parts, std::int64_t bytes) const;
@@ -58,6 +72,7 @@ class OpenFile {
     int descriptor_;
     OnLoss on_loss_;
     FileStamp opened_;
+    std::optional<WrittenFiles::Writer> recorder_;
     mutable std::atomic<int> writers_ = 0;  ///< threads in an ordinary write
     mutable std::once_flag map_once_;
     mutable std::optional<WritableMapping> mapping_;
@@ -77,11 +92,8 @@ class OpenFiles {
     /// Opens `path` for reading and remembers it as file `index` of `owner`.
     /// @return null where it fails, and errno says why
     File open(Owner owner, int index, const std::string& path);
-    /// The same for writing too. It is created, with the folders above it, and made `size` bytes long where
-    /// it is shorter.
-    /// @param permissions  of a new file, less the process's umask
-    File create(Owner owner, int index, const std::string& path, std::int64_t size, mode_t permissions,
-                OpenFile::OnLoss on_loss);
+    /// The same for writing too. A missing file is created with its directories, unless it had recorded data.
+    File create(Owner owner, int index, const WriteTarget& target, OpenFile::OnLoss on_loss);
     void close_all(Owner owner);
 
   private:
@@ -91,7 +103,7 @@ class OpenFiles {
         File file;
     };
 
-    File remember(Owner owner, int index, int descriptor, OpenFile::OnLoss on_loss);
+    File remember(Owner owner, int index, const File& file);
     void forget_oldest() SHOAL_REQUIRES(mutex_);
 
     Mutex mutex_;

@@ -59,6 +59,18 @@ bool copy_out(const Storage& storage, lt::file_index_t file, int parts, lt::stor
     return true;
 }
 
+/// Returns whether another program may have changed a file, and with it any copy of its data.
+bool was_changed(const Storage& storage, std::size_t number, const std::string& path) {
+    WrittenFiles* const written = storage.recorded_writes();
+    return written != nullptr && !written->is_unchanged(number, [&] { return stamp_of(path); });
+}
+
+/// Records a file that has been taken out of the parts file or put into it.
+void record_file(const Storage& storage, lt::file_index_t file) {
+    if (WrittenFiles* const written = storage.recorded_writes())
+        written->reset(storage.recorded_number(file), stamp_of(storage.path_of(file)));
+}
+
 }  // namespace
 
 bool left_in_parts(const Storage& storage, lt::file_index_t file) {
@@ -82,6 +94,11 @@ bool left_in_parts(const Storage& storage, lt::file_index_t file) {
 }
 
 bool take_out_of_parts(Storage& storage, lt::file_index_t file, lt::storage_error& error) {
+    const bool changed =
+        was_changed(storage, storage.recorded_number(storage.files().end_file()), storage.parts_path());
+    // A file that was deleted before it became unwanted never got into the parts file.
+    const bool had_data = was_changed(storage, storage.recorded_number(file), storage.path_of(file));
+    if (changed || had_data) storage.recorded_writes()->mark_changed(storage.recorded_number(file));
     if (::access(storage.parts_path().c_str(), F_OK) != 0) {
         storage.mark_in_parts(file, false);
         return true;
@@ -93,9 +110,13 @@ bool take_out_of_parts(Storage& storage, lt::file_index_t file, lt::storage_erro
     if (holds_data(parts->descriptor(), start, bytes) && !copy_out(storage, file, parts->descriptor(), error))
         return false;
     storage.mark_in_parts(file, false);
+    if (!changed && !had_data) record_file(storage, file);
     // Its place there is free again; a file system that can't punch holes keeps it until the torrent goes.
-    [[maybe_unused]] const int punched =
-        ::fallocate(parts->descriptor(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, start, bytes);
+    parts->modify([&] {
+        return ::fallocate(parts->descriptor(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, start, bytes) == 0
+                   ? 0
+                   : errno;
+    });
     return true;
 }
 
@@ -106,7 +127,8 @@ bool put_into_parts(Storage& storage, lt::file_index_t file, lt::storage_error& 
         const OpenFiles::File parts = storage.open_parts(file, true, error);
         if (!parts) return false;
         const std::int64_t start = storage.files().file_offset(file);
-        if (const int reason = copy_data(from->descriptor(), 0, bytes, parts->descriptor(), start)) {
+        if (const int reason = parts->modify(
+                [&] { return copy_data(from->descriptor(), 0, bytes, parts->descriptor(), start); })) {
             storage.write_failed(storage.parts_path(), reason);
             fail(error, reason, file, lt::operation_t::partfile_write);
             return false;
@@ -114,10 +136,13 @@ bool put_into_parts(Storage& storage, lt::file_index_t file, lt::storage_error& 
     }
     storage.close_files();
     if (!storage.intact(error)) return false;
+    if (was_changed(storage, storage.recorded_number(file), storage.path_of(file)))
+        storage.recorded_writes()->mark_changed(storage.recorded_writes()->parts_file());
     if (::unlink(storage.path_of(file).c_str()) != 0) {
         fail(error, errno, file, lt::operation_t::file_remove);
         return false;
     }
+    record_file(storage, file);
     storage.mark_in_parts(file);
     return true;
 }

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -51,6 +52,20 @@ Storage::Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss
       parts_name_(fmt::format(".{}.parts", hex(params.info_hash.to_string()))),
       choices_(params.priorities) {
     losses_->report = std::move(on_loss);
+    if (draft_.written) record_writes(draft_.written);
+}
+
+void Storage::record_writes(std::shared_ptr<WrittenFiles> written) {
+    padding_.clear();
+    for (const lt::file_index_t file : files_.file_range())
+        if (files_.pad_file_at(file)) padding_.push_back(file);
+    // If libtorrent counts other files than the owner does, that finds the files changed and hashes them.
+    if (recorded_number(files_.end_file()) == written->parts_file()) recorded_ = std::move(written);
+}
+
+std::size_t Storage::recorded_number(lt::file_index_t file) const {
+    const auto before = std::lower_bound(padding_.begin(), padding_.end(), file) - padding_.begin();
+    return static_cast<std::size_t>(static_cast<int>(file) - before);
 }
 
 void Storage::Losses::add(const std::string& path, int reason) {
@@ -158,7 +173,11 @@ std::string Storage::parts_path() const {
 }
 
 OpenFiles::File Storage::create(int index, const std::string& path, std::int64_t size, mode_t mode) {
-    return open_files_.create(this, index, path, size, mode,
+    const Lock lock(creating_);
+    if (OpenFiles::File known = open_files_.find(this, index, true)) return known;
+    const std::size_t number =
+        recorded_number(index == kPartsIndex ? files_.end_file() : lt::file_index_t(index));
+    return open_files_.create(this, index, {path, size, mode, recorded_, number},
                               [losses = losses_, path](int reason) { losses->add(path, reason); });
 }
 
@@ -209,7 +228,10 @@ bool Storage::write_new_file(const Extent& extent, std::span<iovec> parts, lt::s
     if (const int reason = write_at(file.get(), 0, parts)) {
         write_failed(path, reason);
         fail(error, reason, extent.file, lt::operation_t::file_write);
-    } else if (file.close() != 0) {
+        return true;
+    }
+    if (recorded_) recorded_->reset(recorded_number(extent.file), stamp_of_open_file(file.get()));
+    if (file.close() != 0) {
         losses_->add(path, errno);
         intact(error);
     }

@@ -92,6 +92,11 @@ class Storage {
     OpenFiles::File open(lt::file_index_t file, bool for_writing, lt::storage_error& error);
     /// @param file  for whom, and what an error names: libtorrent looks the file of a failed hash up
     OpenFiles::File open_parts(lt::file_index_t file, bool for_writing, lt::storage_error& error);
+    void record_writes(std::shared_ptr<WrittenFiles> written);
+    /// Null unless the writes are recorded.
+    [[nodiscard]] WrittenFiles* recorded_writes() const { return recorded_.get(); }
+    /// Returns a file's number in recorded_writes().
+    [[nodiscard]] std::size_t recorded_number(lt::file_index_t file) const;
     void set_folder(std::string folder);
     void set_files(std::unique_ptr<lt::file_storage> renamed) { renamed_ = std::move(renamed); }
     void set_choice(lt::file_index_t file, lt::download_priority_t choice);
@@ -136,6 +141,9 @@ class Storage {
     const std::int64_t total_size_;
     const bool read_only_;
     const DraftHooks draft_;
+    std::shared_ptr<WrittenFiles> recorded_;
+    std::vector<lt::file_index_t> padding_;  ///< in ascending order, if the writes are recorded
+    Mutex creating_;  ///< a second descriptor for writing would pass for that of another program
     hashing::ZeroDigests zero_digests_;
     mutable std::shared_mutex in_use_;
     mutable Mutex turnstile_;  ///< without it, overlapping reads would keep an exclusive job out forever

@@ -94,6 +94,7 @@ lt::add_torrent_params from_manifest(const TorrentSpec& spec) {
     params.file_priorities = file_priorities(params.ti->files(), spec.file_choices);
     params.piece_priorities.clear();  // of an earlier choice of files
     params.verified_pieces.clear();
+    if (!spec.keeps_blocks) params.unfinished_pieces.clear();
     if (spec.check) return params;
     params.have_pieces.resize(params.ti->num_pieces(), false);
     for (std::size_t piece = 0; piece < spec.have.size(); ++piece) {

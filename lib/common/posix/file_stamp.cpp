@@ -21,4 +21,10 @@ std::optional<FileStamp> stamp_of(const std::filesystem::path& path) {
     return FileStamp::of(status);
 }
 
+std::optional<FileStamp> stamp_of_open_file(int descriptor) {
+    struct stat status {};
+    if (::fstat(descriptor, &status) != 0) return std::nullopt;
+    return FileStamp::of(status);
+}
+
 }  // namespace shoal

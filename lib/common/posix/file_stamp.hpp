@@ -35,5 +35,7 @@ struct FileStamp {
 
 /// Does not follow a symbolic link. Returns nothing, with errno set, if lstat(2) fails.
 std::optional<FileStamp> stamp_of(const std::filesystem::path& path);
+/// The same with fstat(2).
+std::optional<FileStamp> stamp_of_open_file(int descriptor);
 
 }  // namespace shoal

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <map>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "client/swarm/swarm.hpp"
+#include "client/swarm/written_files.hpp"
 
 namespace shoal::client {
 
@@ -24,6 +26,14 @@ class FakeSwarm : public Swarm {
         std::vector<std::uint64_t> files_done;
         std::vector<bool> have;
         TorrentStatus status;
+
+        /// Writes a whole file as the session would.
+        /// @param file  its number in the manifest
+        void store(std::size_t file, const std::filesystem::path& path, const std::string& bytes) const {
+            std::filesystem::create_directories((spec.folder / path).parent_path());
+            std::ofstream(spec.folder / path) << bytes;
+            if (spec.draft.written) spec.draft.written->reset(file, stamp_of(spec.folder / path));
+        }
     };
 
     std::map<TorrentId, Entry> torrents;
@@ -44,6 +54,9 @@ class FakeSwarm : public Swarm {
     void add_piece(TorrentId id, std::uint32_t, std::vector<char>) override { called("add_piece", id); }
     void prefer_pieces(TorrentId id, std::uint32_t, std::uint32_t) override { called("prefer_pieces", id); }
     void approve(TorrentId id) override { called("approve", id); }
+    void record_writes(TorrentId id, std::shared_ptr<WrittenFiles> written) override {
+        torrents.at(id).spec.draft.written = std::move(written);
+    }
     void remove(TorrentId id, bool delete_content) override {
         called(delete_content ? "delete" : "remove", id);
         torrents.erase(id);
