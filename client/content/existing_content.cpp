@@ -45,6 +45,18 @@ std::string file_path_text(const manifest::Manifest& manifest, const manifest::F
     return manifest.single_file ? path.native() : path.native() + '/' + file.path;
 }
 
+StampsByPath stamps_below(const manifest::Manifest& manifest, const fs::path& root,
+                          const manifest::PathSet& skipped) {
+    StampsByPath stamps;
+    if (!is_there(root)) return stamps;
+    for (const manifest::FileEntry& file : manifest.files) {
+        std::string path = file_path_text(manifest, file, root);
+        if (file.pad || skipped.contains(path)) continue;
+        if (const auto stamp = stamp_of(path)) stamps.emplace(std::move(path), *stamp);
+    }
+    return stamps;
+}
+
 std::string tree_difference(const manifest::Manifest& manifest, const fs::path& path, manifest::Match match) {
     struct stat info {};
     if (::stat(path.c_str(), &info) != 0) return errno == ENOENT ? "it is missing" : "it cannot be read";

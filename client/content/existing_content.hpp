@@ -3,8 +3,10 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
+#include "common/posix/file_stamp.hpp"
 #include "hashing/content.hpp"
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
@@ -61,6 +63,13 @@ std::vector<bool> good_pieces(const std::string& manifest_bytes, const manifest:
 
 /// Bytes that the content will still take on its file system; sparse files count what they hold.
 std::uint64_t missing_space(const manifest::Manifest& manifest, const std::filesystem::path& path);
+
+using StampsByPath = std::unordered_map<std::string, FileStamp>;
+
+/// Returns the stamps of the manifest's files that exist below `root`, by their file_path_text().
+/// @param skipped  paths on disk to leave out
+StampsByPath stamps_below(const manifest::Manifest& manifest, const std::filesystem::path& root,
+                          const manifest::PathSet& skipped = {});
 
 /// The path on disk of a file of the manifest, `path` being where the content's root is.
 std::filesystem::path file_path(const manifest::Manifest& manifest, const manifest::FileEntry& file,

@@ -59,6 +59,10 @@ std::string boot_of_machine() {
     }
 }
 
+bool is_current_boot(const std::string& boot) {
+    return !boot.empty() && boot == boot_of_machine();
+}
+
 void note_verified(const manifest::Manifest& manifest, const fs::path& content) {
     // Setting the attribute changes the ctime of a single file, so the note has to predict that time.
     const std::int64_t margin_ns = manifest.single_file ? 10'000'000 : 0;

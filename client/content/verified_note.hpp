@@ -9,6 +9,8 @@ namespace shoal::client {
 
 /// Differs after each start of the machine; empty where the system does not tell.
 std::string boot_of_machine();
+/// Returns whether this is known to be the present result of boot_of_machine().
+bool is_current_boot(const std::string& boot);
 
 /// Notes at content that was verified and has just got its place that this is so: in the extended attribute
 /// `user.shoal.verified` of its file or folder. Where the file system takes none, nothing is noted.

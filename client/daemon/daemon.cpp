@@ -305,12 +305,17 @@ class Daemon::Parts {
         const SteadyTime limit = std::chrono::steady_clock::now() + kStopLimit;
         loop_.drain([this] { engine_.flush_state(); });
         stop_serving();
+        const auto run_until = [this](auto done, SteadyTime deadline) {
+            while (!(engine_.*done)() && std::chrono::steady_clock::now() < deadline) {
+                for (const client::Event& event : swarm_->wait(std::chrono::milliseconds(100)))
+                    engine_.handle(event);
+                engine_.continue_saving();
+            }
+        };
+        engine_.pause_downloads();
+        run_until(&SwarmEngine::flushed, limit - kStopLimit / 2);  // a hung disk must not prevent the save
         engine_.save_all();
-        while (!engine_.saved() && std::chrono::steady_clock::now() < limit) {
-            for (const client::Event& event : swarm_->wait(std::chrono::milliseconds(100)))
-                engine_.handle(event);
-            engine_.continue_saving();
-        }
+        run_until(&SwarmEngine::saved, limit);
         engine_.end_session();
         engine_.flush_state();
         if (!engine_.saved()) log::error("stopped before all state was saved");

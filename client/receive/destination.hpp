@@ -85,6 +85,8 @@ class Destination {
     /// The object that holds the lock. It is created on first use.
     StagingFolder& staging();
     [[nodiscard]] bool has_staging() const { return staging_ != nullptr; }
+    /// Whether the staging directory that was opened is still there.
+    [[nodiscard]] bool holds_staging() const { return has_staging() && staging_->is_intact(); }
     std::unique_ptr<StagingFolder> exchange_staging(std::unique_ptr<StagingFolder> other = nullptr) {
         return std::exchange(staging_, std::move(other));
     }
@@ -106,6 +108,7 @@ class Destination {
                                      OlderVersion older = {}) const;
     /// Takes the job's result. The delivery checks that these hard links have not changed.
     void set_linked(std::vector<StampedFile> linked) { linked_ = std::move(linked); }
+    [[nodiscard]] const std::vector<StampedFile>& linked() const { return linked_; }
     [[nodiscard]] bool has_linked() const { return !linked_.empty(); }
 
     // Delivery.

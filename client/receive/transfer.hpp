@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "client/receive/destination.hpp"
+#include "client/receive/staged_check.hpp"
+#include "client/receive/staged_files.hpp"
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/webseed/web_seeds.hpp"
@@ -13,7 +15,8 @@
 namespace shoal::client {
 
 /// Connects a Destination to a Swarm: it adds and removes the torrent, and handles its metadata, web seeds,
-/// announces and flushes. Its owner queues it, stores its progress and passes its events on.
+/// announces and flushes. Before a download resumes or is delivered, it checks that the staged files still
+/// hold the verified pieces. Its owner queues it, stores its progress and passes its events on.
 class Transfer {
   public:
     explicit Transfer(Destination& destination) : destination_(destination) {}
@@ -27,12 +30,46 @@ class Transfer {
     /// Takes the result of Destination::reuse_job() for the next join(). Returns the verified pieces.
     std::vector<bool> start_from(ReusedContent reused);
     [[nodiscard]] bool has_reused() const { return blocks_.has_value(); }
+    /// Compares the staged files with the record of an earlier run that had these pieces, for the next
+    /// join().
+    const StagedFiles& resume(const manifest::Manifest& manifest, const std::vector<bool>& have,
+                              const ResumeRecord& record);
+    /// Null unless it is resuming or downloading.
+    [[nodiscard]] const StagedFiles* files() const { return files_.get(); }
     /// Adds the torrent, or lets one that has joined by its magnet link go on to the content.
     /// @param swarm     outlives this object
     /// @param spec      its paths and file choices come from the destination
     /// @param manifest  the parsed `spec.manifest`; null for a magnet link
     void join(Swarm& swarm, TorrentSpec spec, const manifest::Manifest* manifest = nullptr);
     void leave(bool delete_content = false);
+
+    enum class Files {
+        kIntact,
+        kHashing,  ///< call poll_check() until that ends
+        kDamaged,  ///< call leave_damaged(), and join again
+    };
+    /// Hashes the unchecked pieces in the background. Call it after join().
+    /// @param manifest_bytes  has the hashes of those pieces
+    void start_check(const std::string& manifest_bytes, const manifest::Manifest& manifest);
+    /// Null unless pieces are being hashed.
+    [[nodiscard]] const StagedCheck* check() const { return check_.get(); }
+    Files poll_check();
+    /// Checks a complete and flushed download. Throws Error if its files keep changing.
+    Files check_for_delivery(const std::string& manifest_bytes, const manifest::Manifest& manifest);
+    /// Checks an unfinished download after a pause or a failure, and returns whether it is kDamaged. Throws
+    /// likewise.
+    [[nodiscard]] bool is_damaged(const manifest::Manifest& manifest);
+    /// Returns whether a change to the staged files would explain this failure.
+    [[nodiscard]] static bool suggests_damage(const TorrentFailed& failure);
+    /// The same for a wrong piece, for which the session would ban the peer that sent it.
+    [[nodiscard]] bool suggests_damage(const PieceRejected&) const {
+        return files_ && files_->written()->saw_change();
+    }
+    /// Returns the pieces for the next join(). Without any, the owner must open the staging directory again
+    /// and hash what that holds.
+    std::optional<std::vector<bool>> leave_damaged();
+    /// Calls Destination::deliver(), once check_for_delivery() has returned kIntact.
+    bool deliver(const manifest::Manifest& manifest, DeliveryOptions options);
 
     void start_web_seeds(webseed::WebSeedWatch& watch, const std::string& manifest_bytes,
                          const manifest::Manifest& manifest, WebSeeds::OnFailure on_failure,
@@ -49,15 +86,25 @@ class Transfer {
     void flush();
     /// Counts the Flushed event that follows Finished.
     void expect_flush() { ++flushes_; }
+    [[nodiscard]] bool awaits_flush() const { return flushes_ > 0; }
     /// Takes a Flushed event. Returns whether it is the last: an earlier one does not cover later pieces.
     [[nodiscard]] bool flushed() { return flushes_ == 0 || --flushes_ == 0; }
 
   private:
+    /// Prepares `files_` for a session that is to download, and corrects the pieces with which it starts.
+    void track_files(const manifest::Manifest& manifest, TorrentSpec& spec);
+    /// Returns whether the staging directory or its files have changed.
+    bool find_change(const manifest::Manifest& manifest);
+
     Destination& destination_;
     Swarm* swarm_ = nullptr;
     TorrentId id_ = 0;
     int flushes_ = 0;
+    int changes_ = 0;  ///< that were found since the last delivery
     std::optional<HeldBlocks> blocks_;
+    std::unique_ptr<StampsByPath> reused_stamps_;  ///< from start_from() until join()
+    std::unique_ptr<StagedFiles> files_;
+    std::unique_ptr<StagedCheck> check_;
     std::unique_ptr<WebSeeds> web_seeds_;
     ReannounceRule reannounce_;
 };

@@ -214,6 +214,7 @@ std::string write_record(const TorrentRecord& record) {
     write("pieces", record.have.size());
     write("have", encode_bit_field(record.have));
     write("swarm_state", encode_base64(record.swarm_state));
+    if (!record.staged_files.empty()) write("staged_files", encode_base64(record.staged_files));
     return record_text(document);
 }
 
@@ -241,6 +242,8 @@ TorrentRecord read_record(const std::string& text) {
         record.content_mark = *mark;
         record.have = have_from(read);
         record.swarm_state = decoded(document.at("swarm_state"), "swarm_state");
+        if (document.contains("staged_files"))
+            record.staged_files = decoded(document.at("staged_files"), "staged_files");
         return record;
     });
 }

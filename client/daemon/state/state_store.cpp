@@ -212,6 +212,7 @@ void StateStore::save_soon(TorrentRecord record, bool keep_swarm_state) {
     if (keep_swarm_state && gathered.record.number != 0 && !gathered.keep_swarm_state) {
         record.have = std::move(gathered.record.have);
         record.swarm_state = std::move(gathered.record.swarm_state);
+        record.staged_files = std::move(gathered.record.staged_files);
         keep_swarm_state = false;
     }
     gathered = {std::move(record), keep_swarm_state};
@@ -246,6 +247,7 @@ void StateStore::take_swarm_state(TorrentRecord& record) {
         TorrentRecord saved = read_record(*text);
         record.have = std::move(saved.have);
         record.swarm_state = std::move(saved.swarm_state);
+        if (record.needs_delivery()) record.staged_files = std::move(saved.staged_files);
     } catch (const Error&) {
         return;  // damaged, and about to be replaced
     }

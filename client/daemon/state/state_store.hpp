@@ -37,6 +37,7 @@ struct TorrentRecord : TorrentProperties, client::DestinationRecord {
     std::uint64_t content_mark = 0;  ///< of complete content in its place, see ContentWatch; 0: none
     std::vector<bool> have;          ///< one element a piece
     std::string swarm_state;         ///< opaque, of the session
+    std::string staged_files;        ///< an encoded ResumeRecord that goes with `have`; may be empty
 };
 
 /// The session's settings that the control port changed, and its totals.

@@ -63,9 +63,10 @@ void ContentDelivery::flushed(Torrent& torrent) {
         if (torrent.record.is_unverified() || !torrent.destination.has_staging()) return;
     }
     const TorrentRecord& record = torrent.record;
-    auto facts = std::make_unique<const manifest::Manifest>(
-        manifest::parse_manifest(parts_.store.manifest(record.number).value_or(""), record.name));
-    if (!torrent.destination.resume_delivery(*facts) && !deliver(torrent, *facts, std::move(flushing)))
+    const std::string bytes = parts_.store.manifest(record.number).value_or("");
+    auto facts = std::make_unique<const manifest::Manifest>(manifest::parse_manifest(bytes, record.name));
+    const bool resumed = torrent.destination.holds_staging() && torrent.destination.resume_delivery(*facts);
+    if (!resumed && !(are_intact(torrent, bytes, *facts) && deliver(torrent, *facts, std::move(flushing))))
         return;
     std::map<std::uint32_t, std::string> paths;
     for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
@@ -75,6 +76,19 @@ void ContentDelivery::flushed(Torrent& torrent) {
     torrent.begin_delivery({paths.size(), false, std::move(facts)});
     record.is_staged() ? parts_.swarm.move(torrent.transfer.id(), record.folder)
                        : parts_.swarm.place_files(torrent.transfer.id(), paths);
+}
+
+bool ContentDelivery::are_intact(Torrent& torrent, const std::string& manifest_bytes,
+                                 const manifest::Manifest& facts) {
+    using Files = client::Transfer::Files;
+    const Files files = torrent.transfer.check_for_delivery(manifest_bytes, facts);
+    if (files == Files::kDamaged) starter_.repair(torrent);
+    if (files == Files::kHashing) {
+        starter_.jobs().cancel(torrent.number());  // a comparison is out of date
+        torrent.await_flush();
+        starter_.await_check(torrent);
+    }
+    return files == Files::kIntact;
 }
 
 bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manifest& facts,
@@ -123,7 +137,7 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts,
     if (awaits_comparison(torrent, facts, flushing)) return false;
     if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
     if (torrent.record.is_repair()) options.superseded = parts_.places.files_of_other_owners(torrent);
-    return destination.deliver(facts, options);
+    return torrent.transfer.deliver(facts, std::move(options));
 }
 
 void ContentDelivery::take_over_place(Torrent& torrent) {

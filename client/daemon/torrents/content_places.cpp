@@ -180,6 +180,16 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
         store_.save(record);
     };
     if (client::recover_delivery(destination, facts, save)) spec.have.clear();
+    if (record.needs_delivery() && client::any_set(spec.have) && !torrent.transfer.has_reused()) {
+        const client::StagedFiles* files = torrent.transfer.files();
+        if (files == nullptr)
+            files = &torrent.transfer.resume(
+                facts, spec.have,
+                client::decode_resume_record(record.staged_files).value_or(client::ResumeRecord()));
+        spec.have = files->remaining(std::move(spec.have));
+        // The session checks a paused torrent only when it is started.
+        if (files->needs_full_check() && record.started) spec.have.clear();
+    }
     const bool was_unverified = record.is_unverified();
     if (client::reconcile_pieces(destination, facts, torrent.match(), spec.have, record.done_at != 0,
                                  [&] { return other_owner(torrent) != nullptr; })) {

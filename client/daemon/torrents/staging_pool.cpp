@@ -21,7 +21,8 @@ void remove_staging(client::StagingFolder& staging) {
 StagingPool::StagingPool(StateSaver& saver, const JoinQueue& queue) : saver_(saver), queue_(queue) {}
 
 void StagingPool::open(Torrent& torrent) {
-    if (torrent.destination.has_staging()) return;
+    if (torrent.destination.holds_staging()) return;
+    torrent.destination.exchange_staging();
     auto staging = std::make_unique<client::StagingFolder>(torrent.record.folder, torrent.record.hash);
     bool open = false;
     while (!open && !spares_.empty()) {

@@ -90,6 +90,10 @@ void StateSaver::write_soon(const Torrent& torrent, const client::ResumeDataRead
     TorrentRecord record = torrent.as_saved(clock_());
     record.have = resume.have;
     record.swarm_state = resume.swarm_state;
+    if (const client::StagedFiles* const files = torrent.transfer.files();
+        files != nullptr && record.needs_delivery())
+        record.staged_files =
+            client::encode_resume_record(files->record(resume.have, torrent.activity.paused));
     store_.save_soon(std::move(record));
     // Then it matters which torrent can be written again.
     if (health_.torrents_behind()) write_gathered(torrent.number());

@@ -69,7 +69,27 @@ bool SwarmEngine::join_next() {
             torrent->request_flush();
         });
     }
+    starter_.poll_checks();
     return starter_.join_waiting();
+}
+
+void SwarmEngine::pause_downloads() {
+    for (const auto& entry : parts_.torrents) {
+        Torrent& torrent = *entry.second;
+        if (!torrent.has_metadata || !torrent.wants_peers()) continue;
+        parts_.outcomes.guarded(torrent, [&] {
+            parts_.swarm.pause(torrent.transfer.id());
+            torrent.activity.paused = true;
+            torrent.transfer.flush();
+            parts_.saver.touch(torrent);
+        });
+    }
+}
+
+bool SwarmEngine::flushed() const {
+    return std::none_of(parts_.torrents.begin(), parts_.torrents.end(), [](const auto& entry) {
+        return entry.second->activity.paused && entry.second->transfer.awaits_flush();
+    });
 }
 
 bool SwarmEngine::flush_delivered() {
@@ -203,6 +223,7 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
     }
     // A read that met the very moment of the delivery.
     if (torrent.is<Delivering>()) return parts_.swarm.retry(torrent.transfer.id());
+    if (client::Transfer::suggests_damage(failed) && starter_.repair_if_damaged(torrent)) return;
     // A delivered release is read-only. A refused write means that a check has found damage in it.
     const bool damaged =
         failed.error_number == EACCES && torrent.record.role == TorrentRole::kRelease && torrent.owns_place();
@@ -225,6 +246,7 @@ void SwarmEngine::on(Torrent& torrent, const client::TrackerFailed& failed) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
+    if (torrent.transfer.suggests_damage(rejected) && starter_.repair_if_damaged(torrent)) return;
     if (torrent.transfer.piece_rejected(rejected.piece)) return starter_.drop_held_blocks(torrent);
     // Counted in the activity's `failed`, and fetched again.
     for (const client::PieceRejected::Sender& sender : rejected.senders) {

@@ -34,6 +34,10 @@ class SwarmEngine : public Engine {
     bool join_next();
     /// Readable when join_next() has something to do that no event tells of.
     [[nodiscard]] int file_descriptor() { return starter_.jobs().file_descriptor(); }
+    /// Ends the writes before the last save, so that the next start need not hash the staged files. `flushed`
+    /// tells when they have ended.
+    void pause_downloads();
+    [[nodiscard]] bool flushed() const;
     /// Saves all torrents that changed, in the background; `saved` tells when that is over.
     void save_all() { parts_.saver.save_all(); }
     void continue_saving() { parts_.saver.save_some(); }

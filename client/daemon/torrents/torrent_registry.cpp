@@ -94,7 +94,8 @@ bool TorrentRegistry::sync_recent_content() {
 void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     auto record = parts_.store.load(number);
     if (!record) return;  // set aside, and logged
-    if (power_failed && !record->have.empty() && may_have_lost(*record)) {
+    // Transfer::resume() checks the staged files.
+    if (power_failed && !record->is_staged() && !record->have.empty() && may_have_lost(*record)) {
         log::warning("verifying content again after an unclean shutdown of the host",
                      {{"id", std::to_string(number)}, {"torrent", record->name}});
         record->have.clear();
@@ -117,10 +118,6 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
             manifest_bytes.clear();
         }
         upgrade_legacy_torrent(inserted, manifest_bytes, parts_.store);
-        // Pieces are saved while their files are open, and closing those may have failed afterwards.
-        if (inserted.record.needs_delivery() &&
-            drop_unconfirmed_cache(inserted.destination.staging_layout().content("")))
-            inserted.record.have.clear();
         starter_.join_in_turn(inserted, manifest_bytes);
     });
 }

@@ -141,6 +141,7 @@ std::vector<std::string> TorrentStarter::resume(Torrent& torrent) {
     torrent.record.goal_met = false;
     parts_.saver.touch_soon(torrent);
     if (!undelivered && !reserve_space(torrent)) return {};
+    if (!undelivered && repair_if_damaged(torrent)) return {};
     torrent.activity.paused = false;
     if (torrent.record.is_unverified())
         parts_.swarm.retry_held(torrent.transfer.id());
@@ -293,12 +294,15 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     parts_.settings.set_limits(spec, record.settings);
     torrent.transfer.join(parts_.swarm, spec, manifest_bytes.empty() ? nullptr : &facts);
     parts_.torrents.join(torrent);
+    torrent.transfer.start_check(manifest_bytes, facts);
+    await_check(torrent);
     if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
     if (need) parts_.space.promise(record.number, std::move(*need));
     torrent.begin_joining(spec.check);
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
+    std::string().swap(record.staged_files);
     lookup_.start(record.number, std::move(hosts));
     torrent.activity_at = parts_.clock();
     torrent.fed_at = parts_.queue.last_tick();
@@ -310,12 +314,16 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
     if (!torrent.transfer.is_joined()) return;
+    end_run(torrent);
+    torrent.transfer.leave(delete_content);
+}
+
+void TorrentStarter::end_run(Torrent& torrent) {
     jobs_.cancel(torrent.number());
     parts_.queue.over(torrent);
     parts_.space.release(torrent.number());
     torrent.watch.reset();
     parts_.torrents.leave(torrent);
-    torrent.transfer.leave(delete_content);
     torrent.end_run(parts_.clock());
     torrent.end_work();
     torrent.end_doubt();
@@ -327,6 +335,46 @@ void TorrentStarter::forget_pieces(Torrent& torrent) {
     if (!torrent.record.moving_to.empty()) torrent.destination.exchange_staging();
     torrent.reset_activity();
     parts_.saver.write_without_pieces(torrent);
+}
+
+bool TorrentStarter::repair_if_damaged(Torrent& torrent) {
+    if (!torrent.record.needs_delivery() || torrent.is<Delivering>() || torrent.is<Relocating>())
+        return false;
+    const auto facts = facts_of(parts_.store, torrent);
+    if (!facts || !torrent.transfer.is_damaged(*facts)) return false;
+    repair(torrent);
+    return true;
+}
+
+void TorrentStarter::repair(Torrent& torrent) {
+    log::warning("an unfinished download changed on disk: downloading the missing pieces again",
+                 {torrent.log_id(), torrent.log_name()});
+    end_run(torrent);
+    torrent.record.have = torrent.transfer.leave_damaged().value_or(std::vector<bool>());
+    torrent.clear_error();
+    torrent.reset_activity();
+    parts_.traffic.update(torrent);
+    parts_.saver.touch_soon(torrent);
+    join(torrent);
+}
+
+void TorrentStarter::await_check(const Torrent& torrent) {
+    if (torrent.transfer.check() != nullptr) checking_.insert(torrent.number());
+}
+
+void TorrentStarter::poll_checks() {
+    using Files = client::Transfer::Files;
+    for (const TorrentNumber number : std::exchange(checking_, {})) {
+        Torrent* const torrent = parts_.torrents.find(number);
+        if (torrent == nullptr || torrent->transfer.check() == nullptr) continue;
+        parts_.outcomes.guarded(*torrent, [&] {
+            const Files files = torrent->is<Relocating>() ? Files::kHashing : torrent->transfer.poll_check();
+            if (files == Files::kHashing) return await_check(*torrent);
+            if (files == Files::kDamaged) return repair(*torrent);
+            parts_.saver.touch(*torrent);
+            if (torrent->is<Flushing>()) torrent->request_flush();
+        });
+    }
 }
 
 void TorrentStarter::begin_update(Torrent& torrent) {
@@ -374,6 +422,7 @@ void TorrentStarter::prepare(Torrent& torrent, client::ReuseJob job) {
 
 void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
                                 const std::string& manifest) {
+    torrent.transfer.leave();  // the job hashes the staged files too
     client::OlderVersion older;
     if (torrent.record.role == TorrentRole::kRelease) {
         older.release = earlier_release(torrent.record);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,13 @@ class TorrentStarter {
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
     void forget_pieces(Torrent& torrent);
+    /// Checks the staged files of an unfinished download. Returns whether it had to repair() them.
+    bool repair_if_damaged(Torrent& torrent);
+    /// Joins again without the pieces that another program has destroyed.
+    void repair(Torrent& torrent);
+    /// Lets poll_checks() take the result of the torrent's StagedCheck, if it has one.
+    void await_check(const Torrent& torrent);
+    void poll_checks();
     /// Downloads the torrent beside the other content in its place, starting from a copy of that.
     void begin_update(Torrent& torrent);
     /// Joins again with whole pieces only, because blocks of the older version were wrong.
@@ -57,6 +65,8 @@ class TorrentStarter {
     /// Returns false, and stops the torrent, if the rest of its download does not fit on its disk.
     bool reserve_space(Torrent& torrent);
 
+    /// Takes a torrent out of the daemon's lists of joined ones.
+    void end_run(Torrent& torrent);
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
     /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
     std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
@@ -71,6 +81,7 @@ class TorrentStarter {
     EngineParts& parts_;
     PeerLookup lookup_;
     client::FileJobs jobs_;
+    std::set<TorrentNumber> checking_;
 };
 
 }  // namespace shoal::daemon

@@ -20,6 +20,7 @@ TorrentState state_of(const Torrent& torrent) {
     if (activity.state == TorrentActivity::State::kChecking) return TorrentState::kChecking;
     if (activity.state == TorrentActivity::State::kCheckWaiting) return TorrentState::kCheckWaiting;
     if (torrent.verify_after_delivery && torrent.is<Delivering>()) return TorrentState::kCheckWaiting;
+    if (torrent.complete() && torrent.transfer.check() != nullptr) return TorrentState::kChecking;
     if (activity.paused) return TorrentState::kStopped;
     const bool queued = torrent.is<Queued>();
     if (torrent.complete()) return queued ? TorrentState::kSeedWaiting : TorrentState::kSeeding;

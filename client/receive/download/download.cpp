@@ -67,7 +67,6 @@ void Download::stop_with(const Error& error, TimePoint now) {
 
 void Download::finish() {
     phase_ = Phase::kOver;
-    resumed_.check.reset();
     try {
         transfer_.leave();
         claim_.release();
@@ -162,7 +161,6 @@ void Download::begin_transfer(TimePoint now) {
     const bool begun = is_there(destination_.content_path());
     if (!begun && !options_.reuse.empty() && !is_there(options_.reuse))
         throw file_error(options_.reuse.string(), ENOENT);
-    resumed_.check.reset();
     std::optional<ResumedPieces> found = find_resumed_pieces(claim_, transfer_);
     if (!found) {
         phase_ = Phase::kClaiming;
@@ -177,19 +175,20 @@ void Download::begin_transfer(TimePoint now) {
 }
 
 void Download::poll_check(TimePoint now) {
-    const auto damaged = resumed_.check->damaged();
-    if (!damaged) return;
-    if (damaged->empty()) {
-        resumed_.check.reset();
-        if (phase_ == Phase::kFlushing) transfer_.flush();
-        return;
+    const Transfer::Files files = transfer_.poll_check();
+    if (files == Transfer::Files::kDamaged) return repair(now);
+    if (files == Transfer::Files::kIntact && phase_ == Phase::kFlushing) transfer_.flush();
+}
+
+void Download::repair(TimePoint now) {
+    listener_.on_warning("the unfinished download changed on disk: downloading the missing pieces again");
+    std::optional<std::vector<bool>> have = transfer_.leave_damaged();
+    if (!have) {
+        phase_ = Phase::kClaiming;
+        claim_.attempt();
+        return follow_claim(now);
     }
-    listener_.on_warning(count_of(damaged->size(), "piece") +
-                         " of the interrupted download changed on disk: downloading again");
-    std::vector<bool> have = either(resumed_.have, swarm_.have(transfer_.id()));
-    for (const std::size_t piece : *damaged) have[piece] = false;
-    transfer_.leave();
-    resumed_ = {std::move(have)};
+    resumed_.have = std::move(*have);
     join_with_pieces(now);
 }
 
@@ -199,6 +198,11 @@ void Download::join_with_pieces(TimePoint now) {
     spec.swarm_state = std::exchange(resumed_.swarm_state, {});
     saved_pieces_ = static_cast<std::uint32_t>(std::ranges::count(spec.have, true));
     add_to_swarm(std::move(spec));
+    const std::string& bytes = content_.source.manifest;
+    if (any_set(transfer_.files()->unchecked()))
+        transfer_.start_check(
+            content_.lacks_hashes() ? manifest::with_piece_hashes(bytes, content_.accepted_hashes()) : bytes,
+            content_.manifest);
     transfer_.start_web_seeds(web_seed_watch_, content_.source.manifest, content_.manifest,
                               std::bind_front(&DownloadListener::on_web_seed_failed, &listener_), now);
     phase_ = Phase::kDownloading;
@@ -300,10 +304,10 @@ void Download::restage(TimePoint now) {
 bool Download::deliver(TimePoint now) {
     for (const auto& file : destination_.replaced_files(content_.manifest, ReplacedFiles::kMinBytes))
         replaced_.hold(file);
-    if (!destination_.deliver(content_.manifest, {.sync = options_.sync,
-                                                  .note_verified = true,
-                                                  .progress = claim_.checking(),
-                                                  .manifest_bytes = content_.source.manifest})) {
+    if (!transfer_.deliver(content_.manifest, {.sync = options_.sync,
+                                               .note_verified = true,
+                                               .progress = claim_.checking(),
+                                               .manifest_bytes = content_.source.manifest})) {
         restage(now);
         return false;
     }
@@ -313,7 +317,10 @@ bool Download::deliver(TimePoint now) {
 
 void Download::on_flushed(TimePoint now) {
     if (phase_ == Phase::kStopping) return swarm_.request_resume_data(transfer_.id());
-    if (phase_ != Phase::kFlushing || content_.lacks_hashes() || resumed_.check) return;
+    if (phase_ != Phase::kFlushing || content_.lacks_hashes()) return;
+    const Transfer::Files files = transfer_.check_for_delivery(content_.source.manifest, content_.manifest);
+    if (files == Transfer::Files::kDamaged) return repair(now);
+    if (files == Transfer::Files::kHashing) return;
     const std::uint64_t downloaded = swarm_.status(transfer_.id()).downloaded;
     if (!deliver(now)) return;
     serve(now);
@@ -323,6 +330,8 @@ void Download::on_flushed(TimePoint now) {
 }
 
 void Download::on_piece_rejected(const PieceRejected& rejected, TimePoint now) {
+    if (growing() && transfer_.suggests_damage(rejected) && transfer_.is_damaged(content_.manifest))
+        return repair(now);
     if (phase_ != Phase::kDownloading || !transfer_.piece_rejected(rejected.piece))
         return listener_.on_warning(health_.piece_rejected(rejected));
     listener_.on_warning("the torrent's chunk index is wrong: downloading whole pieces instead");
@@ -334,8 +343,8 @@ void Download::on_resume_data(const ResumeDataReady& data) {
     if (phase_ != Phase::kDownloading && phase_ != Phase::kStopping) return;
     const bool stopping = phase_ == Phase::kStopping;
     try {
-        save_download(destination_, content_, writes_lost_ ? ResumeDataReady{} : data,
-                      resumed_.check ? resumed_.check->pieces() : std::vector<bool>(), stopping);
+        if (const StagedFiles* const files = transfer_.files())
+            save_download(destination_, content_, *files, writes_lost_ ? ResumeDataReady{} : data, stopping);
     } catch (const Error& error) {
         // A full disk: the content itself tells the next run how far this one came.
         listener_.on_warning(error.what());
@@ -350,6 +359,8 @@ void Download::on_failed(const TorrentFailed& failure, TimePoint now) {
         return;
     }
     if (phase_ == Phase::kStopping) return;
+    if (growing() && Transfer::suggests_damage(failure) && transfer_.is_damaged(content_.manifest))
+        return repair(now);
     if (destination_.reads_in_place() && !failure.path.empty() &&
         !failure.path.starts_with(destination_.staging().folder().native()))
         return restage(now);
@@ -376,9 +387,10 @@ void Download::tick(TimePoint now) {
             for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take()) web_seeds->take(found);
             web_seeds->tick(now, health_.without_progress(now) >= kStalledAfter);
         }
-        if (resumed_.check) poll_check(now);
-        if (resumed_.check && phase_ == Phase::kFlushing) {
-            claim_.checking()(resumed_.check->progress());
+        if (transfer_.check()) poll_check(now);
+        if (!transfer_.is_joined()) return;
+        if (transfer_.check() && phase_ == Phase::kFlushing) {
+            claim_.checking()(transfer_.check()->progress());
             restarts_timeout_ = true;
         } else if (phase_ == Phase::kSeeding) {
             if (!seed_.poll(report_status(now), now)) finish();

@@ -77,6 +77,8 @@ class Download {
     void join_with_pieces(TimePoint now);
     /// Takes the result of the StagedCheck, if it has ended.
     void poll_check(TimePoint now);
+    /// Joins the swarm again without the pieces that another program has destroyed.
+    void repair(TimePoint now);
     void add_to_swarm(TorrentSpec spec);
     void serve(TimePoint now);
 

@@ -10,6 +10,7 @@
 #include "client/receive/download/download_types.hpp"
 #include "client/receive/staging/progress_marker.hpp"
 #include "client/swarm/draft_hooks.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client {
 
@@ -31,6 +32,10 @@ struct DownloadContent {
     std::uint32_t wanted_pieces = 0;
 
     [[nodiscard]] bool lacks_hashes() const { return late_hashes && !late_hashes->is_resolved(); }
+    /// While it lacks_hashes(): those of the pieces that have arrived, with placeholders for the others.
+    [[nodiscard]] std::string accepted_hashes() const {
+        return late_hashes->accepted(manifest.piece_count, manifest::kPlaceholderHash);
+    }
 };
 
 /// The first stage of a download. It finds the content at the destination, or locks and prepares the staging

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "common/posix/lost_writes.hpp"
 #include "manifest/draft.hpp"
 
 namespace shoal::client {
@@ -24,38 +23,14 @@ bool is_worth_awaiting_hashes(const Destination& destination, const manifest::Ma
 
 }  // namespace
 
-StagedCheck::StagedCheck(const SavedDownload& saved, const DownloadContent& content,
-                         std::filesystem::path root)
-    : pieces_(saved.unchecked) {
-    auto read = [this, bytes = manifest::with_piece_hashes(content.source.manifest, saved.hashes),
-                 manifest = content.manifest, root = std::move(root)] {
-        drop_unconfirmed_cache(root);
-        std::vector<bool> skipped = pieces_;
-        skipped.flip();
-        return matching_pieces(bytes, manifest, root, std::move(skipped),
-                               [this](const manifest::CreateProgress& done) {
-                                   bytes_done_ = done.bytes_done;
-                                   bytes_total_ = done.bytes_total;
-                                   return !cancelled_;
-                               });
-    };
-    matching_ = std::async(std::launch::async, std::move(read));
-}
-
-std::optional<std::vector<std::size_t>> StagedCheck::damaged() const {
-    if (matching_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return std::nullopt;
-    const std::vector<bool>& matching = matching_.get();
-    std::vector<std::size_t> damaged;
-    for (std::size_t piece = 0; piece < pieces_.size(); ++piece)
-        if (pieces_[piece] && !matching[piece]) damaged.push_back(piece);
-    return damaged;
-}
-
 std::optional<ResumedPieces> find_resumed_pieces(DownloadClaim& claim, Transfer& transfer) {
     Destination& destination = claim.destination();
     const DownloadContent& content = claim.content();
     const bool begun = is_there(destination.content_path());
-    std::optional<SavedDownload> saved = begun ? load_download(destination, content) : std::nullopt;
+    const bool has_data = begun || !destination.record().reuse.empty() || destination.reads_in_place();
+    // The torrent of a magnet link cannot be given pieces.
+    if (has_data || !transfer.is_joined()) transfer.leave();
+    std::optional<SavedDownload> saved = begun ? load_download(destination, content, transfer) : std::nullopt;
     ResumedPieces resumed{saved ? saved->have : std::vector<bool>(content.manifest.piece_count)};
     if (content.lacks_hashes()) {
         if (begun && is_worth_awaiting_hashes(destination, content.manifest, saved)) return std::nullopt;
@@ -66,15 +41,12 @@ std::optional<ResumedPieces> find_resumed_pieces(DownloadClaim& claim, Transfer&
         resumed.have = either(std::move(resumed.have), destination.pieces_in_place());
     } else if (saved && saved->is_complete) {
         resumed.swarm_state = std::move(saved->swarm_state);
-    } else if (begun || !destination.record().reuse.empty() || destination.reads_in_place()) {
-        transfer.leave();  // the torrent of a magnet link cannot be given pieces
+    } else if (has_data) {
         OlderVersion older;
         if (saved) older.pieces = saved->have;
         resumed.have = transfer.start_from(destination.reuse_job(content.source.manifest, content.manifest,
                                                                  std::move(older))(claim.checking()));
     }
-    if (saved && any_set(saved->unchecked))
-        resumed.check = std::make_unique<StagedCheck>(*saved, content, destination.content_path());
     return resumed;
 }
 

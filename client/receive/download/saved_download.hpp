@@ -6,18 +6,16 @@
 #include <vector>
 
 #include "client/receive/download/download_claim.hpp"
+#include "client/receive/transfer.hpp"
 #include "client/swarm/events.hpp"
 
 /// The resume record of a download without a daemon, in its staging directory.
 namespace shoal::client {
 
-/// What an earlier run has left. The vectors have one element for each piece.
+/// What an earlier run has left.
 struct SavedDownload {
     std::vector<bool> have;
-    /// Those of `have` that must be read again before a delivery: their files were written after the record,
-    /// or the machine has restarted.
-    std::vector<bool> unchecked;
-    /// The SHA-1 that each piece of `have` had. Empty unless some pieces can be checked without the others.
+    /// For a push, the SHA-1 that each piece of `have` had.
     std::string hashes{};
     /// The record describes all that is in the files, so nothing more is to be found there.
     bool is_complete = false;
@@ -28,11 +26,12 @@ struct SavedDownload {
     bool is_same_source = true;
 };
 
-/// @param unchecked  see SavedDownload; may be empty
-/// @param stopped    nothing is written to the files any more
-void save_download(Destination& destination, const DownloadContent& content, const ResumeDataReady& data,
-                   const std::vector<bool>& unchecked, bool stopped);
-/// Deletes what does not belong to the staged content. Returns nothing if no record applies to the rest.
-std::optional<SavedDownload> load_download(Destination& destination, const DownloadContent& content);
+/// @param stopped  nothing is written to the files any more
+void save_download(Destination& destination, const DownloadContent& content, const StagedFiles& files,
+                   const ResumeDataReady& data, bool stopped);
+/// Deletes what does not belong to the staged content, and lets `transfer` resume the rest. Returns nothing
+/// if no record applies to that.
+std::optional<SavedDownload> load_download(Destination& destination, const DownloadContent& content,
+                                           Transfer& transfer);
 
 }  // namespace shoal::client

@@ -437,7 +437,15 @@ void Replacement::move_into_place(const WorkDirectory& work, const StagingFolder
     // What stays must be private before files arrive in it, or the directory above it is opened.
     restrict_access(plan);
     // The copies in NAME.old must be as safe as the files that they stand for.
-    if (sync || (keep_old_ && !plan.merged.empty())) staging.sync([this] { step(); });
+    if (sync || (keep_old_ && !plan.merged.empty())) {
+        staging.sync([this] { step(); });
+        for (const auto& [path, entry] : listing_) {
+            if (entry.type != S_IFREG || !incoming[entry.number] || !plan.replaces(path)) continue;
+            const std::string file = text_below(staged, path);
+            if (!stamp_of(file).value_or(FileStamp()).is_same_version(incoming[entry.number]->stamp))
+                throw changed_during_delivery(file);
+        }
+    }
     update.run(sync);
     for (const auto& [path, entry] : listing_) {
         if (!incoming[entry.number] || !plan.replaces(path)) continue;
@@ -476,6 +484,7 @@ bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, cons
             return existing_.is_in_place(one.second) && plan.replaces(one.first);
         }))
         return false;
+    if (options.before_rename) options.before_rename();
     move_into_place(work, staging, plan, options.sync);
     changes_.deleted += deleted;
     if (const int reason = staging.serve_from(manifest_.name, place_.fill ? "." : place_.name))

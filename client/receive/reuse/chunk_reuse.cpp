@@ -108,14 +108,19 @@ std::vector<Copy> find_copies(const std::vector<Chunk>& older, const std::vector
 }
 
 /// @param bytes  that are in one file in both
-void copy_part(const hashing::Content& older, const hashing::Content& content, const Copy& part) {
+void copy_part(const hashing::Content& older, const hashing::Content& content, const Copy& part,
+               StampsByPath& stamps) {
     const std::size_t source = older.file_at(part.from);
     const std::size_t target = content.file_at(part.to);
-    copy_range(older.files()[source].path, part.from - older.offset(source), content.files()[target].path,
+    const std::string path = content.files()[target].path;
+    const bool unchanged = stamp_of(path).value_or(FileStamp()) == stamps[path];
+    copy_range(older.files()[source].path, part.from - older.offset(source), path,
                part.to - content.offset(target), part.bytes);
+    if (unchanged) stamps[path] = stamp_of(path).value_or(FileStamp());
 }
 
-void run(const Copy& copy, const hashing::Content& older, const hashing::Content& content) {
+void run(const Copy& copy, const hashing::Content& older, const hashing::Content& content,
+         StampsByPath& stamps) {
     for_each_extent(older, copy.from, copy.bytes,
                     [&](std::size_t source, std::uint64_t in_source, std::uint64_t bytes) {
                         const std::uint64_t from = older.offset(source) + in_source;
@@ -123,7 +128,7 @@ void run(const Copy& copy, const hashing::Content& older, const hashing::Content
                         for_each_extent(content, to, bytes,
                                         [&](std::size_t target, std::uint64_t in_target, std::uint64_t some) {
                                             const std::uint64_t at = content.offset(target) + in_target;
-                                            copy_part(older, content, {from + (at - to), at, some});
+                                            copy_part(older, content, {from + (at - to), at, some}, stamps);
                                         });
                     });
 }
@@ -176,6 +181,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
                          const manifest::CreateProgressFunction& progress, const KnownContent& known) {
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, wanted.name);
     HeldContent held;
+    held.stamps = known.stamps;
     held.pieces = good_pieces(manifest_bytes, manifest, to, progress,
                               either(std::vector<bool>(manifest.piece_count), known.pieces));
     if (from.empty() && !known.has_partial) return held;
@@ -200,7 +206,7 @@ HeldContent reuse_chunks(const std::string& manifest_bytes, const manifest::Mani
     };
     for (const Copy& copy : copies) {
         report(copy.to);
-        run(copy, older.content, layout.content());
+        run(copy, older.content, layout.content(), held.stamps);
         layout.hold(copy.to, copy.bytes);
     }
     hashing::ReadPolicy policy;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "client/content/existing_content.hpp"
 #include "hashing/content.hpp"
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
@@ -20,6 +21,8 @@ using HeldBlocks = std::map<std::uint32_t, std::vector<bool>>;
 struct HeldContent {
     std::vector<bool> pieces;  ///< one element a piece: it was verified
     HeldBlocks blocks;
+    StampsByPath
+        stamps{};  ///< that the files have unless another program has changed them since they were hashed
 };
 
 /// What reuse_chunks() need not find out by reading.
@@ -29,6 +32,7 @@ struct KnownContent {
     /// The paths that belong to the older version, if its directory also holds other data.
     std::optional<std::vector<std::string>> older_files = std::nullopt;
     bool has_partial = false;  ///< the new files may hold chunks that an abandoned download received
+    StampsByPath stamps{};     ///< of the new files
 };
 
 /// Returns the files of an older version, or `only` those, in the order in which a manifest has them.

@@ -16,6 +16,8 @@ struct DeliveryOptions {
     bool sync = false;      ///< the content is on stable storage before it is renamed
     Durable durable = Durable::kNow;
     bool note_verified = false;  ///< see verified_note.hpp
+    /// Is called after the slow steps, while the staged files still have their sizes and times of
+    /// modification.
     std::function<void()> before_rename{};
     manifest::CreateProgressFunction progress{};
     std::string_view manifest_bytes{};

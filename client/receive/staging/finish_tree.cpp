@@ -92,6 +92,11 @@ void finish_tree(const manifest::Manifest& manifest, const fs::path& root, manif
                     "check that no other program changes this directory");
 }
 
+Error changed_during_delivery(const std::string& path) {
+    return {ExitCode::kMismatch, path, "changed before it could be delivered",
+            "check that no other program changes this directory"};
+}
+
 void create_tree_entries(const manifest::Manifest& manifest, const fs::path& root) {
     TreeBuilder builder(root);
     for (const manifest::TreeEntry& entry : manifest.tree_entries)

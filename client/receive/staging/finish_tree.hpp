@@ -1,7 +1,9 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 
+#include "common/base/error.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
 
@@ -14,6 +16,9 @@ namespace shoal::client {
 /// Throws Error: kFileSystem, or kMismatch if the tree still differs.
 void finish_tree(const manifest::Manifest& manifest, const std::filesystem::path& root,
                  manifest::Match match);
+
+/// The error for a staged file that another program changed after it was last checked.
+Error changed_during_delivery(const std::string& path);
 
 /// Creates only the manifest's tree entries. Throws Error (kFileSystem).
 void create_tree_entries(const manifest::Manifest& manifest, const std::filesystem::path& root);

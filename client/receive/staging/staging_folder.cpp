@@ -76,7 +76,17 @@ StagingFolder::StagingFolder(const fs::path& target, std::string_view info_hash,
       folder_(target_ / fmt::format(".shoal-{}", info_hash.substr(0, kHashDigits))),
       access_(access) {}
 
+bool StagingFolder::has_lost_lock() const {
+    return finds_lock_ && lock_.descriptor() >= 0 && !lock_.is_at(folder_ / kLock);
+}
+
+bool StagingFolder::is_intact() const {
+    std::error_code missing;
+    return lock_.descriptor() >= 0 && !has_lost_lock() && fs::is_directory(session_folder(), missing);
+}
+
 bool StagingFolder::try_lock() {
+    if (has_lost_lock()) lock_ = FileLock();
     if (lock_.descriptor() >= 0) return true;
     FileLock lock;
     // The previous holder may delete the lock file and the directory at any point in here.
@@ -95,7 +105,8 @@ bool StagingFolder::try_lock() {
             throw;
         }
         if (lock.state() == FileLock::State::kBusy) return false;
-        if (lock.is_at(folder_ / kLock) || tries == kMaxTries) break;
+        finds_lock_ = lock.is_at(folder_ / kLock);
+        if (finds_lock_ || tries == kMaxTries) break;
     }
     if (lock.state() == FileLock::State::kUnsupported) {
         static std::once_flag warned;
@@ -124,6 +135,8 @@ void StagingFolder::open() {
         return;
     }
     make_directories(inside);
+    // A session may have created it as a directory, at the moment when the link was deleted.
+    if (is_folder(session_folder())) delete_all(session_folder());
     // Of a run that was killed when all was delivered: what comes now would be written to its place.
     for (const fs::directory_entry& entry : fs::directory_iterator(folder_ / kContent)) {
         if (entry.is_symlink() && ::unlink(entry.path().c_str()) != 0)
@@ -138,11 +151,13 @@ bool StagingFolder::open_with(StagingFolder& delivered) {
     // A note of what was replaced, say, would tell of this torrent then.
     std::error_code error;
     const bool over = delivered.plain_ && delivered.link_ == kDelivered && delivered.next_ == kContent;
-    if (!over || !fs::is_empty(delivered.folder_ / kContent, error)) return false;
+    if (!over || delivered.has_lost_lock() || !fs::is_empty(delivered.folder_ / kContent, error))
+        return false;
     // First the link: a killed run must not find this torrent's folder with a delivery that is over.
     delivered.point_session_folder(kContent);
     if (rename_to_free_name(delivered.folder_, folder_) != 0) return false;
     lock_ = std::move(delivered.lock_);
+    finds_lock_ = delivered.finds_lock_;
     link_ = delivered.link_;
     next_ = delivered.next_;
     plain_ = true;
@@ -161,6 +176,7 @@ std::optional<std::string> StagingFolder::load_manifest() const {
     return read_if_there(folder_ / "manifest");
 }
 void StagingFolder::save_resume(std::string_view bytes) {
+    if (has_lost_lock()) return;
     plain_ = false;
     write_file_atomically(folder_ / "resume", bytes, Overwrite::kYes);
 }
@@ -309,6 +325,10 @@ std::optional<StagingFolder::Note> StagingFolder::read_note() const {
     return note;
 }
 
+bool StagingFolder::has_begun_delivery() const {
+    return !plain_ && is_there(folder_ / kDelivery);
+}
+
 std::vector<std::string> StagingFolder::noted_files() const {
     std::vector<std::string> files;
     const auto note = read_note();
@@ -393,6 +413,7 @@ void StagingFolder::sync(const std::function<void()>& on_progress) const {
 }
 
 void StagingFolder::remove() {
+    if (has_lost_lock() && !open_if_free()) return;
     ::unlink(session_folder().c_str());
     if (next_ != nullptr) ::unlink((folder_ / kNextLink).c_str());
     std::error_code error;

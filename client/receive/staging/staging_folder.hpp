@@ -66,6 +66,10 @@ class StagingFolder {
     /// @return false: that one is of no use here, and is still to be removed
     bool open_with(StagingFolder& delivered);
 
+    /// After open(): returns false if the directory or its lock has been deleted. Another process may then
+    /// have
+    /// created a new one.
+    [[nodiscard]] bool is_intact() const;
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     /// The folder to give to the session: NAME is in it before and after delivery.
     [[nodiscard]] std::filesystem::path session_folder() const { return folder_ / "at"; }
@@ -95,6 +99,8 @@ class StagingFolder {
     /// it is done where that can be (kOver).
     enum class Delivery { kNone, kBegun, kOver };
     Delivery finish_delivery(const std::string& name);
+    /// If so, content/NAME may hold files of the version that is being replaced.
+    [[nodiscard]] bool has_begun_delivery() const;
     /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
     [[nodiscard]] std::vector<std::string> noted_files() const;
     /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
@@ -119,6 +125,7 @@ class StagingFolder {
     void remove_if_unused();
 
   private:
+    [[nodiscard]] bool has_lost_lock() const;
     /// False where it is not there, or another run has it.
     bool open_if_free();
     void rename_into_place(const std::filesystem::path& from, const std::filesystem::path& to,
@@ -141,6 +148,7 @@ class StagingFolder {
     std::filesystem::path folder_;
     Access access_;
     FileLock lock_;
+    bool finds_lock_ = false;  ///< some file systems give a name and its descriptor different inode numbers
     // As far as this object knows: null, or one of the two places.
     const char* link_ = nullptr;  ///< where `at` leads
     const char* next_ = nullptr;  ///< where `at.next` leads

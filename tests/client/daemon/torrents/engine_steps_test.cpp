@@ -64,12 +64,14 @@ class EngineSteps : public ::testing::Test {
         request.manifest = manifest(source);
         return engine_->add(request).number;
     }
+    static void store_files(const client::FakeSwarm::Entry& torrent, const std::string& name) {
+        torrent.store(0, name + "/a", std::string(kFileBytes, 'a'));
+        torrent.store(1, name + "/b", std::string(kFileBytes, 'b'));
+    }
     /// What the swarm's torrent has downloaded, where it was told to.
     void download(client::TorrentId id, const std::string& name = "show") {
         client::FakeSwarm::Entry& torrent = swarm_->torrents.at(id);
-        std::filesystem::create_directories(torrent.spec.folder / name);
-        for (const char* file : {"a", "b"})
-            std::ofstream(torrent.spec.folder / name / file) << std::string(kFileBytes, file[0]);
+        store_files(torrent, name);
         torrent.files_done = {kFileBytes, kFileBytes};
         torrent.have = {true, true};
         say(id, client::TorrentActivity::State::kFinished);
@@ -165,7 +167,7 @@ TEST_F(EngineSteps, SaveACompleteTorrentOfOnePieceWithoutTheSwarm) {
     request.manifest = "d4:infod6:lengthi" + std::to_string(kFileBytes) +
                        "e4:name4:blob12:piece lengthi16384e6:pieces20:" + std::string(20, 'x') + "ee";
     engine_->add(request);
-    std::ofstream(swarm_->torrents.at(1).spec.folder / "blob") << std::string(kFileBytes, 'b');
+    swarm_->torrents.at(1).store(0, "blob", std::string(kFileBytes, 'b'));
     engine_->handle(client::Finished{1});
     engine_->handle(client::Flushed{1});
     engine_->handle(client::ContentMoved{1, downloads_});
@@ -480,9 +482,7 @@ TEST_F(EngineSteps, AskForNewsLessOftenWhereThousandsHaveSome) {
     };
     EXPECT_EQ(asked_in_ten_ticks(100), 10);
     EXPECT_LE(asked_in_ten_ticks(5000), 3);
-    const std::filesystem::path content = swarm_->torrents.at(1).spec.folder / "show";
-    std::filesystem::create_directories(content);
-    for (const char* file : {"a", "b"}) std::ofstream(content / file) << std::string(kFileBytes, file[0]);
+    store_files(swarm_->torrents.at(1), "show");
     swarm_->torrents.at(1).files_done = {kFileBytes, kFileBytes};
     engine_->handle(client::Finished{1});
     engine_->handle(client::Flushed{1});

@@ -52,6 +52,9 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
         fs::create_directories(path.parent_path());
         std::ofstream(path) << std::string(kPiece, letter);
     }
+    static void receive(const FakeSwarm::Entry& torrent, char file) {
+        torrent.store(file == 'a' ? 0 : 1, std::string("show/") + file, std::string(kPiece, file));
+    }
     static std::string read(const fs::path& path) { return read_file(path, 1 << 20); }
 
     static void kill(std::unique_ptr<Download>& download, std::unique_ptr<DownloadClaim>& claim) {
@@ -80,8 +83,7 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     /// The swarm brings what it was told that is missing.
     void fetch() {
         for (std::size_t piece = 0; piece < 2; ++piece)
-            if (!torrent().spec.have.at(piece))
-                write(torrent().spec.folder / "show" / std::string(1, "ab"[piece]), "ab"[piece]);
+            if (!torrent().spec.have.at(piece)) receive(torrent(), "ab"[piece]);
     }
     void finish() {
         fetch();
@@ -180,7 +182,7 @@ TEST_F(DownloadSteps, LoseNothingWhereverTheProcessIsKilled) {
 
 TEST_F(DownloadSteps, BelieveASavedDownloadThatNobodyTouched) {
     start();
-    write(torrent().spec.folder / "show/a", 'a');
+    receive(torrent(), 'a');
     download_->interrupt(now_);
     EXPECT_THAT(swarm_->calls, ElementsAre("add 1", "pause 1", "flush 1"));
     EXPECT_THAT(swarm_->saves, IsEmpty()) << "before all that is verified is in the files";
@@ -199,7 +201,7 @@ TEST_F(DownloadSteps, BelieveASavedDownloadThatNobodyTouched) {
 TEST_F(DownloadSteps, ReadASavedDownloadThatSomebodyTouched) {
     start();
     const fs::path file = torrent().spec.folder / "show/a";
-    write(file, 'a');
+    receive(torrent(), 'a');
     download_->interrupt(now_);
     say(Flushed{id()});
     say(ResumeDataReady{id(), {true, false}, "state"});
@@ -222,6 +224,47 @@ TEST_F(DownloadSteps, ReadASavedDownloadThatSomebodyTouched) {
     EXPECT_EQ(torrent().spec.swarm_state, "");
     finish();
     expect_delivered();
+}
+
+TEST_F(DownloadSteps, HashATouchedFileAndDownloadNothingAgain) {
+    start();
+    fetch();
+    fs::last_write_time(torrent().spec.folder / "show/a", fs::file_time_type::clock::now() - 1h);
+    say(Finished{id()});
+    say(Flushed{id()});
+    EXPECT_FALSE(result_) << "before the file is hashed";
+    ASSERT_TRUE(eventually([&] {
+        wait(0s);
+        return swarm_->calls.size() > 2;
+    }));
+    EXPECT_THAT(swarm_->calls, ElementsAre("add 1", "flush 1", "flush 1"));
+    say(Flushed{id()});
+    expect_delivered();
+}
+
+TEST_F(DownloadSteps, DownloadOnlyTheFileThatVanishedAfterItsLastPiece) {
+    start();
+    fetch();
+    torrent().have = {true, true};
+    fs::remove(torrent().spec.folder / "show/a");
+    say(Finished{id()});
+    say(Flushed{id()});
+    EXPECT_THAT(torrent().spec.have, ElementsAre(false, true));
+    finish();
+    expect_delivered();
+}
+
+TEST_F(DownloadSteps, FailIfAFileVanishesAgainAndAgain) {
+    start();
+    for (int round = 0; round < 100 && !download_->over(); ++round) {
+        fetch();
+        fs::remove(torrent().spec.folder / "show/a");
+        say(Finished{id()});
+        say(Flushed{id()});
+        wait(6s);
+    }
+    ASSERT_EQ(failure(), ExitCode::kMismatch);
+    EXPECT_THAT(download_->error()->what(), HasSubstr("show/a: keeps changing"));
 }
 
 TEST_F(DownloadSteps, EndInTimeWhereTheSessionDoesNotAnswer) {
@@ -284,7 +327,7 @@ TEST_F(DownloadSteps, DeliverTheChosenFilesAlone) {
     options_.files = {"b"};
     start();
     EXPECT_THAT(torrent().spec.file_choices, ElementsAre(-2, 0));
-    write(torrent().spec.folder / "show/b", 'b');
+    receive(torrent(), 'b');
     say(Finished{id()});
     say(Flushed{id()});
     EXPECT_FALSE(fs::exists(target_ / "show/a"));
@@ -341,7 +384,7 @@ TEST_F(DownloadSteps, WaitWhileTheOriginSendsOlderTorrents) {
 
 TEST_F(DownloadSteps, KeepWhatIsThereWhereTheDiskIsFull) {
     start();
-    write(torrent().spec.folder / "show/a", 'a');
+    receive(torrent(), 'a');
     say(TorrentFailed{id(), "show/b", ENOSPC, "No space left on device"});
     say(Flushed{id()});
     say(ResumeDataReady{id(), {true, false}, ""});
@@ -416,8 +459,8 @@ class SecondDownload : public DownloadSteps {
     }
     void finish_first() {
         const auto& [first_id, entry] = *first_swarm_->torrents.begin();
-        write(entry.spec.folder / "show/a", 'a');
-        if (options_.files.empty()) write(entry.spec.folder / "show/b", 'b');
+        receive(entry, 'a');
+        if (options_.files.empty()) receive(entry, 'b');
         first_->handle(Finished{first_id}, now_);
         first_->handle(Flushed{first_id}, now_);
         result_.reset();

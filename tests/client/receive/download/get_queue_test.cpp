@@ -27,7 +27,7 @@ class CompletingSwarm final : public FakeSwarm {
         completed_ = next->first;
         const TorrentSpec& spec = next->second.spec;
         const std::string name = manifest::parse_manifest(spec.manifest, spec.label).name;
-        std::ofstream(spec.folder / name) << name;
+        next->second.store(0, name, name);
         return {Finished{completed_}, Flushed{completed_}};
     }
 
