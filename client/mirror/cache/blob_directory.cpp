@@ -80,7 +80,11 @@ FileDescriptor BlobDirectory::open() const {
 }
 
 std::string BlobDirectory::current_stamp() const {
-    const FileStamp file = stamp_of(path / id.file_name()).value_or(FileStamp());
+    return stamp_text(stamp_of(path / id.file_name()));
+}
+
+std::string BlobDirectory::stamp_text(const std::optional<FileStamp>& stamp) {
+    const FileStamp file = stamp.value_or(FileStamp());
     return fmt::format("{} {} {} {}", file.size, file.inode, file.modified_ns, file.changed_ns);
 }
 

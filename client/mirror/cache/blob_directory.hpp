@@ -7,6 +7,7 @@
 
 #include "client/mirror/cache/blob_id.hpp"
 #include "common/posix/file_descriptor.hpp"
+#include "common/posix/file_stamp.hpp"
 
 namespace shoal::mirror {
 
@@ -28,6 +29,7 @@ struct BlobDirectory {
     [[nodiscard]] FileDescriptor open() const;
     /// Changes with any write to the content.
     [[nodiscard]] std::string current_stamp() const;
+    [[nodiscard]] static std::string stamp_text(const std::optional<FileStamp>& stamp);
     /// Flushes the open `content` and writes the record. Throws Error (kFileSystem).
     void commit(int content) const;
     void mark_used();

@@ -10,12 +10,14 @@
 
 namespace shoal::mirror {
 
-BlobFile::BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent)
+BlobFile::BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent, bool remote)
     : id_(std::move(id)),
       file_(std::move(file)),
+      written_(std::make_shared<client::WrittenFiles>(1, remote)),
       verifier_(id_, sent),
       stored_(id_.pieces(), start != Start::kEmpty),
       first_missing_(start == Start::kEmpty ? 0 : id_.pieces()) {
+    written_->reset(0, stamp_of_open_file(file_.get()));
     if (start == Start::kVerified) progress_ = {State::kVerified, id_.size};
 }
 
@@ -52,6 +54,8 @@ BlobFile::State BlobFile::hash_all() {
         const ssize_t got =
             ::pread(file_.get(), buffer.data(), count, static_cast<off_t>(verifier_.position()));
         if (got <= 0) throw file_error(id_.file_name(), got < 0 ? errno : ENODATA);
+        if (!is_unchanged())
+            throw Error(ExitCode::kMismatch, id_.file_name(), "was changed by another program");
         verifier_.update({buffer.data(), static_cast<std::size_t>(got)});
     }
     return verifier_.finish() ? State::kVerified : State::kMismatch;

@@ -2,9 +2,11 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "client/mirror/cache/verifier.hpp"
+#include "client/swarm/written_files.hpp"
 #include "common/posix/file_descriptor.hpp"
 
 namespace shoal::mirror {
@@ -20,9 +22,14 @@ class BlobFile {
     };
     enum class Start { kEmpty, kComplete, kVerified };
 
-    BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent);
+    /// @param remote  see WrittenFiles
+    BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent, bool remote = false);
 
     [[nodiscard]] int descriptor() const { return file_.get(); }
+    /// For the session that writes the file.
+    [[nodiscard]] const std::shared_ptr<client::WrittenFiles>& written() const { return written_; }
+    /// Returns false if another program has changed the file since it was opened.
+    [[nodiscard]] bool is_unchanged() const { return written_->is_unchanged(0, file_.get()); }
     void set_stored(std::uint32_t piece);
     [[nodiscard]] bool is_stored(std::uint32_t piece) const;
     /// The number of pieces if none is missing.
@@ -47,6 +54,7 @@ class BlobFile {
 
     const BlobId id_;
     const FileDescriptor file_;
+    const std::shared_ptr<client::WrittenFiles> written_;
     Verifier verifier_;
 
     mutable Mutex mutex_;

@@ -3,6 +3,7 @@
 #include <cerrno>
 
 #include "common/base/log.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
@@ -59,6 +60,7 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
         supply_ = std::make_unique<BlobSupply>(context_, transfer_, remote, file_, lease_, now);
         client::TorrentSpec spec;
         spec.draft = supply_->hooks();
+        spec.draft.written = file_->written();
         // A connection costs more than one piece does. A host dials until it has a third of these.
         if (directory_.id.pieces() == 1) spec.peer_limit = 12;
         join(std::move(spec));
@@ -68,13 +70,19 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
 
 void CacheEntry::start_verifying(BlobFile::Start start) {
     using State = BlobFile::State;
-    file_ = std::make_shared<BlobFile>(directory_.id, directory_.open(), start, context_.sent);
+    file_ = std::make_shared<BlobFile>(directory_.id, directory_.open(), start, context_.sent,
+                                       reports_errors_late(directory_.path));
     start_task(
         context_.threads, "mirror verify",
         [&context = context_, file = file_, directory = directory_, stamp = verified_stamp_]() mutable {
             const bool is_new = directory.stamp.empty();
             const State state = file->verify([&](State result) {
-                if (is_new) directory.stamp = directory.current_stamp();
+                // The path may have another file by now, which must not pass for the verified one.
+                if (is_new) {
+                    const auto present = stamp_of_open_file(file->descriptor());
+                    directory.stamp =
+                        BlobDirectory::stamp_text(file->is_unchanged() ? present : std::nullopt);
+                }
                 *stamp = directory.stamp;
                 if (result == State::kMismatch) ++context.counters->digest_failures;
             });

@@ -74,12 +74,13 @@ bool BlobResponse::is_excerpt() const {
            id_.size > kMaxExcerpt && !request_.upstream_failed;
 }
 
-void BlobResponse::send_excerpt() {
+void BlobResponse::send_excerpt(std::uint64_t end) {
     const auto take = [this](std::string_view bytes) {
         begin();
         client_.send(bytes);
     };
-    request_.remote.download(range_.begin, range_.end, *context_.counters, take, client_.stopped());
+    request_.remote.download(position_, end, *context_.counters, take, client_.stopped());
+    position_ = end;
 }
 
 void BlobResponse::send(BlobHandle handle) {
@@ -87,7 +88,7 @@ void BlobResponse::send(BlobHandle handle) {
     // Verifying each of a parallel download's ranges would cost a download of the whole blob.
     // containerd requests its ranges without an end, and disconnects when it has enough.
     const bool is_part = range_.end < id_.size || (range_.begin > 0 && request_.client_verifies);
-    if (!handle.file && (is_excerpt() || is_part)) return send_excerpt();
+    if (!handle.file && (is_excerpt() || is_part)) return send_excerpt(range_.end);
     const State state = handle.file ? send_from_cache(handle) : State::kAbandoned;
     if (state == State::kMismatch && position_ > range_.begin) throw mismatch();
     Verifier verifier =
@@ -101,8 +102,13 @@ void BlobResponse::send(BlobHandle handle) {
 
 void BlobResponse::send_cached(const BlobHandle& handle, std::uint64_t end) {
     if (end <= position_) return;
+    if (!handle.file->is_unchanged()) return send_excerpt(end);
     begin();
     client_.send_file(handle.file->descriptor(), position_, end);
+    if (!handle.file->is_unchanged()) {
+        context_.sent.replace(id_, {}, SentPrefixes::wrong(id_));
+        throw mismatch();
+    }
     if (handle.hit) context_.counters->cache_bytes += end - position_;
     position_ = end;
 }
@@ -129,8 +135,11 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
     send_cached(handle, std::min(progress.hashed, last));
     if (progress.hashed > last) {
         last_byte_.resize(1);
-        if (::pread(handle.file->descriptor(), last_byte_.data(), 1, static_cast<off_t>(last)) != 1)
-            throw file_error(id_.file_name(), EIO);
+        if (::pread(handle.file->descriptor(), last_byte_.data(), 1, static_cast<off_t>(last)) != 1 ||
+            !handle.file->is_unchanged())
+            request_.remote.download(
+                last, range_.end, *context_.counters, [this](std::string_view byte) { last_byte_ = byte; },
+                client_.stopped());
         if (handle.hit) ++context_.counters->cache_bytes;
     }
     return progress.state;

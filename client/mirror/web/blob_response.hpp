@@ -44,7 +44,7 @@ class BlobResponse {
     /// Returns the final state, after sending all hashed bytes but the last of the range.
     BlobFile::State send_from_cache(const BlobHandle& handle);
     void send_from_upstream(Verifier& verifier);
-    void send_excerpt();
+    void send_excerpt(std::uint64_t end);
     void send_cached(const BlobHandle& handle, std::uint64_t end);
     void begin();
     /// Throws unless the client may combine this range with the bytes that it has.
