@@ -1,6 +1,7 @@
 #include "common/posix/stop_signal.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <csignal>
 
 namespace shoal {
@@ -9,14 +10,20 @@ namespace {
 // A signal handler can only reach what has static storage.
 std::atomic<bool> stop_requested{false};
 std::atomic<const WakeEvent*> stop_event{nullptr};
+std::atomic<std::chrono::steady_clock::time_point> stop_requested_at;
 
 void ask_to_stop() {
+    if (!stop_requested.load()) stop_requested_at.store(std::chrono::steady_clock::now());
     stop_requested.store(true);
     if (const WakeEvent* event = stop_event.load()) event->signal();
 }
 
 extern "C" void handle_stop_signal(int signal_number) {
-    if (stop_requested.load()) {
+    // timeout(1) signals its child and then its process group, and a wrapper may pass on the terminal's
+    // signal.
+    constexpr std::chrono::seconds kSameRequest{1};
+    if (stop_requested.load() &&
+        std::chrono::steady_clock::now() - stop_requested_at.load() >= kSameRequest) {
         std::signal(signal_number, SIG_DFL);
         ::raise(signal_number);
         return;

@@ -7,8 +7,8 @@
 namespace shoal {
 
 /// Turns SIGINT and SIGTERM into a flag that loops can poll or wait on. The first signal asks for a clean
-/// stop; a second one ends the process at once, for a user who will not wait. One object a process, made at
-/// the start of a command before it starts threads.
+/// stop; another one, at least a second later, ends the process at once, for a user who will not wait. One
+/// object a process, made at the start of a command before it starts threads.
 class StopSignal {
   public:
     StopSignal();

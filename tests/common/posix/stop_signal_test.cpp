@@ -2,17 +2,22 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <thread>
 
 #include "common/posix/reload_signal.hpp"
 
 namespace shoal {
 namespace {
 
-[[noreturn]] void signal_after_the_command(int times) {
+[[noreturn]] void signal_after_the_command(int times, std::chrono::seconds pause = {}) {
     { const StopSignal stop; }
-    for (int n = 0; n < times; ++n) std::raise(SIGTERM);
+    for (int n = 0; n < times; ++n) {
+        std::raise(SIGTERM);
+        std::this_thread::sleep_for(pause);
+    }
     std::_Exit(0);
 }
 
@@ -21,7 +26,11 @@ TEST(StopSignalDeathTest, LeavesAProgramThatIsEndingItsExitCode) {
 }
 
 TEST(StopSignalDeathTest, StillEndsItAtTheSecondSignal) {
-    EXPECT_EXIT(signal_after_the_command(2), testing::KilledBySignal(SIGTERM), "");
+    EXPECT_EXIT(signal_after_the_command(2, std::chrono::seconds(1)), testing::KilledBySignal(SIGTERM), "");
+}
+
+TEST(StopSignalDeathTest, TakesSignalsThatArriveTogetherForOneRequest) {
+    EXPECT_EXIT(signal_after_the_command(2), testing::ExitedWithCode(0), "");
 }
 
 constexpr int kStopRequested = 7;
