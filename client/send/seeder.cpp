@@ -21,8 +21,13 @@ constexpr std::size_t kMaxQueriedTorrents = 16;
 
 void require_listeners(const Event& event, const SessionProfile& profile) {
     const auto* failed = std::get_if<ListenFailed>(&event);
-    // Without --listen the next port is tried, or this machine has no IPv6.
-    if (failed == nullptr || profile.listen.empty()) return;
+    if (failed == nullptr) return;
+    if (profile.listen.empty()) {
+        // A machine may lack IPv6, and some of its addresses may not be usable.
+        if (failed->error_number != EADDRINUSE && !failed->address.starts_with("0.0.0.0:")) return;
+        throw Error(ExitCode::kFailed, "cannot listen on " + failed->address, failed->why,
+                    "choose an address and a port with --listen");
+    }
     throw Error(ExitCode::kUsage, "--listen " + failed->address, failed->why,
                 "choose another port, or 0 for any free one");
 }

@@ -22,7 +22,7 @@ struct SeedingOptions {
     int max_rechecks = std::numeric_limits<int>::max();
 };
 
-/// Throws Error (kUsage) if the event says that an address of the profile cannot be listened on.
+/// Throws Error if the event says that an address of the profile cannot be listened on.
 void require_listeners(const Event& event, const SessionProfile& profile);
 
 /// Called by Seeder::step(), which passes on what these throw.

@@ -197,7 +197,7 @@ std::optional<Event> translate(const lt::alert& alert, const FindTorrent& find, 
         if (udp && a->op != lt::operation_t::sock_bind) return std::nullopt;
         const IpAddress address = internals::without_alias(from_libtorrent(a->address, 0).address);
         return ListenFailed{fmt::format("{}:{}", address.to_string(), a->port),
-                            a->error.message() + (udp ? " (UDP)" : "")};
+                            a->error.message() + (udp ? " (UDP)" : ""), system_error_number(a->error)};
     }
     if (const auto* a = lt::alert_cast<lt::state_update_alert>(&alert)) {
         ActivityChanged changed;

@@ -62,6 +62,16 @@ class TorrentSession final : public Swarm {
         internals::finish_announces(session_);
     }
 
+    /// Waits until the ports are open, and returns whether another program had one of them.
+    bool found_port_taken() {
+        on_network_thread(session_, [] {});
+        queue_pending_alerts();
+        return std::ranges::any_of(told_, [](const Event& event) {
+            const auto* const failed = std::get_if<ListenFailed>(&event);
+            return failed != nullptr && failed->error_number == EADDRINUSE;
+        });
+    }
+
     TorrentId add(const TorrentSpec& spec) override {
         lt::add_torrent_params params = make_torrent_params(spec, profile_);
         tracker_urls_.add_keys(params);
@@ -478,7 +488,15 @@ class TorrentSession final : public Swarm {
 }  // namespace
 
 std::unique_ptr<Swarm> open_swarm(const SessionProfile& profile) {
-    return std::make_unique<TorrentSession>(profile);
+    // Two processes can bind the same free port at once. The second then fails in listen(2), where libtorrent
+    // does not try the next port.
+    constexpr int kMaxTries = 10;
+    const bool any_port =
+        std::ranges::all_of(profile.listen, [](const Endpoint& one) { return one.port == 0; });
+    for (int tries = 1;; ++tries) {
+        auto session = std::make_unique<TorrentSession>(profile);
+        if (!any_port || tries == kMaxTries || !session->found_port_taken()) return session;
+    }
 }
 
 }  // namespace shoal::client

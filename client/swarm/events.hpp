@@ -120,6 +120,7 @@ struct Listening {
 struct ListenFailed {
     std::string address;  ///< as asked for, "0.0.0.0:6881"
     std::string why;
+    int error_number = 0;  ///< as in TorrentFailed
 };
 
 /// Answers Swarm::request_activity: the torrents that changed since the last one.

@@ -124,7 +124,7 @@ class Swarm {
     [[nodiscard]] virtual std::vector<int> availability(TorrentId torrent) const = 0;
 };
 
-/// Starts listening in the background; Listening and ListenFailed tell how that went.
+/// Starts listening; Listening and ListenFailed tell how that went.
 std::unique_ptr<Swarm> open_swarm(const SessionProfile& profile);
 
 }  // namespace shoal::client

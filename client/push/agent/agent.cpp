@@ -86,7 +86,7 @@ class Agent final : public DownloadListener {
         if (source == Sameness::kSame) return send_done({Outcome::kSource, {}, 0, {}});
         if (stop_.requested()) return;
         // The session starts while the origin is still hashing.
-        if (!setup_.dry_run) open_session();
+        if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
         std::optional<Content> content = await_content();
         if (!content) return;
         origin_reports_changes_ = !content->attributes.empty();
@@ -158,29 +158,6 @@ class Agent final : public DownloadListener {
     }
 
   private:
-    /// Two agents on one machine can bind the same free port at once. The second then fails in listen(2),
-    /// where libtorrent does not try the next port.
-    void open_session() {
-        constexpr int kMaxTries = 5;
-        const auto lost_port = [](const Event& event) {
-            const auto* failed = std::get_if<ListenFailed>(&event);
-            return failed != nullptr &&
-                   failed->why.find(std::generic_category().message(EADDRINUSE)) != std::string::npos;
-        };
-        for (int tries = 1;; ++tries) {
-            swarm_.reset();
-            swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
-            std::vector<Event> events;
-            for (const auto deadline = Clock::now() + std::chrono::seconds(1);
-                 events.empty() && Clock::now() < deadline;)
-                events = swarm_->wait(std::chrono::milliseconds(100));
-            if (setup_.network.port == 0 && tries < kMaxTries && std::ranges::any_of(events, lost_port))
-                continue;
-            for (const Event& event : events) handle(event);
-            return;
-        }
-    }
-
     std::function<bool(const Probe&)> origin_sees() {
         if (!setup_.answers_probes) return nullptr;
         return [this](const Probe& probe) {
