@@ -45,7 +45,7 @@ SourceMounts::Record SourceMounts::present() const {
     const std::string root = top();
     Record found{{root, {}}};
     std::size_t longest = 0;
-    for (const Mount& mount : mount_table()) {
+    for (const Mount& mount : mounts_around(root)) {
         const std::string point = std::filesystem::path(mount.point) / "";
         const bool holds_root = root.starts_with(point) && point.size() >= longest;
         if (mount.type == "autofs" || (!holds_root && !point.starts_with(root))) continue;

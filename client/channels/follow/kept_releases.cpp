@@ -211,6 +211,7 @@ bool KeptReleases::is_retained(const LocalRelease& release, std::size_t keep, Re
         if (release.used_at != 0 && std::abs(now - since) < kGraceSeconds) return true;
         const auto torrent = torrent_of(release);
         if (torrent && engine_.view(*torrent).peers_receiving > 0) return true;
+        if (release.used_at != 0 && ReleaseReaders::are_mounts_hidden()) return true;
     }
     return !record_.releases.shares_folder(release) &&
            (readers_.is_in_use(release.target(), now) ||

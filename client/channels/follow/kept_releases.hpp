@@ -67,7 +67,7 @@ class KeptReleases {
     void reopen(const LocalRelease& release);
     /// Which releases stay although there are too many.
     enum class Retain {
-        kAll,   ///< those that are in use, are being uploaded, or were current a moment ago
+        kAll,   ///< those that may be in use, are being uploaded, or were current a moment ago
         kInUse  ///< only those that a program on this host uses
     };
     /// Removes releases until at most `keep` are left. The current one stays, and so do the one before, those

@@ -4,8 +4,10 @@
 
 #include <cerrno>
 #include <fstream>
+#include <mutex>
 #include <system_error>
 
+#include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
 #include "common/posix/mount_table.hpp"
@@ -55,6 +57,7 @@ std::set<std::string> entries_in_use(const fs::path& folder) {
     };
     const Mount own = as_mount(prefix);
     std::set<std::string> namespaces;
+    add_mounted_entries("/run/shoal-node", own, namespaces, names);
     const fs::path self = fs::read_symlink("/proc/self", error);
     for (const std::string& id : names_in("/proc")) {
         if (!parse_number<std::uint64_t>(id)) continue;
@@ -70,9 +73,20 @@ std::set<std::string> entries_in_use(const fs::path& folder) {
 
 }  // namespace
 
+bool ReleaseReaders::are_mounts_hidden() {
+    if (std::ifstream("/proc/1/mountinfo")) return false;
+    static std::once_flag warned;
+    std::call_once(warned, [] {
+        log::warning(
+            "cannot see which releases containers use, so old releases stay until their space is needed: "
+            "remove ProtectProc= from the unit, or hidepid= from /proc");
+    });
+    return true;
+}
+
 bool ReleaseReaders::is_in_use(const std::string& content, std::int64_t now) {
     const FileDescriptor directory = open_directory(folder_ / content);
-    if (directory.get() < 0) return false;
+    if (directory.get() < 0) return errno != ENOENT && errno != ENOTDIR;
     if (::flock(directory.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) return true;
     if (std::exchange(scanned_at_, now) != now) open_ = entries_in_use(folder_);
     return open_.contains(first_component(content));

@@ -45,7 +45,7 @@ struct SessionRecord {
     SessionChange changes;
     SessionTotals totals;
     TorrentNumber next_number = 1;
-    /// Of the machine, see EngineOptions; empty: the daemon ended well, or it is not known.
+    /// Of the machine, see EngineOptions; empty: the daemon ended well.
     std::string boot;
     std::int64_t alive_at = 0;  ///< when this was saved; seconds since 1970
 };

@@ -20,11 +20,12 @@ SessionState::SessionState(StateStore& store, StateHealth& health, Clock clock)
 }
 
 bool SessionState::power_failed(const std::string& boot) const {
-    return !record_.boot.empty() && !boot.empty() && record_.boot != boot;
+    return !record_.boot.empty() && record_.boot != boot;
 }
 
 void SessionState::begin(const std::string& boot) {
-    record_.boot = boot;
+    // No later boot has this name, so the next start assumes a power cut unless this run ends cleanly.
+    record_.boot = boot.empty() ? "unknown" : boot;
     save();
 }
 

@@ -18,7 +18,7 @@ class SessionState {
 
     SessionState(StateStore& store, StateHealth& health, Clock clock);
 
-    /// Was the machine started again since, without a stop of the daemon?
+    /// Returns whether the machine may have restarted without a clean stop of the daemon.
     /// @param boot  see EngineOptions
     [[nodiscard]] bool power_failed(const std::string& boot) const;
     /// When the run before this was known to be alive.

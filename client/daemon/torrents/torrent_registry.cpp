@@ -99,6 +99,7 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
         log::warning("verifying content again after an unclean shutdown of the host",
                      {{"id", std::to_string(number)}, {"torrent", record->name}});
         record->have.clear();
+        parts_.store.save_soon(*record);  // the next start in this boot would trust the pieces again
     }
     auto torrent = std::make_unique<Torrent>();
     torrent->record = std::move(*record);

@@ -65,7 +65,10 @@ class SourceComparison {
         const FileIdentity& there = level == 0 ? source_.root : source_.ancestors[level - 1];
         const auto here = identify(path);
         if (!here || here->inode != there.inode) return Sameness::kDifferent;
-        if (same_machine_ && here->device == there.device) return Sameness::kSame;
+        if (here->device == there.device) {
+            if (source_.boot.empty() || boot_.empty()) return Sameness::kUnproven;
+            if (source_.boot == boot_) return Sameness::kSame;
+        }
         return here->local && there.local ? Sameness::kDifferent : Sameness::kUnproven;
     }
 
@@ -81,7 +84,7 @@ class SourceComparison {
 
     const SourceIdentity& source_;
     const std::function<bool(const Probe&)>& origin_sees_;
-    const bool same_machine_ = source_.boot == boot_of_machine();
+    const std::string boot_ = boot_of_machine();
 };
 
 }  // namespace

@@ -14,7 +14,7 @@ void require_no_mount(const std::filesystem::path& path, bool below,
     const std::string real =
         (std::filesystem::canonical(path.parent_path(), error) / path.filename()).string();
     if (error) return;
-    for (const Mount& mount : mount_table()) {
+    for (const Mount& mount : mounts_around(real)) {
         const std::string& directory = mount.point;
         if (directory == real && !(stays && stays("")))
             throw Error(

@@ -75,12 +75,14 @@ void set_mode(const fs::path& path, mode_t mode, bool has_group) {
     if (!S_ISLNK(now.st_mode) && (now.st_mode & ALLPERMS) != wanted) change_mode(path, wanted);
 }
 
-/// umask(2) could read it only by changing it for all threads.
+/// Prefers /proc, because umask(2) can read it only by changing it for all threads.
 mode_t current_umask() {
     std::ifstream status("/proc/self/status");
-    mode_t mask = S_IWGRP | S_IWOTH;
+    mode_t mask = 0;
     for (std::string word; status >> word && word != "Umask:";) continue;
-    if (status) status >> std::oct >> mask;
+    if (status >> std::oct >> mask) return mask;
+    mask = ::umask(S_IRWXG | S_IRWXO);  // a file that another thread creates meanwhile is private
+    ::umask(mask);
     return mask;
 }
 

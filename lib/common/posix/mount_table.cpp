@@ -1,9 +1,13 @@
 #include "common/posix/mount_table.hpp"
 
+#include <sys/stat.h>
+
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <string_view>
 
+#include "common/posix/list_directory.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal {
@@ -20,6 +24,13 @@ std::string without_octal_escapes(std::string_view field) {
     return text;
 }
 
+void find_other_devices(const std::filesystem::path& path, dev_t above, std::vector<Mount>& mounts) {
+    struct stat status {};
+    if (::lstat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) return;
+    if (status.st_dev != above) mounts.push_back({path, {}, {}, {}});
+    for (const std::string& name : names_in(path)) find_other_devices(path / name, status.st_dev, mounts);
+}
+
 }  // namespace
 
 std::vector<Mount> mount_table(const std::string& process) {
@@ -33,6 +44,13 @@ std::vector<Mount> mount_table(const std::string& process) {
         mounts.push_back({without_octal_escapes(fields[4]), without_octal_escapes(separator[1]),
                           std::string(fields[2]), without_octal_escapes(fields[3])});
     }
+    return mounts;
+}
+
+std::vector<Mount> mounts_around(const std::string& directory) {
+    std::vector<Mount> mounts = mount_table();
+    if (struct stat above{}; mounts.empty() && ::stat((directory + "/..").c_str(), &above) == 0)
+        find_other_devices(directory, above.st_dev, mounts);
     return mounts;
 }
 

@@ -16,4 +16,8 @@ struct Mount {
 /// @param process  its directory in /proc
 std::vector<Mount> mount_table(const std::string& process = "/proc/self");
 
+/// Returns this process's mount_table(). If that cannot be read, it searches `directory` for other devices,
+/// and returns only the points of the mounts at and below it.
+std::vector<Mount> mounts_around(const std::string& directory);
+
 }  // namespace shoal

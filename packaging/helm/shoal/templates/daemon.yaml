@@ -144,6 +144,9 @@ spec:
             - {name: configuration, mountPath: /etc/shoal, readOnly: true}
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
+            {{- if .Values.channels }}
+            - {name: node-mounts, mountPath: /run/shoal-node/mountinfo, readOnly: true}
+            {{- end }}
         - name: agent
           image: {{ $image }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -225,6 +228,11 @@ spec:
       volumes:
         - name: state
           hostPath: {path: {{ .Values.daemon.hostPath }}, type: DirectoryOrCreate}
+        {{- if .Values.channels }}
+        # The kubelet's mounts show which releases pods use through a subPath.
+        - name: node-mounts
+          hostPath: {path: /proc/1/mountinfo, type: File}
+        {{- end }}
         - name: status
           emptyDir: {medium: Memory}
         - name: configuration

@@ -54,6 +54,7 @@ class EngineSteps : public ::testing::Test {
         store_ = std::make_unique<StateStore>(folder_ / "state");
         swarm_ = std::make_unique<client::FakeSwarm>();
         EngineOptions options;
+        options.boot = "this boot";
         options.session.download_folder = downloads_.string();
         engine_ = std::make_unique<SwarmEngine>(
             *swarm_, *store_, options, [] { return std::int64_t{1'800'000'000}; }, [] { return WeekTime{}; });

@@ -45,6 +45,21 @@ TEST_F(SwarmEngineTest, ReadsAgainAfterAPowerFailureWhatMayNotHaveBeenWrittenOut
     }
 }
 
+TEST_F(SwarmEngineTest, AssumesAPowerFailureAfterAKillIfTheBootIsUnknown) {
+    const auto start = [&] {
+        auto engine = std::make_unique<SwarmEngine>(
+            *swarm_, store_, options(), [] { return std::int64_t{1'000'000}; }, [] { return WeekTime{}; });
+        engine->load();
+        return engine;
+    };
+    ASSERT_EQ(options().boot, "");
+    start();
+    save_record_of_damaged_content(1'000'000 - 30);
+    const auto engine = start();
+    EXPECT_EQ(engine->view(kTorrent).state, TorrentState::kCheckWaiting);
+    engine->remove(kTorrent, false);
+}
+
 TEST_F(SwarmEngineTest, BelievesWhatIsSavedAfterAKillOrAGoodEnd) {
     for (const std::string before : {"this boot", ""}) {
         store_.save(SessionRecord{{}, {}, 1, before, 1'000'000});
