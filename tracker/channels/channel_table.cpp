@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "channel/ancestry.hpp"
 #include "channel/bencode_reader.hpp"
 #include "channel/release_manifest.hpp"
 #include "common/base/error.hpp"
@@ -263,13 +264,17 @@ void ChannelTable::keep(Entry& entry, const channel::Publication& publication, c
 void ChannelTable::drop_old_releases(Entry& entry, const std::vector<channel::Sha256>& needed) {
     std::vector<KeptRelease>& releases = entry.view.releases;
     const auto most = static_cast<std::size_t>(std::min(entry.root.root.keep, kMostReleases));
-    for (auto one = releases.begin(); releases.size() > most && one + 1 != releases.end();) {
-        if (std::find(needed.begin(), needed.end(), one->name.digest) != needed.end()) {
-            ++one;
-            continue;
+    const std::set<channel::Sha256> ancestry = channel::ancestry_of(entry.view.digest, releases);
+    for (const bool drops_useful : {false, true}) {
+        for (auto one = releases.begin(); releases.size() > most && one + 1 != releases.end();) {
+            const bool useful = ancestry.contains(one->name.digest) || one->published_at == 0;
+            if ((useful && !drops_useful) || std::ranges::count(needed, one->name.digest) > 0) {
+                ++one;
+                continue;
+            }
+            changed_releases_.emplace(entry.view.name, one->name.digest);
+            one = releases.erase(one);
         }
-        changed_releases_.emplace(entry.view.name, one->name.digest);
-        one = releases.erase(one);
     }
 }
 

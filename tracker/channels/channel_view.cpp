@@ -8,9 +8,10 @@ namespace shoal::tracker {
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,
                          std::int64_t at) {
-    return {release.name(),       at,
-            release.release.size, release.release.note,
-            std::move(package),   swarms_of_release(release.release)};
+    return {release.name(),          at,
+            release.release.size,    release.release.note,
+            std::move(package),      swarms_of_release(release.release),
+            release.release.previous};
 }
 
 std::vector<InfoHash> swarms_of_release(const channel::Release& release) {

@@ -26,6 +26,7 @@ struct KeptRelease {
     std::string note;
     std::shared_ptr<const std::string> package;  ///< channel::Package
     std::vector<InfoHash> info_hashes{};
+    std::optional<channel::Sha256> previous{};  ///< see channel::Release
 };
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,

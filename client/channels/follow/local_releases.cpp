@@ -1,7 +1,10 @@
 #include "client/channels/follow/local_releases.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
+
+#include "channel/ancestry.hpp"
 
 namespace shoal::daemon {
 
@@ -84,8 +87,16 @@ std::vector<channel::ReleaseName> LocalReleases::spare(
     std::size_t keep, const LocalRelease* current,
     const std::function<bool(const channel::ReleaseName&)>& wanted) const {
     const bool needs_before = keep > 0 || current == nullptr || !current->healthy;
-    const LocalRelease* const before =
-        last_of([&](const LocalRelease& one) { return needs_before && &one != current && one.used_at != 0; });
+    const std::set<channel::Sha256> ancestry =
+        current == nullptr ? std::set<channel::Sha256>() : channel::ancestry_of(current->name.digest, all_);
+    const auto usefulness = [&](const LocalRelease* one) {
+        return std::tuple(one->healthy, ancestry.contains(one->name.digest), one->used_at, one->name.number);
+    };
+    const LocalRelease* before = nullptr;
+    for (const LocalRelease& one : all_)
+        if (needs_before && &one != current && one.used_at != 0 &&
+            (before == nullptr || usefulness(&one) > usefulness(before)))
+            before = &one;
     std::vector<const LocalRelease*> others;
     std::vector<channel::ReleaseName> spare;
     for (const LocalRelease& release : all_) {
@@ -95,9 +106,7 @@ std::vector<channel::ReleaseName> LocalReleases::spare(
         else
             spare.push_back(release.name);
     }
-    std::sort(others.begin(), others.end(), [](const LocalRelease* a, const LocalRelease* b) {
-        return std::pair(a->used_at, a->name.number) < std::pair(b->used_at, b->name.number);
-    });
+    std::ranges::sort(others, {}, usefulness);
     auto complete = static_cast<std::size_t>(
         std::count_if(all_.begin(), all_.end(), [](const LocalRelease& one) { return one.complete; }));
     for (const LocalRelease* const release : others) {

@@ -64,9 +64,11 @@ class LocalReleases {
     /// The content in this folder is not complete any more.
     void doubt(std::string_view folder);
 
-    /// What may go so that at most `keep` complete ones stay, the one first that was used least lately:
-    /// neither `current`, nor the one before it, nor a wanted one. What is unfinished and not wanted may go
-    /// in any case. With `keep` 0 the one before may go too, if `current` is healthy.
+    /// Returns the releases that may go so that at most `keep` complete ones stay, the least useful first:
+    /// unfinished ones,
+    /// those that were never healthy here, those that no rollback leads to, and then the oldest. `current`
+    /// and the wanted ones stay. So does the most useful earlier one, unless `keep` is 0 and `current` is
+    /// healthy.
     [[nodiscard]] std::vector<channel::ReleaseName> spare(
         std::size_t keep, const LocalRelease* current,
         const std::function<bool(const channel::ReleaseName&)>& wanted) const;
