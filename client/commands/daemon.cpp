@@ -129,7 +129,8 @@ void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
     add_size(command, "--mirror-cache-size", options.mirror_cache_size,
              "Maximum size of the mirror's cache; default: half of the space that other files leave");
     add_value(command, "--mirror-free-percent", options.mirror_free_percent, "N",
-              "Shrink the cache to keep this percentage of its disk free; use 20 beside a kubelet")
+              "Shrink the cache, and delete old releases, to keep this percentage of the disk free; use 20 "
+              "beside a kubelet")
         ->check(CLI::Range(0, 90));
     add_value(
         command, "--mirror-tracker", options.mirror_trackers, "URL",

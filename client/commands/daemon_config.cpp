@@ -141,6 +141,7 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
     session.utp = network.utp;
     session.map_ports = network.map_ports;
     session.done_hook = options.on_done;
+    session.free_percent = options.mirror_free_percent;
     engine.done_hook = !options.on_done.empty();
     for (const std::string& rule : options.rates) engine.rate_rules.push_back(daemon::parse_rate_rule(rule));
     engine.keep_old = options.keep_old;

@@ -75,7 +75,7 @@ void require_space_for_copy(const manifest::Manifest& manifest, const std::files
     if (!free || whole <= free->bytes()) return;
     const auto shortage =
         free->shortage(manifest.name, missing_space(manifest, to) + kSpaceForNotes, 0, "free some space");
-    if (shortage && !supports_reflinks(to.parent_path())) throw Error(*shortage);
+    if (shortage && !supports_reflinks(to.parent_path())) throw NoSpaceError(*shortage);
 }
 
 bool supports_reflinks(const fs::path& directory) {

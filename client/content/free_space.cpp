@@ -22,15 +22,22 @@ std::optional<FreeSpace> FreeSpace::of(const std::filesystem::path& folder) {
     return space;
 }
 
-std::optional<Error> FreeSpace::shortage(std::string_view name, std::uint64_t needed, std::uint64_t promised,
-                                         std::string_view what_to_do) const {
+std::optional<NoSpaceError> FreeSpace::shortage(std::string_view name, std::uint64_t needed,
+                                                std::uint64_t promised, std::string_view what_to_do) const {
     if (needed + promised <= bytes_) return std::nullopt;
     std::string why = fmt::format("No space left on device: {} needs {} more, {} are free", name,
                                   format_size(needed), format_size(bytes_));
     if (needed <= bytes_)
         why += fmt::format(", and other active downloads need {} of that", format_size(promised));
-    return Error(ExitCode::kFileSystem, std::filesystem::absolute(folder_).lexically_normal().string(), why,
-                 what_to_do, ENOSPC);
+    return NoSpaceError{
+        Error(ExitCode::kFileSystem, std::filesystem::absolute(folder_).lexically_normal().string(), why,
+              what_to_do, ENOSPC),
+        needed + promised - bytes_};
+}
+
+std::uint64_t missing_bytes_of(const std::exception& failure) {
+    const auto* const shortage = dynamic_cast<const NoSpaceError*>(&failure);
+    return shortage == nullptr ? 0 : shortage->missing_bytes;
 }
 
 }  // namespace shoal::client

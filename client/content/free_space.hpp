@@ -13,6 +13,16 @@ namespace shoal::client {
 /// block each. Without room for them nothing could be put into place.
 inline constexpr std::uint64_t kSpaceForNotes = 24u << 10;
 
+/// Content does not fit on its file system.
+struct NoSpaceError : Error {
+    NoSpaceError(const Error& error, std::uint64_t missing) : Error(error), missing_bytes(missing) {}
+
+    std::uint64_t missing_bytes;
+};
+
+/// Returns how many bytes must be freed after this failure, or 0 if that is not known.
+std::uint64_t missing_bytes_of(const std::exception& failure);
+
 /// What is left of the file system that a folder is on.
 class FreeSpace {
   public:
@@ -25,8 +35,9 @@ class FreeSpace {
     /// Why content does not fit (kFileSystem, ENOSPC); nothing where it does.
     /// @param needed    bytes that it will still take
     /// @param promised  bytes that other downloads will still take
-    [[nodiscard]] std::optional<Error> shortage(std::string_view name, std::uint64_t needed,
-                                                std::uint64_t promised, std::string_view what_to_do) const;
+    [[nodiscard]] std::optional<NoSpaceError> shortage(std::string_view name, std::uint64_t needed,
+                                                       std::uint64_t promised,
+                                                       std::string_view what_to_do) const;
 
   private:
     std::filesystem::path folder_;

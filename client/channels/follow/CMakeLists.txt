@@ -7,6 +7,7 @@ add_library(shoal_follow STATIC
   follow_store.cpp
   follow_view.cpp
   follower.cpp
+  freed_space.cpp
   item_exchange.cpp
   kept_releases.cpp
   linked_tree.cpp

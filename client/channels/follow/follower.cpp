@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/channels/follow/follow_view.hpp"
+#include "client/content/free_space.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "common/base/log.hpp"
 
@@ -57,14 +58,15 @@ void Follower::guarded(const std::function<void()>& what) {
         state_ = Idle{};
         begun_.reset();
         again_at_ = calls_.engine().now() + kAgain;
-        if (reason_of(failure) == TroubleReason::kDiskFull) make_room(failure.what());
+        if (reason_of(failure) == TroubleReason::kDiskFull)
+            make_room(failure.what(), client::missing_bytes_of(failure));
     }
 }
 
-void Follower::make_room(const std::string& why) {
+void Follower::make_room(const std::string& why, std::uint64_t missing) {
     try {
         const std::int64_t now = calls_.engine().now();
-        const bool retries = space_.make_room(why, record_.folder, kept_,
+        const bool retries = space_.make_room(why, missing, record_.folder, kept_,
                                               std::bind_front(&Assignment::wants, assignment()), now);
         changed();
         if (retries) return fetch_.retry_soon();
@@ -81,6 +83,15 @@ void Follower::make_room(const std::string& why) {
     }
 }
 
+void Follower::keep_reserve(std::int64_t now) {
+    const unsigned percent = calls_.engine().session().free_percent;
+    if (percent == 0) return;
+    const auto torrent = fetch_.downloads() ? download() : std::nullopt;
+    const std::uint64_t incoming = torrent ? calls_.engine().view(*torrent).left : 0;
+    if (space_.keep_reserve(percent, incoming, kept_, std::bind_front(&Assignment::wants, assignment()), now))
+        changed();
+}
+
 void Follower::drop_overtaken() {
     // Each head postpones inspect(), so frequent releases need a limit of their own.
     if (overtaken_) tidy(2 * static_cast<std::size_t>(root().keep));
@@ -88,8 +99,7 @@ void Follower::drop_overtaken() {
 
 void Follower::tidy(std::size_t keep) {
     overtaken_ = false;
-    if (kept_.tidy(keep, KeptReleases::Retain::kAll, std::bind_front(&Assignment::wants, assignment())))
-        changed();
+    if (kept_.tidy(keep, std::bind_front(&Assignment::wants, assignment()))) changed();
 }
 
 void Follower::go_on() {
@@ -277,7 +287,7 @@ void Follower::take_release(const channel::SignedRelease& release, const std::ve
 }
 
 bool Follower::poll_download() {
-    if (!fetch_.look()) make_room(std::string(fetch_.trouble()));
+    if (!fetch_.look()) make_room(std::string(fetch_.trouble()), fetch_.missing_space());
     if (fetch_.downloads() && !space_.failure().empty()) {
         space_.end();
         calls_.changed(*this);
@@ -424,6 +434,7 @@ void Follower::tick() {
         guarded([this] { inspect(); });
     }
     if (fetch_.asks_again(now)) guarded([this] { step(); });
+    if (calm() && trouble_.empty() && !kept_.was_replaced()) guarded([&] { keep_reserve(now); });
     // While a program runs it can wait: a full disk must not end that. After trouble go_on() does it.
     if (unsaved_ && calm() && trouble_.empty()) guarded([this] { save(); });
 }

@@ -114,7 +114,9 @@ class Follower {
     void changed();
     void save();
     /// @param why  of an attempt that has found the disk full
-    void make_room(const std::string& why);
+    /// @param missing  see SpaceShortage::make_room()
+    void make_room(const std::string& why, std::uint64_t missing);
+    void keep_reserve(std::int64_t now);
     void tidy(std::size_t keep);
     /// An older release that is on its way would cost the new one time. It stays until the new one is known:
     /// without a tracker only its peers can tell of that.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "channel/release_manifest.hpp"
+#include "client/channels/follow/freed_space.hpp"
 #include "client/channels/follow/linked_tree.hpp"
 #include "client/channels/follow/release_marker.hpp"
 #include "client/channels/follow/release_request.hpp"
@@ -200,34 +201,59 @@ void KeptReleases::reopen(const LocalRelease& release) {
     if (torrent) engine_.remove(*torrent, false);
 }
 
-bool KeptReleases::is_retained(const LocalRelease& release, std::size_t keep, Retain retain) {
+bool KeptReleases::may_be_needed(const LocalRelease& release) const {
     constexpr std::int64_t kGraceSeconds = 10;
-    constexpr std::size_t kMaxExtraReleases = 100;
-    if (!release.complete) return false;
-    const std::int64_t now = engine_.now();
-    if (retain == Retain::kAll && record_.releases.all().size() <= keep + kMaxExtraReleases) {
-        const auto replaced = replaced_at_.find(release.folder);
-        const std::int64_t since = replaced == replaced_at_.end() ? started_at_ : replaced->second;
-        if (release.used_at != 0 && std::abs(now - since) < kGraceSeconds) return true;
-        const auto torrent = torrent_of(release);
-        if (torrent && engine_.view(*torrent).peers_receiving > 0) return true;
-        if (release.used_at != 0 && ReleaseReaders::are_mounts_hidden()) return true;
-    }
-    return !record_.releases.shares_folder(release) &&
-           (readers_.is_in_use(release.target(), now) ||
-            readers_.is_in_use(ReleaseFolders::tree_name(release.folder), now));
+    const auto replaced = replaced_at_.find(release.folder);
+    const std::int64_t since = replaced == replaced_at_.end() ? started_at_ : replaced->second;
+    if (release.used_at != 0 &&
+        (std::abs(engine_.now() - since) < kGraceSeconds || ReleaseReaders::are_mounts_hidden()))
+        return true;
+    const auto torrent = torrent_of(release);
+    return torrent && engine_.view(*torrent).peers_receiving > 0;
 }
 
-bool KeptReleases::tidy(std::size_t keep, Retain retain,
-                        const std::function<bool(const channel::ReleaseName&)>& wanted) {
+bool KeptReleases::is_in_use(const LocalRelease& release) {
+    return release.complete && (readers_.is_in_use(release.target(), engine_.now()) ||
+                                readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.now()));
+}
+
+bool KeptReleases::tidy(std::size_t keep, const Wanted& wanted) {
+    constexpr std::size_t kMaxExtraReleases = 100;
     bool any = false;
     for (const channel::ReleaseName& name : record_.releases.spare(keep, current(), wanted)) {
         const LocalRelease& release = *record_.releases.find(name);
-        if (is_retained(release, keep, retain)) continue;
+        if (release.complete && record_.releases.all().size() <= keep + kMaxExtraReleases &&
+            may_be_needed(release))
+            continue;
+        if (!record_.releases.shares_folder(release) && is_in_use(release)) continue;
         remove(release);
         any = true;
     }
     return any;
+}
+
+bool KeptReleases::free_space(std::uint64_t bytes, bool with_previous, const Wanted& wanted) {
+    std::map<std::string, std::vector<channel::ReleaseName>> by_folder;
+    std::vector<channel::ReleaseName> chosen;
+    FreedSpace freed;
+    for (const channel::ReleaseName& name :
+         record_.releases.spare(with_previous ? 0 : 1, current(), wanted)) {
+        const LocalRelease& release = *record_.releases.find(name);
+        // Releases with the same content share a directory, which goes only with the last of them.
+        std::vector<channel::ReleaseName>& sharing = by_folder[release.folder];
+        sharing.push_back(name);
+        if (std::ssize(sharing) <
+                std::ranges::count(record_.releases.all(), release.folder, &LocalRelease::folder) ||
+            is_in_use(release))
+            continue;
+        chosen.insert(chosen.end(), sharing.begin(), sharing.end());
+        freed.add(folders_.path(release.folder));
+        freed.add(folders_.path(ReleaseFolders::tree_name(release.folder)));
+        if (freed.bytes() < bytes) continue;
+        for (const channel::ReleaseName& one : chosen) remove(*record_.releases.find(one));
+        return true;
+    }
+    return false;
 }
 
 void KeptReleases::remove(const LocalRelease& release) {

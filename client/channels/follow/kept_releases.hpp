@@ -65,17 +65,15 @@ class KeptReleases {
     LocalRelease& enter(const channel::SignedRelease& release);
     /// It is to be fetched again into its folder.
     void reopen(const LocalRelease& release);
-    /// Which releases stay although there are too many.
-    enum class Retain {
-        kAll,   ///< those that may be in use, are being uploaded, or were current a moment ago
-        kInUse  ///< only those that a program on this host uses
-    };
-    /// Removes releases until at most `keep` are left. The current one stays, and so do the one before, those
-    /// that are wanted, and those that `retain` names. What is unfinished and not wanted goes. With `keep` 0,
-    /// the one before goes too if the current one is healthy.
+    using Wanted = std::function<bool(const channel::ReleaseName&)>;
+    /// Removes the LocalReleases::spare() releases, except those that may be in use, are being uploaded, or
+    /// were current a moment ago.
     /// @return whether any has gone; that is not saved yet
-    bool tidy(std::size_t keep, Retain retain,
-              const std::function<bool(const channel::ReleaseName&)>& wanted);
+    bool tidy(std::size_t keep, const Wanted& wanted);
+    /// Removes as few releases as will free this many bytes, the least useful first, and none if all would
+    /// not suffice. Those that a program on this host uses stay. Returns as tidy() does.
+    /// @param with_previous  the previous release may go too
+    bool free_space(std::uint64_t bytes, bool with_previous, const Wanted& wanted);
     /// Deletes an unfinished download with all its data. That is not saved yet.
     void discard(const LocalRelease& release);
     /// Returns a release as a channel::Package, or an empty string if it is not here or not signed by the
@@ -93,7 +91,8 @@ class KeptReleases {
     /// After a mount the recorded names may belong to other directories.
     void forget_what_was_replaced();
     bool adopt();
-    [[nodiscard]] bool is_retained(const LocalRelease& release, std::size_t keep, Retain retain);
+    [[nodiscard]] bool may_be_needed(const LocalRelease& release) const;
+    [[nodiscard]] bool is_in_use(const LocalRelease& release);
     void remove(const LocalRelease& release);
     /// Saves an unfinished download for the next one, so that a host catches up although releases come faster
     /// than it can download a whole one.

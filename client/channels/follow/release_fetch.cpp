@@ -205,6 +205,12 @@ bool ReleaseFetch::look() {
     return true;
 }
 
+std::uint64_t ReleaseFetch::missing_space() const {
+    const TorrentView torrent = calls_.engine().view(std::get<Fetching>(state_).torrent);
+    // After a failed write, whatever seems free is beyond a quota or reserved.
+    return torrent.missing_space > 0 ? torrent.missing_space : torrent.left;
+}
+
 void ReleaseFetch::retry_soon() {
     if (auto* const fetching = std::get_if<Fetching>(&state_)) fetching->again_at = calls_.engine().now() + 1;
 }

@@ -63,6 +63,8 @@ class ReleaseFetch {
     /// How far is its torrent? Cheap.
     /// @return false once for each attempt that has found the disk too full
     bool look();
+    /// After look() has returned false: the bytes that must be freed.
+    [[nodiscard]] std::uint64_t missing_space() const;
     /// Makes the next attempt after a failure in a second, or when the deleted releases are gone.
     void retry_soon();
     /// Whether its torrent downloads without an error.

@@ -9,20 +9,27 @@
 
 namespace shoal::daemon {
 
-/// What a follower does when a release does not fit: it deletes the older releases that nobody uses, then the
-/// previous one, and otherwise fails. It tries the download again after each step. Times are in seconds.
+/// What a follower does when a release does not fit: it deletes older releases if that frees enough space,
+/// and otherwise fails. Times are in seconds.
 class SpaceShortage {
   public:
     /// For each attempt that has found too little space.
     /// @param why  the attempt's error
+    /// @param missing  the bytes to free; 0 if that is not known
     /// @return whether another attempt may succeed soon
-    bool make_room(const std::string& why, const std::string& directory, KeptReleases& kept,
-                   const std::function<bool(const channel::ReleaseName&)>& wanted, std::int64_t now);
+    bool make_room(const std::string& why, std::uint64_t missing, const std::string& directory,
+                   KeptReleases& kept, const KeptReleases::Wanted& wanted, std::int64_t now);
+    /// Deletes one release, but not the previous one, if less than `percent` of the disk would be free after
+    /// a download of `incoming` bytes. Returns whether it did.
+    bool keep_reserve(unsigned percent, std::uint64_t incoming, KeptReleases& kept,
+                      const KeptReleases::Wanted& wanted, std::int64_t now);
     /// Why the release does not fit, once nothing more can be deleted; otherwise empty.
     [[nodiscard]] const std::string& failure() const { return failure_; }
     void end() { failure_.clear(); }
 
   private:
+    [[nodiscard]] bool is_freeing(std::int64_t now) const;
+
     std::optional<std::int64_t> deleted_at_;
     std::string failure_;
 };

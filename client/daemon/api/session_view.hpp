@@ -44,6 +44,7 @@ struct SessionView {
     bool map_ports = false;                ///< config: UPnP and NAT-PMP
     std::string encryption = "preferred";  ///< config
     std::string done_hook;                 ///< config
+    unsigned free_percent = 0;             ///< config: the part of a disk that old releases must leave free
     /// config: the values of "listen", "peers-from" and "profile", for `shoal doctor`
     std::map<std::string, std::vector<std::string>> network_options;
 };

@@ -122,6 +122,7 @@ struct TorrentView : TorrentProperties {
     int web_seeds_sending = 0;
     TroubleKind trouble = TroubleKind::kNone;
     TroubleReason trouble_reason = TroubleReason::kNone;
+    std::uint64_t missing_space = 0;  ///< with kDiskFull: the bytes to free; 0 if a write has failed
     std::string trouble_text;
     std::int64_t started_at = 0;
     std::int64_t edited_at = 0;

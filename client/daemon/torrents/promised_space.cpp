@@ -9,8 +9,9 @@
 
 namespace shoal::daemon {
 
-std::variant<PromisedSpace::Need, Error> PromisedSpace::ask(const Torrent& torrent,
-                                                            const manifest::Manifest& facts, bool begun) {
+std::variant<PromisedSpace::Need, client::NoSpaceError> PromisedSpace::ask(const Torrent& torrent,
+                                                                           const manifest::Manifest& facts,
+                                                                           bool begun) {
     constexpr std::size_t kFewFiles = 16;
     const TorrentRecord& record = torrent.record;
     const auto free = client::FreeSpace::of(record.folder);

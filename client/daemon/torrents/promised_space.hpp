@@ -6,6 +6,7 @@
 #include <optional>
 #include <variant>
 
+#include "client/content/free_space.hpp"
 #include "client/daemon/torrents/torrent.hpp"
 #include "common/base/error.hpp"
 #include "manifest/manifest.hpp"
@@ -25,8 +26,8 @@ class PromisedSpace {
 
     /// What the wanted files of a staged torrent will still take, or why that does not fit beside the others.
     /// @param begun  false: nothing of it is on the disk, and no file has to be looked at
-    [[nodiscard]] std::variant<Need, Error> ask(const Torrent& torrent, const manifest::Manifest& facts,
-                                                bool begun);
+    [[nodiscard]] std::variant<Need, client::NoSpaceError> ask(const Torrent& torrent,
+                                                               const manifest::Manifest& facts, bool begun);
     void promise(TorrentNumber number, Need need);
     [[nodiscard]] bool has(TorrentNumber number) const { return needs_.contains(number); }
     /// After news of the torrent: what has come is not among the free space any more.

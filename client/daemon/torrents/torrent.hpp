@@ -97,6 +97,7 @@ class Torrent {
     TroubleKind trouble = TroubleKind::kNone;
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::string trouble_text;
+    std::uint64_t missing_space = 0;  ///< see TorrentView
     std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;

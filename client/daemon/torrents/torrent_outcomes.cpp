@@ -8,12 +8,14 @@ TorrentOutcomes::TorrentOutcomes(JoinQueue& queue, PromisedSpace& space, client:
                                  const TorrentViews& views)
     : queue_(queue), space_(space), swarm_(swarm), views_(views) {}
 
-void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::string& text) {
+void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::string& text,
+                           std::uint64_t missing_space) {
     // A full disk fails many writes at once.
     if (torrent.trouble == TroubleKind::kLocal) return;
     torrent.trouble = TroubleKind::kLocal;
     torrent.trouble_reason = reason;
     torrent.trouble_text = text;
+    torrent.missing_space = missing_space;
     queue_.over(torrent);
     space_.release(torrent.number());
     if (torrent.transfer.is_joined()) swarm_.pause(torrent.transfer.id());
@@ -28,7 +30,7 @@ void TorrentOutcomes::guarded(Torrent& torrent, const std::function<void()>& ste
     } catch (const std::exception& failure) {
         const std::string why = failure.what();
         try {
-            fail(torrent, reason_of(failure), why);
+            fail(torrent, reason_of(failure), why, client::missing_bytes_of(failure));
         } catch (const std::exception& another) {
             log::error("torrent cannot be stopped",
                        {torrent.log_id(), {"why", why}, {"and", another.what()}});

@@ -23,7 +23,9 @@ class TorrentOutcomes {
     TorrentOutcomes(JoinQueue& queue, PromisedSpace& space, client::Swarm& swarm, const TorrentViews& views);
 
     /// Stops the torrent with this error, unless it has one already.
-    void fail(Torrent& torrent, TroubleReason reason, const std::string& text);
+    /// @param missing_space  see TorrentView
+    void fail(Torrent& torrent, TroubleReason reason, const std::string& text,
+              std::uint64_t missing_space = 0);
     /// Runs `step`. An exception from it stops this torrent and no other.
     void guarded(Torrent& torrent, const std::function<void()>& step);
     /// Returns guarded() as a function.

@@ -182,12 +182,12 @@ void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& fact
 std::optional<PromisedSpace::Need> TorrentStarter::find_room(Torrent& torrent,
                                                              const manifest::Manifest& facts, bool begun) {
     auto answer = parts_.space.ask(torrent, facts, begun);
-    const Error* const shortage = std::get_if<Error>(&answer);
+    const auto* const shortage = std::get_if<client::NoSpaceError>(&answer);
     // What an earlier look found is past, whatever this one finds.
     if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
     if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
     if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
-    parts_.outcomes.fail(torrent, TroubleReason::kDiskFull, shortage->what());
+    parts_.outcomes.fail(torrent, TroubleReason::kDiskFull, shortage->what(), shortage->missing_bytes);
     return std::nullopt;
 }
 

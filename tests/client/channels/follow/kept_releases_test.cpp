@@ -210,6 +210,7 @@ TEST_F(KeptReleasesTest, AReplacedReleaseStaysForSomeTimeAndALockedOneEvenIfTheD
     TorrentView& download = files.table.at(fetching()).view;
     download.trouble = TroubleKind::kLocal;
     download.trouble_reason = TroubleReason::kDiskFull;
+    download.missing_space = 1;
     download.trouble_text = download.folder + ": No space left on device";
     follower->look();
     EXPECT_THAT(follower->view().kept, ElementsAre(2, 8, 9));

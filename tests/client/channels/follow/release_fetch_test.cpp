@@ -38,6 +38,7 @@ TEST_F(ReleaseFetchTest, MakesRoomWhereTheDiskIsFull) {
     TorrentView& torrent = files.table.at(4).view;
     torrent.trouble = TroubleKind::kLocal;
     torrent.trouble_reason = TroubleReason::kDiskFull;
+    torrent.missing_space = 1;
     torrent.trouble_text = "No space left on device";
     follower->look();
     EXPECT_EQ(follower->view().why, "No space left on device");
