@@ -17,6 +17,7 @@
 #include "client/hooks/hook_runner.hpp"
 #include "client/mirror/allowed_clients.hpp"
 #include "client/remote/daemons.hpp"
+#include "client/swarm/network_options.hpp"
 #include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -130,10 +131,7 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
     session.peer_limit = options.max_peers.value_or(network.session_connections);
     session.peer_limit_per_torrent = options.max_peers_per_torrent.value_or(network.daemon_connections);
     session.peer_port = profile.listen.empty() ? kDefaultPort : profile.listen.front().port;
-    session.network_options["profile"].emplace_back(network.name);
-    for (const Endpoint& at : profile.listen) session.network_options["listen"].push_back(at.to_string());
-    for (const IpNetwork& allowed : profile.peers_from)
-        session.network_options["peers-from"].push_back(allowed.to_string());
+    session.network_options = network_options(profile);
     session.dht = profile.dht;
     session.lsd = profile.lsd;
     session.pex = profile.pex;

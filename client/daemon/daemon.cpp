@@ -111,6 +111,8 @@ std::string outcome_of(const HookResult& result) {
 
 DaemonOptions with_derived_options(DaemonOptions options) {
     options.engine.session.rpc_session_id = options.control.rules.session_id;
+    options.engine.session.fleet_fingerprints =
+        std::bind_front(&client::FleetAccess::fingerprints, options.fleet);
     options.engine.is_foreign_tracker = [access = options.fleet](const std::string& url) {
         const auto fleet = access.current();
         return fleet && fleet->announce_url(url).empty();

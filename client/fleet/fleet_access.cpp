@@ -55,6 +55,11 @@ void FleetAccess::authorize(fetch::HttpRequest& request) const {
         request.headers.push_back("Authorization: Bearer " + fleet->api_token());
 }
 
+std::vector<std::string> FleetAccess::fingerprints() const {
+    const auto fleet = current();
+    return fleet ? fleet->fingerprints() : std::vector<std::string>();
+}
+
 MembershipSource FleetAccess::membership() const {
     if (!current()) return {};
     return [access = *this] {

@@ -36,8 +36,9 @@ class FleetAccess {
     [[nodiscard]] fetch::Authorize authorizer() const {
         return std::bind_front(&FleetAccess::authorize, *this);
     }
-    /// Empty without a fleet.
+    /// Both are empty without a fleet.
     [[nodiscard]] MembershipSource membership() const;
+    [[nodiscard]] std::vector<std::string> fingerprints() const;
     /// Returns `named`, or the fleet's trackers if it is empty. Throws Error (kUsage) for a tracker outside
     /// the fleet. Without a fleet it returns `named`.
     [[nodiscard]] std::vector<std::string> trackers(const std::vector<std::string>& named) const;

@@ -1,10 +1,13 @@
 #include "client/channels/publish/local_daemon.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "client/remote/add_request.hpp"
+#include "client/remote/torrent_calls.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
@@ -18,6 +21,18 @@ using nlohmann::json;
 constexpr int kSeeding = 6;
 constexpr int kDownloading = 4;
 constexpr int kLocalError = 3;
+
+/// Returns why a daemon with this session must not get the command's content, or null.
+const char* fleet_mismatch(const json& session, const std::vector<std::string>& ours) {
+    if (!session.contains("shoal-fleet"))
+        return ours.empty() ? nullptr
+                            : "it is too old to show that it belongs to this fleet: upgrade and restart it";
+    const auto theirs = session.at("shoal-fleet").get<std::vector<std::string>>();
+    if (ours.empty())
+        return theirs.empty() ? nullptr : "it belongs to a fleet, and this command has no fleet file";
+    return std::ranges::find_first_of(ours, theirs) != ours.end() ? nullptr
+                                                                  : "it does not belong to this fleet";
+}
 
 }  // namespace
 
@@ -35,16 +50,48 @@ remote::RpcAddress LocalDaemon::address_of(const remote::RpcTargets& targets, co
     return remote::daemons_of(local).front();
 }
 
-std::optional<LocalDaemon> LocalDaemon::find(const remote::RpcAddress& address, const Warn& warn) {
+std::optional<LocalDaemon> LocalDaemon::find(const remote::RpcAddress& address, const FleetAccess& fleet,
+                                             const Warn& warn) {
     try {
         auto client = std::make_shared<remote::RpcClient>(address);
-        client->call("session-get", {{"fields", {"version"}}});
-        return LocalDaemon(std::move(client));
+        const json session =
+            client->call("session-get", {{"fields", {"version", "shoal-fleet", "network-options"}}});
+        if (const char* const why = fleet_mismatch(session, fleet.fingerprints()))
+            throw Error(ExitCode::kUsage, address.name, why);
+        return LocalDaemon(std::move(client), session.value("network-options", NetworkOptions()));
     } catch (const Error& failure) {
         if (failure.code() == ExitCode::kUsage || address.name != remote::RpcAddress().name)
             warn(std::string("the local daemon is not used: ") + failure.what());
         return std::nullopt;
     }
+}
+
+bool LocalDaemon::may_serve(const SeedingOptions& seeding, const Warn& warn) const {
+    NetworkOptions asked = network_options(seeding.profile);
+    if (seeding.profile.network == SessionProfile().network) asked.erase("profile");
+    if (!seeding.peers.empty()) asked["peer"] = seeding.peers;
+    std::vector<std::string> ignored;
+    for (const auto& [name, values] : asked) {
+        if (options_.contains(name) && std::ranges::is_permutation(options_.at(name), values)) continue;
+        if (name == "peers-from" ||
+            (name == "encryption" && seeding.profile.encryption == Encryption::kRequired)) {
+            warn(
+                fmt::format("the local daemon does not have the same --{}: seeding from this process", name));
+            return false;
+        }
+        ignored.push_back("--" + name);
+    }
+    if (!ignored.empty())
+        warn(
+            fmt::format("the local daemon serves the release, and ignores {}: change its configuration, or "
+                        "add --no-daemon",
+                        fmt::join(ignored, ", ")));
+    return true;
+}
+
+void LocalDaemon::limit_upload(std::uint64_t rate) {
+    const std::vector<std::string> torrents{std::to_string(torrent_)};
+    remote::apply_change(*client_, torrents, remote::limit_change(torrents, {std::nullopt, rate}));
 }
 
 std::filesystem::path LocalDaemon::serve(const std::string& manifest, const std::filesystem::path& content,

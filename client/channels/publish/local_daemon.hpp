@@ -8,8 +8,11 @@
 #include <vector>
 
 #include "client/channels/publish/channel_file.hpp"
+#include "client/fleet/fleet_access.hpp"
 #include "client/remote/daemons.hpp"
 #include "client/remote/rpc_client.hpp"
+#include "client/send/seeder.hpp"
+#include "client/swarm/network_options.hpp"
 
 namespace shoal::client {
 
@@ -19,10 +22,17 @@ class LocalDaemon {
     /// Returns the address that the options name if it is one of this host, and otherwise the default one.
     /// Throws Error for options that cannot be read.
     static remote::RpcAddress address_of(const remote::RpcTargets& targets, const Warn& warn);
-    /// Returns nothing if no daemon answers or it refuses the credentials. Warns unless the default address
-    /// is merely unused.
-    static std::optional<LocalDaemon> find(const remote::RpcAddress& address, const Warn& warn);
-    explicit LocalDaemon(std::shared_ptr<remote::Rpc> client) : client_(std::move(client)) {}
+    /// Returns nothing if no daemon answers, if it refuses the credentials, or if it is not in the same fleet
+    /// as this command.
+    /// Warns unless the default address is merely unused.
+    static std::optional<LocalDaemon> find(const remote::RpcAddress& address, const FleetAccess& fleet,
+                                           const Warn& warn);
+    explicit LocalDaemon(std::shared_ptr<remote::Rpc> client, NetworkOptions options = {})
+        : client_(std::move(client)), options_(std::move(options)) {}
+
+    /// Warns of the options that the daemon would not honour. Returns false if it would admit peers that they
+    /// exclude.
+    [[nodiscard]] bool may_serve(const SeedingOptions& seeding, const Warn& warn) const;
 
     /// A torrent, and the folder that its content is in.
     struct Place {
@@ -42,6 +52,8 @@ class LocalDaemon {
     /// @return the directory from which the daemon served this content before; empty if it did not
     std::filesystem::path serve(const std::string& manifest, const std::filesystem::path& content,
                                 const std::filesystem::path& source, const std::string& label);
+    /// Limits the upload of that content to this many bytes a second.
+    void limit_upload(std::uint64_t rate);
     /// Where it serves that content from: a followed channel may have it as a release.
     [[nodiscard]] std::filesystem::path folder() const;
     [[nodiscard]] std::vector<Place> places() const;
@@ -58,6 +70,7 @@ class LocalDaemon {
 
   private:
     std::shared_ptr<remote::Rpc> client_;
+    NetworkOptions options_;
     std::int64_t torrent_ = 0;
     bool was_there_ = false;
 };

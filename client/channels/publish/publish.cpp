@@ -232,8 +232,8 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
     job.facts = content.seed().facts;
     Announced announced;
     // Before anybody hears of it, so that who follows here too finds it.
-    announced.by_daemon =
-        !options.seeding.seed_for && !options.no_daemon && content.hand_over(publisher.root().name, job.stop);
+    announced.by_daemon = !options.seeding.seed_for && !options.no_daemon &&
+                          content.hand_over(publisher.root().name, options.seeding, job.stop);
     ChannelState state = read_state(publisher, job.stop, job.warn());
     Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
                                                               last_manifest, content, announced)

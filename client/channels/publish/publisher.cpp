@@ -21,6 +21,7 @@ Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
       warn_(std::move(warn)),
       trackers_(root(), options.fleet, options.token.empty() ? std::string() : read_secret(options.token),
                 warn_),
+      fleet_(options.fleet),
       daemon_address_(LocalDaemon::address_of(options.rpc, warn_)) {
     for (const std::filesystem::path& path : options.keys) {
         const channel::SecretKey key = load_secret_key(path);
@@ -50,7 +51,7 @@ Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
 }
 
 std::optional<LocalDaemon> Publisher::local_daemon() const {
-    return LocalDaemon::find(daemon_address_, [this](const std::string& text) {
+    return LocalDaemon::find(daemon_address_, fleet_, [this](const std::string& text) {
         if (!std::exchange(warned_of_daemon_, true)) warn_(text);
     });
 }

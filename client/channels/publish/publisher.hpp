@@ -133,6 +133,7 @@ class Publisher final : public ChannelControl {
     std::optional<channel::SecretKey> head_key_;
     Warn warn_;
     ChannelTrackers trackers_;
+    FleetAccess fleet_;
     remote::RpcAddress daemon_address_;
     mutable bool warned_of_daemon_ = false;
 };

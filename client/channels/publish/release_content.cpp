@@ -46,8 +46,10 @@ void ReleaseContent::require_unchanged() {
                     "publish again when no program writes to it");
 }
 
-bool ReleaseContent::hand_over(const std::string& channel, const StopSignal& stop) {
+bool ReleaseContent::hand_over(const std::string& channel, const SeedingOptions& seeding,
+                               const StopSignal& stop) {
     daemon_ = find_daemon_();
+    if (daemon_ && !daemon_->may_serve(seeding, warn_)) daemon_.reset();
     if (!daemon_) return false;
     try {
         // Before the daemon has it: who is killed in between leaves a torrent with its content.
@@ -59,6 +61,7 @@ bool ReleaseContent::hand_over(const std::string& channel, const StopSignal& sto
             if (seed_.snapshot && served_in_ == seed_.snapshot->folder()) seed_.snapshot->leave();
             if (ContentSnapshot::is_folder(before)) ContentSnapshot::remove(before);
         }
+        if (seeding.profile.limit_up > 0) daemon_->limit_upload(seeding.profile.limit_up);
         // The pauses grow with the time that verification has taken, so that they add little to it.
         for (int pause_ms = 2; !daemon_->serves(); pause_ms = std::min(pause_ms + 1 + pause_ms / 5, 200))
             if (stop.wait_for(std::chrono::milliseconds(pause_ms)))

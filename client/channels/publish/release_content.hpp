@@ -30,7 +30,7 @@ class ReleaseContent {
     void require_unchanged();
     /// Returns when the daemon serves it; false where there is none that can. Throws Error: kInterrupted,
     /// kMismatch.
-    bool hand_over(const std::string& channel, const StopSignal& stop);
+    bool hand_over(const std::string& channel, const SeedingOptions& seeding, const StopSignal& stop);
     /// May the publisher's own files change from now on?
     [[nodiscard]] bool source_is_free() const;
     /// Lets the daemon go on serving it after this object ends, and returns that daemon.

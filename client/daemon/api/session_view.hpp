@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -45,8 +46,10 @@ struct SessionView {
     std::string encryption = "preferred";  ///< config
     std::string done_hook;                 ///< config
     unsigned free_percent = 0;             ///< config: the part of a disk that old releases must leave free
-    /// config: the values of "listen", "peers-from" and "profile", for `shoal doctor`
+    /// config: see client::network_options()
     std::map<std::string, std::vector<std::string>> network_options;
+    /// config: see fleet::Fleet::fingerprints(); they change with the fleet file
+    std::function<std::vector<std::string>()> fleet_fingerprints = [] { return std::vector<std::string>(); };
 };
 
 /// What `session-set` changes: only what is set.

@@ -126,6 +126,7 @@ json session_get(Engine& engine, const json& arguments) {
     all.update(changeable_json(session));
     // Not for session_set(), to which a client may send back the id of an earlier process.
     all["session-id"] = session.rpc_session_id;
+    all["shoal-fleet"] = session.fleet_fingerprints();
     const auto fields = texts_argument(arguments, "fields");
     if (!fields) return all;
     json some = json::object();

@@ -82,6 +82,14 @@ bool Fleet::accepts_announce(std::string_view key, const IpAddress& source) cons
            });
 }
 
+std::vector<std::string> Fleet::fingerprints() const {
+    std::vector<std::string> all;
+    all.reserve(peer_keys_.size());
+    for (const std::string& key : peer_keys_)
+        all.push_back(sha256_hex((file_.tls ? "shoal fingerprint with TLS " : "shoal fingerprint ") + key));
+    return all;
+}
+
 Bearer Fleet::bearer_of(std::string_view token) const {
     if (token.empty()) return Bearer::kUnknown;
     if (have_common_key(token, api_token_)) return Bearer::kHost;

@@ -26,6 +26,8 @@ class Fleet {
     [[nodiscard]] const FleetFile& file() const { return file_; }
     [[nodiscard]] int version() const { return version_; }
     [[nodiscard]] const std::vector<std::string>& peer_keys() const { return peer_keys_; }
+    /// Values that reveal no secret. Two hosts can be peers if they have one in common.
+    [[nodiscard]] std::vector<std::string> fingerprints() const;
     /// What a host sends as "Authorization: Bearer".
     [[nodiscard]] const std::string& api_token() const { return api_token_; }
 

@@ -38,7 +38,7 @@ class ReleaseContentTest : public testing::Test {
             return json{{"torrent-added", torrent}};
         };
     }
-    bool hand_over() { return content_->hand_over("cam", stop_); }
+    bool hand_over() { return content_->hand_over("cam", {}, stop_); }
 
     test::TemporaryFolder folder_;
     StopSignal stop_;
