@@ -23,7 +23,6 @@ struct PublishCommand : PublishOptions {
     PublisherOptions publisher;
     torrentgen::TreeOptions tree;
     RemoteSourceOptions remote;
-    bool watch = false;
     SettleOptions settle;
 };
 

@@ -275,7 +275,8 @@ void Report::published(const ContentFacts& content, const Published& result) {
                             {{"channel", result.channel},
                              {"release", result.release},
                              {"sequence", result.sequence ? Json(*result.sequence) : Json()},
-                             {"snapshot", result.snapshot}});
+                             {"snapshot", result.snapshot},
+                             {"waits", result.waits}});
         if (result.to_fetch) object["to_fetch"] = *result.to_fetch;
         if (result.removed) {
             object["removed"] = result.removed->paths;

@@ -36,6 +36,7 @@ struct Published {
     std::optional<std::uint64_t> to_fetch;  ///< by a machine with the release before; none: not known
     bool snapshot = false;                  ///< the publisher's files may change from now on
     std::optional<Removed> removed{};       ///< none: the previous release is unknown
+    bool waits = false;                     ///< the command goes on to report the outcome on the hosts
 };
 
 /// How a command tells what happens: JSON objects on standard output, or words on it with a progress line and

@@ -33,7 +33,7 @@ import time
 import urllib.parse
 import urllib.request
 from dataclasses import dataclass
-from typing import Any, Callable, Iterable, Mapping, Optional, Union
+from typing import IO, Any, Callable, Iterable, Mapping, Optional, Union
 
 __all__ = ["Daemon", "NotFound", "Refused", "Release", "ReleaseRejected", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker",
            "Unreachable", "publish", "wait"]
@@ -43,6 +43,7 @@ _FIELDS = ("id", "hashString", "name", "downloadDir", "status", "error", "errorS
            "metadataPercentComplete", "rateDownload", "rateUpload", "peersConnected", "labels", "isStalled", "addedDate", "doneDate")
 _STATES = {0: "stopped", 1: "checking", 2: "checking", 3: "queued", 4: "downloading", 5: "queued", 6: "seeding"}
 _LOCAL_ERROR = 3  # 1 and 2 are a tracker's, with which a torrent goes on
+_HOSTS_FAILED, _DEADLINE, _INTERRUPTED = 7, 8, 130  # exit codes of shoal
 
 
 class ShoalError(Exception):
@@ -74,11 +75,11 @@ class TorrentFailed(ShoalError):
 
 
 class ReleaseRejected(ShoalError):
-    """The host rejected the channel's release, for example because its check failed."""
+    """A host rejected the channel's release, for example because its check failed."""
 
 
 class TimedOut(ShoalError):
-    """The content was not ready in time. After Daemon.wait, `torrent` is the torrent's last status; after shoal.wait it is None."""
+    """The content was not ready in time. After Daemon.wait, `torrent` is the torrent's last status; otherwise it is None."""
 
     def __init__(self, torrent: Optional[Torrent], text: str = "") -> None:
         super().__init__(text if torrent is None else f"{torrent.name}: timed out with {100 * torrent.progress:.0f}% downloaded")
@@ -442,56 +443,97 @@ class Tracker:
         return answer
 
 
+class _Publisher:
+    """A running `shoal publish --json`."""
+
+    def __init__(self, arguments: list[Union[str, os.PathLike[str]]]) -> None:
+        self._errors = tempfile.TemporaryFile()
+        try:
+            self._process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=self._errors)
+        except OSError as failure:
+            self._errors.close()
+            raise ShoalError(f"{os.fspath(arguments[0])}: {failure.strerror}: install the package shoal") from failure
+        assert self._process.stdout is not None
+        self._output: IO[bytes] = self._process.stdout
+        self._reader = threading.Thread(target=collections.deque, args=(self._output, 0), daemon=True)
+
+    def wait_for(self, *names: str) -> dict[str, Any]:
+        """Returns the next event that has one of these names. Raises the command's error if it ends first."""
+        for line in self._output:
+            event: dict[str, Any] = json.loads(line)
+            if event["event"] in names:
+                return event
+        raise self._failure()
+
+    def discard_output(self) -> None:
+        """The command goes on reporting what it serves, and must not block."""
+        self._reader.start()
+
+    def stop(self) -> Optional[ShoalError]:
+        """Ends the command. Returns its error, once, if it had failed."""
+        if self._errors.closed:
+            return None
+        self._process.terminate()
+        failure = None if self._process.wait() in (0, _INTERRUPTED) else self._failure()
+        if self._reader.is_alive():
+            self._reader.join()
+        self._output.close()
+        self._errors.close()
+        return failure
+
+    def _failure(self) -> ShoalError:
+        code = self._process.wait()
+        self._errors.seek(0)
+        text = self._errors.read().decode(errors="replace").strip() or f"shoal publish ended with the exit code {code}"
+        return ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text) if code == _DEADLINE else ShoalError(text)
+
+
 class Release:
     """A release that `publish` created. As a context manager, it stops seeding on exit."""
 
-    def __init__(self, published: Mapping[str, Any], process: subprocess.Popen[bytes]) -> None:
+    def __init__(self, published: Mapping[str, Any], command: _Publisher) -> None:
         self.channel = str(published["channel"])
         self.number = int(published["release"])
         self.name = str(published["name"])
         self.hash = str(published["info_hash"])
         self.new = published["event"] == "published"  #: false where the current release had this content already
-        self._process = process
-        # It goes on telling what it serves, and must not wait for a reader.
-        self._reader = threading.Thread(target=collections.deque, args=(process.stdout, 0), daemon=True)
-        self._reader.start()
+        self._command = command
 
     def __enter__(self) -> Release:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.stop()
+    def __exit__(self, exception: object, *_: object) -> None:
+        if exception is None:
+            self.stop()
+        else:
+            self._command.stop()
 
     def stop(self) -> None:
-        """Stops seeding. The release stays current, and the hosts that have it continue to serve it."""
-        self._process.terminate()
-        self._process.wait()
-        self._reader.join()
-        assert self._process.stdout is not None
-        self._process.stdout.close()
+        """Stops seeding. The release stays current, and the hosts that have it continue to serve it. Raises if the command has failed."""
+        failure = self._command.stop()
+        if failure is not None:
+            raise failure
 
 
 def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLike[str]], *, key: Union[str, os.PathLike[str]], note: str = "",
             options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> Release:
-    """Publishes a local file or directory as a channel's current release, and seeds it until Release.stop().
+    """Publishes a local file or directory as a channel's current release.
+
+    Like the command, it waits until the followers run the release if no local daemon serves that, or with the option --wait. It then raises
+    ReleaseRejected if hosts fail, and TimedOut at the --deadline. With --seed-for, or while no host follows, it seeds until Release.stop().
 
     channel: the channel's file
     key: the file with a publisher's secret key
     options: further options of `shoal publish`, such as "--admin-token-file", "token"
     program: the shoal executable
     """
-    arguments = [program, "publish", channel, content, "--key", key, "--note", note, "--json", *options]
-    with tempfile.TemporaryFile() as errors:
-        try:
-            process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors)
-        except OSError as failure:
-            raise ShoalError(f"{os.fspath(program)}: {failure.strerror}: install the package shoal") from failure
-        assert process.stdout is not None
-        for line in process.stdout:
-            event = json.loads(line)
-            if event["event"].startswith("published"):
-                return Release(event, process)
-        process.stdout.close()
-        process.wait()
-        errors.seek(0)
-        raise ShoalError(errors.read().decode(errors="replace").strip())
+    command = _Publisher([program, "publish", channel, content, "--key", key, "--note", note, "--json", *options])
+    try:
+        published = command.wait_for("published", "published_already", "switched")
+        if published.get("waits"):
+            command.wait_for("healthy", "fetched")
+    except BaseException:
+        command.stop()
+        raise
+    command.discard_output()
+    return Release(published, command)

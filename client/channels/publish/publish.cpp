@@ -235,10 +235,13 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
     announced.by_daemon = !options.seeding.seed_for && !options.no_daemon &&
                           content.hand_over(publisher.root().name, options.seeding, job.stop);
     ChannelState state = read_state(publisher, job.stop, job.warn());
+    const bool serves_hosts =
+        !announced.by_daemon && !options.seeding.seed_for && !options.watch && !state.hosts.empty();
     Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
                                                               last_manifest, content, announced)
                                                : offer(options, publisher, state, content);
     result.snapshot = content.source_is_free();
+    result.waits = announced.said && (options.wait || serves_hosts);
     job.report.published(job.facts, result);
     return announced;
 }

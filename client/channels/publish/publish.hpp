@@ -23,6 +23,7 @@ struct PublishOptions {
         false;  ///< serves it from this process although this machine has a daemon, as `seed_for` does
     SeedingOptions seeding;  ///< for serving it from this process; without `seed_for`, until the wait ends
     bool wait = false;       ///< for the hosts, also with a daemon or with `seed_for`
+    bool watch = false;      ///< see watch_directory(), which never waits
     WaitLimits limits;
 };
 

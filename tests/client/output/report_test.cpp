@@ -36,7 +36,7 @@ TEST(Report, SaysThatAReleaseWithoutAHeadWaitsForARollout) {
               "already published: cam release 7\nto deploy it, run 'shoal rollout cam 7' with a head key\n");
     EXPECT_EQ(printed_by(true, false, offered),
               R"({"event":"published_already","name":"a","info_hash":"ff","channel":"cam",)"
-              R"("release":7,"sequence":null,"snapshot":true})"
+              R"("release":7,"sequence":null,"snapshot":true,"waits":false})"
               "\n");
 }
 
