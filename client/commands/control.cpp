@@ -23,10 +23,12 @@ void act_on_torrents(const TorrentOptions& options, const remote::TorrentChange&
         options.rpc, [&](remote::Rpc& client) { return apply_change(client, options.torrents, change); });
     nlohmann::json list = nlohmann::json::array();
     for (const remote::TorrentRow& row : all_rows(replies)) {
-        list.push_back(with_host({{"id", row.id}, {"name", row.name}, {"info_hash", row.hash}}, row.host));
+        list.push_back(with_host(
+            {{"id", row.id}, {"name", row.name}, {"info_hash", row.hash}, {"result", row.result}}, row.host));
         if (!options.json)
-            fmt::print("{}{} {} {}\n", host_prefix(row.host), change.result, row.id, printable(row.name));
+            fmt::print("{}{} {} {}\n", host_prefix(row.host), row.result, row.id, printable(row.name));
         warn_about_replaced_files(row);
+        if (!row.kept.empty()) print_warning(host_prefix(row.host) + printable(row.kept));
     }
     if (options.json) {
         print_json(change.is_for_daemon() ? change.arguments : list);

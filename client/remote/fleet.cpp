@@ -53,7 +53,9 @@ void add_on_host(Rpc& client, FleetAnswer& answer, const std::vector<AddCall>& c
 /// @param without_rows  the result of a host that has none of the torrents
 void set_results(FleetAnswer& answer, const TorrentChange& change, const char* without_rows) {
     answer.result = answer.rows.empty() && !change.is_for_daemon() ? without_rows : change.result;
-    answer.results.assign(answer.rows.size(), change.result);
+    for (const TorrentRow& row : answer.rows) answer.results.push_back(row.result);
+    if (!answer.rows.empty() && std::ranges::count(answer.results, change.result) == 0)
+        answer.result = answer.results.front();
 }
 
 }  // namespace

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
+#include <map>
+#include <thread>
 
 #include "client/remote/torrent_match.hpp"
 #include "common/text/dump_json.hpp"
@@ -110,11 +113,43 @@ json daemon_state(Rpc& client) {
             {"seconds_up", stats.at("current-stats").at("secondsActive")}};
 }
 
+namespace {
+
+/// @param answer  of torrent-remove
+void await_deletions(Rpc& client, Rows& rows, json answer) {
+    std::map<std::int64_t, TorrentRow*> by_id;
+    for (TorrentRow& row : rows) {
+        by_id[row.id] = &row;
+        row.kept = "the daemon does not report whether it has deleted the files";
+    }
+    std::optional<Error> failure;
+    for (std::chrono::milliseconds pause(5);; pause = std::min(2 * pause, std::chrono::milliseconds(500))) {
+        std::vector<std::int64_t> pending;
+        for (const json& one : answer.contains("deletions") ? answer.at("deletions") : json::array()) {
+            TorrentRow& row = *by_id.at(one.at("id"));
+            one.at("why").get_to(row.kept);
+            if (one.at("state") == "deleting") pending.push_back(row.id);
+            if (one.at("state") == "deleted") row.result = "deleted";
+            if (one.at("state") == "failed")
+                failure.emplace(ExitCode::kFileSystem, "torrent " + std::to_string(row.id),
+                                "was removed, but its files were not all deleted: " + row.kept);
+        }
+        if (pending.empty()) break;
+        std::this_thread::sleep_for(pause);
+        answer = client.call("deletion-get", {{"ids", pending}});
+    }
+    if (failure) throw Error(*failure);
+}
+
+}  // namespace
+
 void change_torrents(Rpc& client, Rows& rows, const TorrentChange& change) {
     if (rows.empty()) return;
     json arguments = change.arguments;
     arguments["ids"] = ids_of(rows);
     const json answer = client.call(change.method, arguments);
+    for (TorrentRow& row : rows) row.result = change.result;
+    if (change.arguments.contains("delete-local-data")) await_deletions(client, rows, answer);
     if (!answer.contains("replacing")) return;
     for (const json& entry : answer.at("replacing")) {
         const auto row = std::ranges::find(rows, entry.at("id").get<std::int64_t>(), &TorrentRow::id);
@@ -140,7 +175,7 @@ TorrentChange verification() {
 
 TorrentChange removal(bool delete_content) {
     if (!delete_content) return {"torrent-remove", "removed"};
-    return {"torrent-remove", "deleted", {{"delete-local-data", true}}};
+    return {"torrent-remove", "removed", {{"delete-local-data", true}}};
 }
 
 TorrentChange limit_change(const std::vector<std::string>& torrents, const RateLimits& limits,

@@ -32,7 +32,7 @@ struct TorrentChange {
 };
 
 /// Does nothing if there are no rows, because the daemon takes a request without ids for all torrents.
-/// Sets TorrentRow::replacing.
+/// Sets TorrentRow::result, `replacing` and `kept`. It waits for a deletion, and throws Error if that fails.
 void change_torrents(Rpc& client, Rows& rows, const TorrentChange& change);
 /// Changes the torrents that find_torrents() finds, and returns them. A change for the daemon returns none.
 Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const TorrentChange& change);

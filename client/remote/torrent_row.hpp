@@ -41,6 +41,8 @@ struct TorrentRow {
     /// After a start: the first of the existing files that it replaces if they differ, and their number.
     std::vector<std::string> replacing;
     std::size_t replacing_count = 0;
+    std::string result;  ///< of a change: "paused"
+    std::string kept;    ///< after a removal with its content: why that may still be there
 };
 
 using Rows = std::vector<TorrentRow>;

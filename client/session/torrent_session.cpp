@@ -8,6 +8,7 @@
 #include <iterator>
 #include <libtorrent/add_torrent_params.hpp>
 #include <libtorrent/alert.hpp>
+#include <libtorrent/alert_types.hpp>
 #include <libtorrent/session.hpp>
 #include <libtorrent/settings_pack.hpp>
 #include <libtorrent/torrent_flags.hpp>
@@ -140,6 +141,7 @@ class TorrentSession final : public Swarm {
         forget_unapproved(id);
         layer_waits_.remove(id);
         torrents_.forget(id);
+        if (delete_content) deleting_.emplace(handle.info_hashes(), id);
         internals::prepare_stop_announce(session_, handle);
         session_.remove_torrent(handle,
                                 delete_content ? lt::session_handle::delete_files : lt::remove_flags_t{});
@@ -387,6 +389,10 @@ class TorrentSession final : public Swarm {
     void take(const lt::alert& alert, std::vector<Event>& events) {
         const auto find = [this](const lt::torrent_handle& handle) { return torrents_.id_of(handle); };
         try {
+            if (const auto* const done = lt::alert_cast<lt::torrent_deleted_alert>(&alert))
+                return report_deletion(done->info_hashes, {});
+            if (const auto* const failed = lt::alert_cast<lt::torrent_delete_failed_alert>(&alert))
+                return report_deletion(failed->info_hashes, failed->error);
             auto event = translate(alert, find, tracker_urls_);
             if (!event) return;
             if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
@@ -427,6 +433,11 @@ class TorrentSession final : public Swarm {
         std::vector<lt::alert*> alerts;
         session_.pop_alerts(&alerts);
         queue_events(alerts);
+    }
+
+    void report_deletion(const lt::info_hash_t& hashes, const lt::error_code& error) {
+        if (const auto removed = deleting_.extract(hashes))
+            told_.emplace_back(ContentDeleted{removed.mapped(), error ? error.message() : ""});
     }
 
     void record_limits(TorrentId id, RateLimits limits) {
@@ -475,6 +486,7 @@ class TorrentSession final : public Swarm {
     std::map<TorrentId, RateLimits> limits_;  ///< of torrents that have any; stripes get a part of them
     std::set<TorrentId> with_named_peers_;    ///< until their files are checked
     std::set<TorrentId> unapproved_;
+    std::multimap<lt::info_hash_t, TorrentId> deleting_;
     LayerWaits layer_waits_;
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;

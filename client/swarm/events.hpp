@@ -152,6 +152,12 @@ struct FilePlaceFailed {
     int error_number = 0;  ///< as in TorrentFailed
 };
 
+/// Answers Swarm::remove with `delete_content`.
+struct ContentDeleted {
+    TorrentId removed = 0;
+    std::string failure;  ///< empty if all files are gone
+};
+
 /// A mutable item of BEP 44 came: from the DHT, as an answer to Swarm::get_item, or from a peer. Nothing of
 /// it was judged yet.
 struct ItemReceived {
@@ -163,7 +169,7 @@ using Event =
     std::variant<MetadataReceived, MetadataRejected, PieceLayersReceived, ContentChecked, Finished, Flushed,
                  TorrentFailed, TrackerAnswered, TrackerFailed, ResumeDataReady, PieceRejected, WebSeedFailed,
                  Listening, ListenFailed, ActivityChanged, ContentMoved, MoveFailed, ResumeDataFailed,
-                 FilePlaced, FilePlaceFailed, ItemReceived, BecameDormant>;
+                 FilePlaced, FilePlaceFailed, ItemReceived, BecameDormant, ContentDeleted>;
 
 /// Returns 0 for an event that concerns the session.
 inline TorrentId torrent_of(const Event& event) {

@@ -121,6 +121,8 @@ class Engine {
     virtual void verify(TorrentNumber torrent) = 0;
     virtual void reannounce(TorrentNumber torrent) = 0;
     virtual void remove(TorrentNumber torrent, bool delete_content) = 0;
+    /// After remove() with `delete_content`, until a minute after the deletion has ended.
+    [[nodiscard]] virtual DeletionView deletion(TorrentNumber removed) const = 0;
     virtual void change(TorrentNumber torrent, const TorrentChange& change) = 0;
     /// @param move  false: the content is there already
     virtual void relocate(TorrentNumber torrent, const std::string& folder, bool move) = 0;

@@ -172,4 +172,11 @@ struct TrackerView {
     int downloads = -1;
 };
 
+/// What has become of the content of a torrent that was removed with it.
+struct DeletionView {
+    enum class State { kDeleting, kDeleted, kKept, kFailed };
+    State state = State::kDeleting;
+    std::string why{};  ///< it was kept, or is not gone
+};
+
 }  // namespace shoal::daemon

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -268,10 +269,30 @@ json torrent_start(Engine& engine, const json& arguments) {
     return result;
 }
 
+json deletion_json(const Engine& engine, TorrentNumber removed) {
+    constexpr std::array kStates{"deleting", "deleted", "kept", "failed"};
+    const DeletionView deletion = engine.deletion(removed);
+    return {{"id", removed},
+            {"state", kStates.at(static_cast<std::size_t>(deletion.state))},
+            {"why", deletion.why}};
+}
+
 json torrent_remove(Engine& engine, const json& arguments) {
     const bool with_content = flag_argument(arguments, "delete-local-data").value_or(false);
-    return for_each_selected(engine, arguments,
-                             [&](TorrentNumber torrent) { engine.remove(torrent, with_content); });
+    json result;
+    for_each_selected(engine, arguments, [&](TorrentNumber torrent) {
+        engine.remove(torrent, with_content);
+        if (with_content) result["deletions"].push_back(deletion_json(engine, torrent));
+    });
+    return result;
+}
+
+json deletion_get(Engine& engine, const json& arguments) {
+    json deletions = json::array();
+    for (const TorrentNumber removed :
+         numbers_argument(arguments, "ids").value_or(std::vector<std::int64_t>()))
+        deletions.push_back(deletion_json(engine, removed));
+    return {{"deletions", deletions}};
 }
 
 json torrent_set_location(Engine& engine, const json& arguments) {
@@ -316,6 +337,7 @@ void add_torrent_methods(MethodTable& table) {
                   {"torrent-verify", plain_method<&Engine::verify>},
                   {"torrent-reannounce", plain_method<&Engine::reannounce>},
                   {"torrent-remove", torrent_remove},
+                  {"deletion-get", deletion_get},
                   {"torrent-set-location", torrent_set_location},
                   {"torrent-rename-path", torrent_rename_path}});
 }

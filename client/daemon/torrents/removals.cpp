@@ -1,5 +1,6 @@
 #include "client/daemon/torrents/removals.hpp"
 
+#include <algorithm>
 #include <string>
 #include <system_error>
 
@@ -18,9 +19,29 @@ constexpr std::int64_t kRecent = 60;  // seconds
 
 }  // namespace
 
-void Removals::finish(TorrentNumber number, fs::path content,
-                      std::unique_ptr<client::StagingFolder> staging) {
-    removals_.push_back({number, std::move(content), std::move(staging), kLooks});
+void Removals::finish(TorrentNumber number, fs::path content, std::unique_ptr<client::StagingFolder> staging,
+                      client::TorrentId deleter, std::optional<std::string> failure) {
+    removals_.push_back(
+        {number, std::move(content), std::move(staging), kLooks, deleter, std::move(failure)});
+    report(number, {});
+}
+
+void Removals::session_ended(const client::ContentDeleted& deleted) {
+    const auto removal = std::ranges::find(removals_, deleted.removed, &Removal::deleter);
+    if (removal == removals_.end()) return;
+    removal->failure = deleted.failure;
+    if (is_over(*removal)) removals_.erase(removal);
+}
+
+void Removals::report(TorrentNumber number, DeletionView result) {
+    results_[number] = {std::move(result), 0};
+}
+
+DeletionView Removals::deletion(TorrentNumber number) const {
+    const auto result = results_.find(number);
+    return result != results_.end()
+               ? result->second.first
+               : DeletionView{DeletionView::State::kFailed, "the daemon no longer knows the result"};
 }
 
 void Removals::leave_made_folders(const fs::path& folder, const fs::path& made) {
@@ -39,17 +60,23 @@ std::vector<TorrentNumber> Removals::recent() const {
 
 bool Removals::is_over(Removal& removal) {
     std::error_code error;
-    if (fs::exists(fs::symlink_status(removal.content, error)) && --removal.looks > 0) return false;
+    const bool gone = fs::symlink_status(removal.content, error).type() == fs::file_type::not_found;
+    if (!gone && !removal.failure && (removal.deleter != 0 || removal.looks > 0)) return false;
+    std::string why = gone ? "" : removal.failure.value_or("it is still there");
+    if (!why.empty()) why = removal.content.string() + ": " + why;
     try {
         if (removal.staging) removal.staging->remove();
         // Else a power failure may bring files back that no record tells of any more.
         sync_folder((removal.staging ? removal.staging->folder() : removal.content).parent_path());
         store_.remove(removal.number);
     } catch (const Error& failure) {
-        if (removal.looks > 0) return false;
-        log::error("cannot delete the files of a removed torrent",
-                   {{"id", std::to_string(removal.number)}, {"why", failure.what()}});
+        if (why.empty() && removal.looks > 0) return false;
+        why = failure.what();
     }
+    if (!why.empty())
+        log::error("cannot delete the files of a removed torrent",
+                   {{"id", std::to_string(removal.number)}, {"why", why}});
+    report(removal.number, {why.empty() ? DeletionView::State::kDeleted : DeletionView::State::kFailed, why});
     return true;
 }
 
@@ -58,6 +85,10 @@ void Removals::look() {
 }
 
 void Removals::tick(std::int64_t now) {
+    for (Removal& removal : removals_) --removal.looks;
+    for (auto& [number, result] : results_)
+        result.second += result.first.state == DeletionView::State::kDeleting ? 0 : 1;
+    std::erase_if(results_, [](const auto& result) { return result.second.second > kRecent; });
     look();
     std::erase_if(folders_, [](auto& folder) {
         std::error_code error;

@@ -2,13 +2,16 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "client/daemon/api/torrent_view.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "client/receive/staging/staging_folder.hpp"
+#include "client/swarm/events.hpp"
 
 namespace shoal::daemon {
 
@@ -20,8 +23,15 @@ class Removals {
 
     /// @param content  that the session is deleting
     /// @param staging  null: the content was in its place
+    /// @param deleter  the torrent in the session, whose ContentDeleted ends the removal; 0: none
+    /// @param failure  of a deletion that has ended already, or an empty string if that succeeded
     void finish(TorrentNumber number, std::filesystem::path content,
-                std::unique_ptr<client::StagingFolder> staging);
+                std::unique_ptr<client::StagingFolder> staging, client::TorrentId deleter = 0,
+                std::optional<std::string> failure = {});
+    void session_ended(const client::ContentDeleted& deleted);
+    /// Records the result for deletion().
+    void report(TorrentNumber number, DeletionView result);
+    [[nodiscard]] DeletionView deletion(TorrentNumber number) const;
     /// Folders that were made for one torrent alone go once they are empty.
     /// @param made  the topmost of them; empty: none
     void leave_made_folders(const std::filesystem::path& folder, const std::filesystem::path& made);
@@ -39,13 +49,16 @@ class Removals {
         std::filesystem::path content;
         std::unique_ptr<client::StagingFolder> staging;
         int looks = 0;  ///< that are left until we give up
+        client::TorrentId deleter = 0;
+        std::optional<std::string> failure;  ///< see finish()
     };
 
     bool is_over(Removal& removal);
 
     StateStore& store_;
     std::vector<Removal> removals_;
-    std::vector<std::pair<std::filesystem::path, int>> folders_;  ///< and the looks that are left
+    std::map<TorrentNumber, std::pair<DeletionView, std::int64_t>> results_;  ///< and their ages in seconds
+    std::vector<std::pair<std::filesystem::path, int>> folders_;              ///< and the looks that are left
     std::vector<std::pair<std::int64_t, TorrentNumber>> recent_;
 };
 

@@ -107,6 +107,9 @@ class SwarmEngine : public Engine {
     void remove(TorrentNumber number, bool delete_content) override {
         registry_.remove(number, delete_content);
     }
+    [[nodiscard]] DeletionView deletion(TorrentNumber removed) const override {
+        return parts_.removals.deletion(removed);
+    }
     void change(TorrentNumber number, const TorrentChange& change) override;
     void relocate(TorrentNumber number, const std::string& folder, bool move) override {
         mover_.relocate(parts_.torrents.at(number), folder, move);
@@ -124,6 +127,7 @@ class SwarmEngine : public Engine {
   private:
     void on(const client::ActivityChanged& changed);
     void on(const client::Listening& listening);
+    void on(const client::ContentDeleted& deleted) { parts_.removals.session_ended(deleted); }
     static void on(const client::ListenFailed& failed);
     static void on(const client::ItemReceived&) {}  // ChannelFollowers takes these
     static void on(Torrent& torrent, const client::MetadataRejected& rejected);

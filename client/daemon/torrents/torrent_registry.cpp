@@ -249,12 +249,8 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     Torrent& torrent = parts_.torrents.at(number);
     parts_.staging.remove_spares();
     starter_.jobs().cancel(number);
-    // What was there before the torrent is not its content, and what another has too stays for that one.
-    const bool shared = !torrent.record.is_staged() && (parts_.places.other_owner(torrent) != nullptr ||
-                                                        parts_.places.source_at(torrent) != nullptr);
-    const bool own = !torrent.record.is_unverified() || torrent.doubted_only_by_user();
-    const bool deletes =
-        delete_content && torrent.has_metadata && own && !shared && !torrent.record.is_displaced();
+    const char* const kept = delete_content && torrent.has_metadata ? reason_to_keep(torrent) : nullptr;
+    const bool deletes = delete_content && torrent.has_metadata && kept == nullptr;
     // First what a restart would read: a torrent that was removed must not come back, and what is left of its
     // content then must still go.
     if (!deletes || !note_removal(torrent)) parts_.store.remove(number);
@@ -264,22 +260,48 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
                                   {"torrent", torrent.record.name},
                                   {"with content", deletes ? "yes" : "no"}});
     parts_.removals.remember(number, parts_.clock());
-    if (deletes) {
-        if (const auto facts = facts_of(parts_.store, torrent))
-            !torrent.transfer.is_joined()
-                ? remove_content(torrent, *facts)
-                : client::remove_tree_entries(*facts, torrent.destination.content_path());
-        // Nobody has opened it yet where the torrent still waits for its turn.
-        if (!torrent.destination.has_staging() && torrent.record.needs_delivery())
-            StagingPool::remove_leftovers(torrent);
-        parts_.removals.finish(number, torrent.destination.content_path(),
-                               torrent.destination.exchange_staging());
-    }
+    if (deletes)
+        begin_deletion(torrent);
+    else if (kept != nullptr)
+        parts_.removals.report(number,
+                               {DeletionView::State::kKept,
+                                torrent.destination.content_path().string() + " is kept, because " + kept});
+    else if (delete_content)
+        parts_.removals.report(number, {DeletionView::State::kKept,
+                                        "nothing is deleted, because the torrent's files are not known"});
     const bool delivered = torrent.is<Delivering>();
     starter_.leave(torrent, deletes);
     if (delivered) StagingPool::drop(torrent);  // nothing of it is left there
     forget(torrent);
     parts_.removals.look();
+}
+
+const char* TorrentRegistry::reason_to_keep(const Torrent& torrent) const {
+    const TorrentRecord& record = torrent.record;
+    if (!record.is_staged() && parts_.places.source_at(torrent) != nullptr) return "it is a published source";
+    if (record.is_displaced() || (!record.is_staged() && parts_.places.other_owner(torrent) != nullptr))
+        return "another torrent uses it";
+    return record.is_unverified() && !torrent.doubted_only_by_user()
+               ? "it may differ from the torrent's content"
+               : nullptr;
+}
+
+void TorrentRegistry::begin_deletion(Torrent& torrent) {
+    client::Destination& destination = torrent.destination;
+    const auto facts = facts_of(parts_.store, torrent);
+    if (facts && torrent.record.role == TorrentRole::kRelease && !destination.find_link(*facts))
+        client::allow_removal(*facts, destination.content_path());
+    std::optional<std::string> failure;
+    if (!torrent.transfer.is_joined())
+        failure = facts ? remove_content(torrent, *facts) : "the manifest cannot be read";
+    else if (facts)
+        client::remove_tree_entries(*facts, destination.content_path());
+    // Nobody has opened it yet where the torrent still waits for its turn.
+    if (!destination.has_staging() && torrent.record.needs_delivery()) StagingPool::remove_leftovers(torrent);
+    // A delivery has moved the content before its record says so.
+    parts_.removals.finish(torrent.number(),
+                           torrent.is<Delivering>() ? destination.path() : destination.content_path(),
+                           destination.exchange_staging(), torrent.transfer.id(), failure);
 }
 
 bool TorrentRegistry::note_removal(Torrent& torrent) {
@@ -292,26 +314,32 @@ bool TorrentRegistry::note_removal(Torrent& torrent) {
     }
 }
 
-void TorrentRegistry::remove_content(Torrent& torrent, const manifest::Manifest& facts) const {
-    std::string& folder = torrent.record.folder;
-    if (!torrent.destination.find_link(facts))
-        client::remove_content(facts, torrent.destination.content_path());
-    if (torrent.record.moving_to.empty()) return;
+std::string TorrentRegistry::remove_content(Torrent& torrent, const manifest::Manifest& facts) const {
+    std::string failure;
+    const auto remove_here = [&] {
+        if (const auto link = torrent.destination.find_link(facts))
+            failure = link->string() + " is a symbolic link";
+        else if (const int reason = client::remove_content(facts, torrent.destination.content_path()))
+            failure = std::generic_category().message(reason);
+    };
+    remove_here();
+    if (torrent.record.moving_to.empty()) return failure;
     // Some of it may have got there before the daemon was killed.
-    std::swap(folder, torrent.record.moving_to);
-    if (!torrent.destination.find_link(facts))
-        client::remove_content(facts, torrent.destination.content_path());
-    std::swap(folder, torrent.record.moving_to);
+    std::swap(torrent.record.folder, torrent.record.moving_to);
+    remove_here();
+    std::swap(torrent.record.folder, torrent.record.moving_to);
+    return failure;
 }
 
 void TorrentRegistry::finish_removal(Torrent& torrent) {
     const auto facts = facts_of(parts_.store, torrent);
-    if (facts && parts_.places.other_owner(torrent) == nullptr) remove_content(torrent, *facts);
+    const bool deleted =
+        facts && parts_.places.other_owner(torrent) == nullptr && remove_content(torrent, *facts).empty();
     try {
         if (torrent.record.needs_delivery()) torrent.destination.staging_layout().remove_leftovers();
         sync_folder(torrent.record.folder);
         parts_.store.remove(torrent.number());
-        log::info("torrent removed", {torrent.log_id(), {"with content", "yes"}});
+        log::info("torrent removed", {torrent.log_id(), {"with content", deleted ? "yes" : "no"}});
     } catch (const Error& failure) {
         log::error("torrent cannot be removed", {torrent.log_id(), {"why", failure.what()}});
     }

@@ -28,7 +28,12 @@ class TorrentRegistry {
     /// Stores that the torrent is being removed. Returns false if that fails.
     bool note_removal(Torrent& torrent);
     /// Deletes the content of a torrent that is not in the swarm.
-    void remove_content(Torrent& torrent, const manifest::Manifest& facts) const;
+    /// Returns why the content at the torrent's destination must not be deleted, or null.
+    [[nodiscard]] const char* reason_to_keep(const Torrent& torrent) const;
+    /// Starts the deletion. The session deletes the files of a joined torrent when that leaves.
+    void begin_deletion(Torrent& torrent);
+    /// Returns why a file is left, or an empty string.
+    std::string remove_content(Torrent& torrent, const manifest::Manifest& facts) const;
     void finish_removal(Torrent& torrent);
     /// Destroys `torrent`.
     void forget(const Torrent& torrent);

@@ -116,6 +116,9 @@ class FakeEngine : public Engine {
         note(delete_content ? "delete" : "remove", torrent);
         table.erase(torrent);
     }
+    [[nodiscard]] DeletionView deletion(TorrentNumber) const override {
+        return {DeletionView::State::kDeleted};
+    }
     void change(TorrentNumber torrent, const TorrentChange& change) override {
         table.at(torrent).last_change = change;
     }
