@@ -9,9 +9,11 @@
 
 #include "client/commands/push_command.hpp"
 #include "client/commands/remote_sources.hpp"
+#include "client/content/open_writers.hpp"
 #include "client/push/agent/agent.hpp"
 #include "client/push/source/source_tree.hpp"
 #include "client/push/source/stall_guard.hpp"
+#include "common/net/host_list.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/url_secrets.hpp"
 #include "manifest/options/tree_options.hpp"
@@ -183,21 +185,53 @@ void open_group(const PushArguments& command, const std::vector<manifest::Create
             job.warn()(printable(file) + " is left out, because it receives the output of this push");
 }
 
+/// Throws unless a dry run shows that no host can have the earlier bytes of a stale source.
+void require_no_copy(const push::StaleHashes& stale, push::PushOptions options, push::Logins& logins,
+                     Job& job) {
+    options.dry_run = true;
+    std::vector<std::string> holders;
+    try {
+        for (const push::HostStatus& host : push::run_push(options, {false, true, true}, job, logins, false))
+            if (host.done.outcome != push::Outcome::kCreated && host.done.outcome != push::Outcome::kSource &&
+                !stale.lacking.contains(host.name))
+                holders.push_back(host.name);
+        if (holders.empty()) return;
+    } catch (const Error& error) {
+        if (error.code() == ExitCode::kInterrupted) throw;
+    }
+    throw Error(ExitCode::kMismatch, stale.what(),
+                (holders.empty() ? "a host that could not be checked" : compress_hosts(holders)) +
+                    " may have the earlier bytes, which are not replaced",
+                "restore the file if it is damaged, or add --checksum to push it as it is now");
+}
+
 void push_group(const PushArguments& command, const push::PushOptions& common,
                 const std::vector<manifest::CreateOptions>& group, push::Logins& logins, bool is_last,
                 Job& job) {
-    const auto run = [&](bool checksum) {
-        push::PushOptions options = common;
-        options.checksum = checksum;
+    push::PushOptions options = common;
+    const auto run = [&] {
         open_group(command, group, options, job);
         push::run_push(options, {command.common.json, command.common.quiet, options.dry_run}, job, logins,
                        is_last);
     };
     try {
-        run(common.checksum);
+        run();
     } catch (const push::StaleHashes& stale) {
-        job.warn()(std::string(stale.what()) + "; the push starts again and reads everything");
-        run(true);
+        // The copy of a remote source is downloaded again. Any other change may be damage, unless it has a
+        // writer.
+        WriterProbe probe;
+        const bool trusted = options.copy || std::ranges::any_of(stale.files, [&](const std::string& file) {
+                                 return probe.writers_of(file) == Writers::kSome;
+                             });
+        if (!trusted) require_no_copy(stale, options, logins, job);
+        job.warn()(
+            std::string(stale.what()) + "; the push starts again and reads everything" +
+            (trusted ? "" : ". Hosts that have the earlier bytes get the new ones only with --checksum"));
+        options = common;
+        options.checksum = true;
+        options.stores_hashes =
+            trusted;  // the earlier ones protect the hosts that this push does not include
+        run();
     }
 }
 

@@ -41,5 +41,6 @@ add_library(shoal_push STATIC
   source/source_samples.cpp
   source/source_server.cpp
   source/source_tree.cpp
+  source/stale_source.cpp
   source/stall_guard.cpp)
 target_link_libraries(shoal_push PUBLIC shoal_receive shoal_replacement shoal_output PRIVATE shoal_portable shoal_hashing OpenSSL::Crypto ZLIB::ZLIB shoal_warnings)

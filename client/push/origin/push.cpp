@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
@@ -67,7 +68,8 @@ class Push {
         try {
             take_over_logins();
             while (!std::ranges::all_of(hosts_, &HostStatus::finished) || waits_for_source()) step();
-        } catch (const StaleHashes&) {
+        } catch (StaleHashes& stale) {
+            if (stale.piece) stale.lacking = rejected_by_[*stale.piece];
             end_early(true);
             throw;
         } catch (...) {
@@ -82,6 +84,8 @@ class Push {
         report_.summary(hosts_, uploaded, origin_.server().card_use(), origin_.zone(), Clock::now());
         throw_failures(hosts_);
     }
+
+    [[nodiscard]] const std::vector<HostStatus>& hosts() const { return hosts_; }
 
   private:
     /// Hosts that fail at once must not hide an error in the source. A host that holds the source itself is
@@ -207,7 +211,10 @@ class Push {
     }
 
     void handle(std::size_t, const Heartbeat&) {}
-    void handle(std::size_t, const Rejected& rejected) { origin_.server().check_piece(rejected.piece); }
+    void handle(std::size_t host, const Rejected& rejected) {
+        if (rejected.piece < job_.facts.pieces) rejected_by_[rejected.piece].insert(hosts_[host].name);
+        origin_.server().check_piece(rejected.piece);
+    }
     void handle(std::size_t host, const Probe& probe) { origin_.server().look_for(host, probe); }
 
     void handle(std::size_t host, const NeedsProgram& needs) {
@@ -355,11 +362,13 @@ class Push {
     PacketLoss packet_loss_{options_, wake_};
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));
     Clock::time_point next_tick_{};
+    std::map<std::uint32_t, std::set<std::string>> rejected_by_;  ///< the names of hosts, by piece
 };
 
 }  // namespace
 
-void run_push(const PushOptions& options, PushReport::Style style, Job& job, Logins& logins, bool is_last) {
+std::vector<HostStatus> run_push(const PushOptions& options, PushReport::Style style, Job& job,
+                                 Logins& logins, bool is_last) {
     require_open_files(options.hosts.size());
     PushOptions with_tunnels = options;
     if (!options.network.peers_from.empty()) with_tunnels.network.peers_from.push_back(Tunnels::network());
@@ -373,6 +382,7 @@ void run_push(const PushOptions& options, PushReport::Style style, Job& job, Log
     }
     guard.emplace(options.create.content, job);
     if (failure) std::rethrow_exception(failure);
+    return push.hosts();
 }
 
 }  // namespace shoal::client::push

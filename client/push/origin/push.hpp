@@ -11,6 +11,8 @@ namespace shoal::client::push {
 /// ends the agents' work. Throws StaleHashes, or Error if a host failed: with the hosts' code if they all
 /// have the same one, otherwise kFailed.
 /// @param is_last  no source follows, so the agents exit
-void run_push(const PushOptions& options, PushReport::Style style, Job& job, Logins& logins, bool is_last);
+/// @return the result of each host
+std::vector<HostStatus> run_push(const PushOptions& options, PushReport::Style style, Job& job,
+                                 Logins& logins, bool is_last);
 
 }  // namespace shoal::client::push

@@ -3,12 +3,15 @@
 #include <chrono>
 #include <cstddef>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "client/push/source/chmod_rules.hpp"
+#include "common/text/printable.hpp"
 #include "manifest/create.hpp"
 
 namespace shoal::client {
@@ -27,9 +30,16 @@ enum class Fill {
 
 /// The source differs from its cached hashes. A push with `checksum` reads it again.
 struct StaleHashes : Error {
-    explicit StaleHashes(std::string_view name)
-        : Error(ExitCode::kMismatch, name,
-                "a file has changed although its times have not, so the cached hashes are wrong") {}
+    explicit StaleHashes(std::vector<std::string> suspects)
+        : Error(
+              ExitCode::kMismatch,
+              printable(suspects.at(0)) + (suspects.size() > 1 ? " or one of the small files after it" : ""),
+              "has changed although its size and times have not, so the cached hashes are wrong"),
+          files(std::move(suspects)) {}
+
+    std::vector<std::string> files;      ///< the paths of those that share the wrong piece
+    std::optional<std::uint32_t> piece;  ///< if a host has rejected it
+    std::set<std::string> lacking;       ///< the hosts that have tried to download that piece
 };
 
 struct PushOptions {
@@ -50,7 +60,8 @@ struct PushOptions {
     bool dry_run = false;
     bool keep_old = false;
     bool sync = false;
-    bool checksum = false;  ///< read everything, at both ends
+    bool checksum = false;      ///< read everything, at both ends
+    bool stores_hashes = true;  ///< in the cache
 };
 
 }  // namespace shoal::client::push

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/push/source/source_tree.hpp"
+#include "client/push/source/stale_source.hpp"
 #include "client/receive/replacement/attributes.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/send/source_mounts.hpp"
@@ -35,9 +36,7 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
     };
     PushPreparation push{.record = cache_->record(), .copy = options_.copy, .dry_run = options_.dry_run};
     if (!options_.create.piece_size)
-        push.piece_size = [this](std::uint64_t bytes) {
-            return manifest::piece_size_for(bytes, manifest::piece_range_for(options_.hosts.size()));
-        };
+        push.piece_size = [this](std::uint64_t bytes) { return piece_size(bytes, options_.hosts.size()); };
     if (!with_index && !options_.dry_run)
         push.on_draft = [this](Seed seed, manifest::Manifest parsed, const manifest::Walk& walk) {
             drafted_ = true;
@@ -46,17 +45,51 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
             draft_ = std::move(draft);
             wake_.signal();
         };
-    push.on_listed = [this](const manifest::Walk& walk) {
+    push.on_listed = [this, create = prepare.create](const manifest::Walk& walk) {
         check_mounts(walk);
+        if (!options_.dry_run) check_other_piece_size(create, walk);
         reading_ = true;
     };
     reading_ = with_index && !options_.copy;
     // Only this process writes to the copy of a remote source, so listing that again is harmless.
     if (with_index && !options_.copy) push.listed = &walk_;
+    const EarlierHashes earlier(cache_->record().hashes());
     Prepared prepared = prepare_push(std::move(prepare), push);
     reading_ = false;
-    if (!options_.dry_run) cache_->save();
+    // Before they are stored: a repeated push would take the new hashes for the right ones.
+    if (!options_.dry_run)
+        earlier.require_same(cache_->record().hashes(), prepared.walk, prepared.manifest.piece_size);
+    if (!options_.dry_run && options_.stores_hashes) cache_->save();
     return prepared;
+}
+
+std::uint32_t SourceContent::piece_size(std::uint64_t bytes, std::size_t hosts) const {
+    return options_.create.piece_size ? manifest::choose_piece_size(options_.create)
+                                      : manifest::piece_size_for(bytes, manifest::piece_range_for(hosts));
+}
+
+void SourceContent::check_other_piece_size(manifest::CreateOptions create, const manifest::Walk& walk) {
+    const manifest::HashCache& cache = cache_->record().hashes();
+    const std::uint64_t bytes = listed_bytes(walk);
+    for (const std::uint32_t size : {piece_size(bytes, 1), piece_size(bytes, SIZE_MAX)}) {
+        if (cache.groups.empty() || size == piece_size(bytes, options_.hosts.size()) ||
+            std::ranges::any_of(walk.files, &manifest::WalkedFile::cached))
+            continue;
+        create.piece_size = size;
+        manifest::Walk marked = walk;
+        manifest::mark_cached(create, marked, cache);
+        if (std::ranges::none_of(marked.files, &manifest::WalkedFile::cached)) continue;
+        manifest::HashCache fresh;
+        manifest::create_manifest(
+            create, walk, [this](const auto&) { return !cancelled_; }, &fresh);
+        EarlierHashes(cache).require_same(fresh, walk, size);
+    }
+}
+
+StaleHashes SourceContent::stale_piece(std::uint32_t piece) const {
+    StaleHashes stale(files_in_piece(walk_, piece_size(facts_.bytes, options_.hosts.size()), piece));
+    stale.piece = piece;
+    return stale;
 }
 
 void SourceContent::check_mounts(const manifest::Walk& walk) const {

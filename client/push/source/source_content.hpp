@@ -61,6 +61,8 @@ class SourceContent {
     /// Call it only once it is_hashed().
     [[nodiscard]] bool used_cached_hashes() const { return used_cached_hashes_; }
 
+    [[nodiscard]] StaleHashes stale_piece(std::uint32_t piece) const;
+
     // Call these only once there is a message().
     /// A path that not everyone may read on the hosts.
     [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
@@ -76,6 +78,10 @@ class SourceContent {
     };
     Prepared hash(bool with_index, std::vector<std::string>& warnings);
     void check_mounts(const manifest::Walk& walk) const;
+    [[nodiscard]] std::uint32_t piece_size(std::uint64_t bytes, std::size_t hosts) const;
+    /// Small content has other pieces for many hosts. Verifies the hashes that are cached for that other
+    /// size.
+    void check_other_piece_size(manifest::CreateOptions create, const manifest::Walk& walk);
     Hashed describe(Seed seed, manifest::Manifest parsed, const manifest::Walk& walk);
     Hashed hash_source();
     SharedBytes index_source();

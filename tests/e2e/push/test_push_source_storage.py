@@ -66,16 +66,49 @@ class SharedFileSystem(StorageCase):
 
 
 class ChangingSource(StorageCase):
-    def test_wrong_cached_hashes_are_replaced(self):
+    def change_unseen(self):
+        """Pushes a source to the host `old`, and changes one bit but no time. Returns the file and its earlier bytes."""
         self.source = self.mount_disk(self.folder / "memory") / "model"
         vectors = random_file(self.source / "vectors", 8 * MIB)
         wait_until(lambda: self.push("old") and any(len(file.read_bytes()) > 1000 for file in self.folder.glob("cache/shoal/hashes/*")),
                    "the hashes are cached")
-        before = vectors.stat()
+        before, earlier = vectors.stat(), vectors.read_bytes()
         with open(vectors, "r+b") as file, mmap.mmap(file.fileno(), 0) as mapping:
             mapping[100] ^= 1
         self.assertEqual(vectors.stat().st_ctime_ns, before.st_ctime_ns)
-        self.assertIn("the cached hashes are wrong", self.push("old,new").stderr)
+        return vectors, earlier
+
+    def assert_refused(self, hosts, file, earlier):
+        for _ in range(2):
+            self.assertRegex(self.push(hosts, code=6).stderr, f"{file}: has changed although .* --checksum")
+            self.assertTrue((self.out("old") / "model" / file.name).read_bytes() == earlier)
+
+    def test_a_change_that_the_chunk_index_reveals_replaces_no_copy(self):
+        vectors, earlier = self.change_unseen()
+        self.write(self.out("shifted") / "model" / "vectors", b"!" + earlier)
+        self.assert_refused("old,shifted", vectors, earlier)
+
+    def test_a_change_is_found_although_more_hosts_get_smaller_pieces(self):
+        vectors, earlier = self.change_unseen()
+        self.launcher(**{"down*": "exit 1"})
+        self.assert_refused("old,down[1-64]", vectors, earlier)
+
+    def test_a_new_host_alone_gets_the_new_bytes_and_the_others_stay_protected(self):
+        vectors, earlier = self.change_unseen()
+        self.assertIn("the cached hashes are wrong", self.push("new").stderr)
+        self.assert_delivered(self.out("new"))
+        self.assert_refused("old,third", vectors, earlier)
+
+    def test_a_file_that_is_open_for_writing_replaces_all_copies(self):
+        vectors, _ = self.change_unseen()
+        with open(vectors, "r+b"):
+            self.push("old,new")
+        self.assert_delivered(self.out("old"))
+
+    def test_wrong_cached_hashes_are_replaced_only_with_checksum(self):
+        self.assert_refused("old,new", *self.change_unseen())
+        self.assertFalse((self.out("new") / "model").exists())
+        self.push("old,new", "--checksum")
         self.assertEqual(self.push("third").stderr, "")
         for host in ("old", "new", "third"):
             self.assert_delivered(self.out(host))
