@@ -54,11 +54,11 @@ StagedFiles::StagedFiles(const Destination& destination, const Manifest& manifes
 StagedFiles::StagedFiles(const Destination& destination, const Manifest& manifest,
                          const std::vector<bool>& have, const ResumeRecord& record)
     : StagedFiles(destination, manifest) {
-    // After a power cut, a file can have its last size and times without its last data.
-    const bool applies = is_current_boot(record.boot) && record.stamps.size() == manifest.files.size() &&
+    const bool applies = record.stamps.size() == manifest.files.size() &&
                          record.file_choices == destination.record().file_choices;
-    changed_ = !applies;
-    add_unchecked(applies ? without_pieces(have, without_pieces(record.have, record.unchecked)) : have);
+    // After a power cut, a file can have its last size and times without its last data.
+    const bool trusted = applies && is_current_boot(record.boot);
+    add_unchecked(trusted ? without_pieces(have, without_pieces(record.have, record.unchecked)) : have);
     // A short file is an unfinished copy of an older version, which may be made again.
     for (const File& file : list(manifest))
         if (applies && record.stamps[file.entry]) {
@@ -109,7 +109,8 @@ std::string StagedFiles::compare(const Manifest& manifest) {
     const std::vector<File> files = list(manifest);
     std::vector<std::uint8_t> unchanged(files.size());
     for_each_index(files.size(), [&](std::size_t at) {
-        unchanged[at] = written_->is_unchanged(files[at].number, [&] { return stamp_of(files[at].path); });
+        unchanged[at] = written_->is_unchanged(files[at].number, [&] { return stamp_of(files[at].path); }) &&
+                        written_->expected(files[at].number).value_or(FileStamp()).size <= files[at].size;
     });
     const bool piecewise = is_piecewise();
     std::string changed;

@@ -28,7 +28,7 @@ const StagedFiles& Transfer::resume(const manifest::Manifest& manifest, const st
 
 void Transfer::track_files(const manifest::Manifest& manifest, TorrentSpec& spec) {
     const DestinationRecord& record = destination_.record();
-    spec.keeps_blocks = files_ && !files_->has_changed() && !reused_stamps_;
+    spec.keeps_blocks = files_ && !files_->has_changed() && !any_set(files_->unchecked()) && !reused_stamps_;
     if (const auto stamps = std::exchange(reused_stamps_, nullptr)) {
         const auto resumed =
             std::exchange(files_, std::make_unique<StagedFiles>(destination_, manifest, *stamps));

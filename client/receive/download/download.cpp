@@ -176,12 +176,14 @@ void Download::begin_transfer(TimePoint now) {
 
 void Download::poll_check(TimePoint now) {
     const Transfer::Files files = transfer_.poll_check();
-    if (files == Transfer::Files::kDamaged) return repair(now);
+    if (files == Transfer::Files::kDamaged)
+        return repair(now, count_of(transfer_.files()->lost_pieces(), "piece"));
     if (files == Transfer::Files::kIntact && phase_ == Phase::kFlushing) transfer_.flush();
 }
 
-void Download::repair(TimePoint now) {
-    listener_.on_warning("the unfinished download changed on disk: downloading the missing pieces again");
+void Download::repair(TimePoint now, const std::string& what) {
+    listener_.on_warning(what +
+                         " of the unfinished download changed on disk: downloading the missing pieces again");
     std::optional<std::vector<bool>> have = transfer_.leave_damaged();
     if (!have) {
         phase_ = Phase::kClaiming;

@@ -78,7 +78,7 @@ class Download {
     /// Takes the result of the StagedCheck, if it has ended.
     void poll_check(TimePoint now);
     /// Joins the swarm again without the pieces that another program has destroyed.
-    void repair(TimePoint now);
+    void repair(TimePoint now, const std::string& what = "a file");
     void add_to_swarm(TorrentSpec spec);
     void serve(TimePoint now);
 

@@ -108,7 +108,7 @@ class Resume(LauncherCase):
 
         self.interrupt(kill_host)
         overwrite(*self.staged("content/model"), MIB)
-        self.assertIn("1 piece of the interrupted download changed on disk", self.resume_without_hashes())
+        self.assertIn("1 piece of the unfinished download changed on disk", self.resume_without_hashes())
 
     def test_a_source_that_changed_with_the_same_time_is_delivered_as_it_is(self):
         self.interrupt(lambda push: push.stop(signal.SIGINT))

@@ -144,10 +144,10 @@ class TrackerStore(FixtureCase):
 
 
 class DaemonState(FixtureCase):
-    def wait_for_saved_progress(self, box, paused=STOPPED):
+    def wait_for_saved_progress(self, box, paused=STOPPED, tree=PIECES_DONE):
         """No peer exists, so every piece comes from the fixture."""
         expected = {"complete": (SEEDING, PIECES * PIECE), "running": (DOWNLOADING, PIECES_DONE * PIECE),
-                    "paused": (paused, PIECES_DONE * PIECE), "tree": (DOWNLOADING, PIECES_DONE * PIECE)}
+                    "paused": (paused, PIECES_DONE * PIECE), "tree": (DOWNLOADING, tree * PIECE)}
         box.wait(lambda: {name: (one["status"], one["haveValid"]) for name, one in torrents("status", "haveValid").items()} == expected,
                  f"the torrents are {expected}")
         self.assertEqual([len(name) for name in hidden()], [len(".shoal-") + 16] * 3, hidden())
@@ -167,9 +167,12 @@ class DaemonState(FixtureCase):
 
     def test_downloads_continue(self):
         def check(box):
+            # Before the first release, the parts of unwanted files had libtorrent's format. The two pieces that include such parts cannot be
+            # verified or served, so they are downloaded again.
+            unreadable = 2 * any(file.stat().st_size < PIECES * PIECE for file in ROOT.glob("downloads/.shoal-*/.*.parts"))
             for start in ("first", "second"):
                 daemon = box.daemon()
-                self.wait_for_saved_progress(box)
+                self.wait_for_saved_progress(box, tree=PIECES_DONE - unreadable)
                 found = torrents("id", "labels", "uploadLimit", "uploadLimited", "wanted")
                 self.assertEqual([found["complete"][key] for key in ("id", "labels", "uploadLimit", "uploadLimited")], [1, ["nightly"], 77, True])
                 self.assertEqual([bool(wanted) for wanted in found["tree"]["wanted"]], [True, True, False, True])
