@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import http.client
 import os
 import shutil
 import signal
@@ -171,10 +172,12 @@ class Mirror(Daemon):
         self.client = self.clients.submit(self.pull, SIZE - 1)
 
     def delivered(self):
-        last = self.client.result(PATIENCE)
-        whole = self.pull()
-        self.case.assertEqual(last, whole[-1:])
-        return whole
+        try:
+            self.case.assertEqual(self.client.result(PATIENCE), (self.source / "weights").read_bytes()[-1:])
+        except http.client.IncompleteRead:
+            # An edit during one of the mirror's own writes may show only in the digest, which aborts the responses that have begun.
+            self.case.assertGreater(self.machine.daemon.metric("shoal_mirror_digest_failures_total"), 0, self.machine.daemon.output())
+        return self.pull()
 
 
 class StagedDamage(TreeCase):
