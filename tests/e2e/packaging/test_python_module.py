@@ -1,5 +1,6 @@
 """packaging/python/shoal.py: its types, and what it does with real programs."""
 
+import json
 import os
 import pathlib
 import subprocess
@@ -10,6 +11,7 @@ from shoal_testing.content import digest
 from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.tools import program, tool
+from tree_support import LOCAL, TreeCase
 
 FOLDER = pathlib.Path(__file__).resolve().parents[3] / "packaging" / "python"
 sys.path.insert(0, str(FOLDER))
@@ -17,6 +19,33 @@ sys.path.insert(0, str(FOLDER))
 import shoal  # noqa: E402
 
 TOKEN = "a-long-admin-token"
+
+
+class PublishWithoutADaemon(TreeCase):
+    def host(self, *options):
+        self.channel()
+        machine = self.follower("one", *options)
+        wait_until(lambda: json.loads(self.shoal("channel", "hosts", "camera/latest", "--json")), "the tracker knows the host")
+        return machine
+
+    def publish(self, *options):
+        return shoal.publish(self.folder / "camera-latest.channel", self.content, key=self.folder / "camera.key", program=program("shoal"),
+                             options=[*LOCAL, *options])
+
+    def test_it_returns_once_the_hosts_have_the_release(self):
+        machine = self.host()
+        self.publish("--staged").stop()
+        self.assertEqual((machine.to / "1" / "today").read_bytes(), self.content.read_bytes())
+        with self.publish() as release:
+            self.assertEqual((release.number, machine.current()), (1, {"today": self.content.read_bytes()}))
+
+    def test_it_raises_if_a_host_rejects_the_release(self):
+        self.host("--check", "/bin/false")
+        self.assertRaisesRegex(shoal.ReleaseRejected, "hosts have failed", self.publish)
+
+    def test_it_raises_at_the_deadline(self):
+        self.channel()
+        self.assertRaisesRegex(shoal.TimedOut, "before the deadline", self.publish, "--deadline", "1s")
 
 
 class Module(DaemonTest):
