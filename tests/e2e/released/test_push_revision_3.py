@@ -1,23 +1,31 @@
-"""Pushes between the current programs and the recording of 0.4.0, whose agent has revision 3.
+"""Pushes between the current programs and the recordings of 0.4.0 and 0.5.0, whose agents have revision 3.
 
-The classes repeat the tests of revision 2 with that recording. real_pushes_revision_3.py repeats `Transfers` with the release's own programs.
+The classes repeat the tests of revision 2 with those recordings. real_pushes_revision_3.py repeats `Transfers` with the release's own programs.
 """
 
 import random
+import unittest
 
 import test_push_revision_2 as revision_2
-from push_recording import REVISION_3, messages
+from push_recording import REVISION_3, WITH_ZONES, messages
 from released_push import MODEL, SAMPLED_SIZE, by_host, launches, share_source, write_source
 from released_support import read
 
 
-class RecordedOrigin(revision_2.RecordedOrigin):
-    release = REVISION_3
+class Recordings(unittest.TestCase):
+    """ctest finds no inherited tests, so these run them."""
 
+    def repeat(self, base, **attributes):
+        for release in (REVISION_3, WITH_ZONES):
+            case = type(base.__name__, (base,), {"release": release, **attributes})
+            result = unittest.defaultTestLoader.loadTestsFromTestCase(case).run(unittest.TestResult())
+            self.assertTrue(result.testsRun and result.wasSuccessful(), "\n".join([release, *(text for _, text in result.errors + result.failures)]))
 
-class RecordedAgent(revision_2.RecordedAgent):
-    release = REVISION_3
-    warnings = dict.fromkeys(revision_2.RecordedAgent.warnings, [])
+    def test_the_recorded_origins(self):
+        self.repeat(revision_2.RecordedOrigin)
+
+    def test_the_recorded_agents(self):
+        self.repeat(revision_2.RecordedAgent, warnings=dict.fromkeys(revision_2.RecordedAgent.warnings, []))
 
 
 class Transfers(revision_2.Transfers):
