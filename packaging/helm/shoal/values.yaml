@@ -28,7 +28,7 @@ mirror:
   upstreams: []
   # Such as 200GiB. By default the cache takes at most half of the space that other files leave.
   cacheSize: ""
-  # The cache shrinks to keep this much of its disk free. By default the kubelet deletes images below 15 %, and evicts pods below 10 %.
+  # The cache shrinks, and old releases are deleted, to keep this much of the disk free. By default the kubelet deletes images below 15 %, and evicts pods below 10 %.
   freePercent: 20
   # Besides containerd, the mirror serves only these networks, and the clients behind these interfaces of its node. The defaults are
   # the node itself, and the interfaces through which common network plugins connect a node's pods.
