@@ -65,10 +65,9 @@ class LocalReleases {
     void doubt(std::string_view folder);
 
     /// Returns the releases that may go so that at most `keep` complete ones stay, the least useful first:
-    /// unfinished ones,
-    /// those that were never healthy here, those that no rollback leads to, and then the oldest. `current`
-    /// and the wanted ones stay. So does the most useful earlier one, unless `keep` is 0 and `current` is
-    /// healthy.
+    /// unfinished ones, those that were never healthy here, those that no rollback leads to, and then the
+    /// oldest. `current` and the wanted ones stay. So does the most useful earlier one, unless `keep` is 0
+    /// and `current` is healthy.
     [[nodiscard]] std::vector<channel::ReleaseName> spare(
         std::size_t keep, const LocalRelease* current,
         const std::function<bool(const channel::ReleaseName&)>& wanted) const;

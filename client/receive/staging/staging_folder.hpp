@@ -67,8 +67,7 @@ class StagingFolder {
     bool open_with(StagingFolder& delivered);
 
     /// After open(): returns false if the directory or its lock has been deleted. Another process may then
-    /// have
-    /// created a new one.
+    /// have created a new one.
     [[nodiscard]] bool is_intact() const;
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     /// The folder to give to the session: NAME is in it before and after delivery.
