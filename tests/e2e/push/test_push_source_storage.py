@@ -20,13 +20,13 @@ class StorageCase(LauncherCase):
         return self.mount(point, "-t", "tmpfs", "-o", "mode=755", "shoal")
 
     def export(self, directory, point, *options):
-        """Returns the server's process."""
+        """Returns the server."""
         point.mkdir(parents=True, exist_ok=True)
         server = self.enterContext(Background([tool("bindfs"), "-f", *options, directory, point], self.folder / f"{point.name}.log"))
         self.addCleanup(run, [tool("umount"), "--lazy", point])
-        self.addCleanup(server.process.send_signal, signal.SIGCONT)
+        self.addCleanup(server.thaw)
         wait_until(point.is_mount, "the file system is mounted")
-        return server.process
+        return server
 
 
 class SharedFileSystem(StorageCase):
@@ -151,28 +151,34 @@ class StalledSource(StorageCase):
         self.server = self.export(self.source.parent, self.folder / "net")
         self.source = self.folder / "net" / "model"
 
-    def stall(self, push):
-        self.server.send_signal(signal.SIGSTOP)
+    def freeze_server(self, push):
+        # Unlike with NFS, not even SIGKILL ends a call that a FUSE server has received. A stopped push has no such call.
+        push.freeze()
+        self.server.freeze()
+        push.thaw()
+
+    def await_warning(self, push):
         push.wait_for(f"{self.source}: the source has not responded")
 
     def test_the_hosts_wait_for_longer_than_the_timeout(self):
         with self.withheld_push("a,b", "--timeout", "6s") as push:
-            self.server.send_signal(signal.SIGSTOP)
-        self.stall(push)
+            self.freeze_server(push)
+        self.await_warning(push)
         stalled_at = events(push.output(), "progress")[-1]["elapsed"]
         wait_until(lambda: push.process.poll() is not None or events(push.output(), "progress")[-1]["elapsed"] > stalled_at + 7, "the timeout passes")
-        self.server.send_signal(signal.SIGCONT)
+        self.server.thaw()
         self.assertEqual(push.wait(), 0, push.output())
         self.assert_delivered(self.out("a"))
 
     def test_a_signal_ends_the_push(self):
         push = self.start_slow_push("a", "--timeout", "6s")
-        self.stall(push)
+        self.freeze_server(push)
+        self.await_warning(push)
         self.assertEqual(push.stop(signal.SIGTERM), 130, push.output())
         self.assertFalse(self.processes())
 
     def test_a_signal_ends_a_push_that_has_not_begun(self):
-        self.server.send_signal(signal.SIGSTOP)
+        self.server.freeze()
         with Background(self.command("a", "out", []), self.folder / "log", self.origin, env=self.environment) as push:
-            self.stall(push)
+            self.await_warning(push)
             self.assertEqual(push.stop(signal.SIGTERM), 130, push.output())

@@ -58,6 +58,15 @@ class Background:
     def reload(self):
         self.process.send_signal(signal.SIGHUP)
 
+    def freeze(self):
+        """Returns once all its threads have stopped, or it has ended."""
+        self.process.send_signal(signal.SIGSTOP)
+        states = os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT
+        wait_until(lambda: self.process.poll() is not None or os.waitid(os.P_PID, self.process.pid, states), f"{self.args[0]} stops")
+
+    def thaw(self):
+        self.process.send_signal(signal.SIGCONT)
+
     def kill(self):
         self.stop(signal.SIGKILL)
 
@@ -69,7 +78,7 @@ class Background:
                 self.process.wait(timeout)
             except subprocess.TimeoutExpired:
                 self.process.kill()
-                self.process.wait()
+                self.wait()  # fails if a system call cannot be interrupted
         return self.process.returncode
 
 
