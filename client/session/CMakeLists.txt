@@ -68,6 +68,7 @@ add_library(shoal_session_plugins STATIC
   small_torrents/one_piece_peer.cpp
   small_torrents/passive_close.cpp
   small_torrents/upload_queue.cpp
+  transport/crossed_connections.cpp
   transport/no_delay.cpp
   transport/own_address.cpp
   transport/plain_handshake.cpp

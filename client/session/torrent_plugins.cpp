@@ -11,6 +11,7 @@
 #include "client/session/small_torrents/first_dial.hpp"
 #include "client/session/small_torrents/known_supplier.hpp"
 #include "client/session/small_torrents/passive_close.hpp"
+#include "client/session/transport/crossed_connections.hpp"
 #include "client/session/transport/no_delay.hpp"
 #include "client/session/transport/plain_handshake.hpp"
 #include "client/session/transport/request_batches.hpp"
@@ -38,6 +39,8 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
         [log = news.damage](Torrent torrent, Data) { return std::make_shared<DamageWatch>(torrent, log); });
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
+    if (network.several_peers_an_address)
+        session.add_extension([](Torrent, Data) { return std::make_shared<CrossedConnections>(); });
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());
     if (network.short_trips) {
         // Before PlainHandshake, which would dial a wrong guess a second time.

@@ -44,6 +44,7 @@ add_executable(policy_plugin_tests
   session/small_torrents/known_supplier_test.cpp
   session/small_torrents/one_piece_peer_test.cpp
   session/small_torrents/passive_close_test.cpp
+  session/transport/crossed_connections_test.cpp
   session/transport/no_delay_test.cpp
   session/transport/own_address_test.cpp
   session/transport/plain_handshake_test.cpp)
