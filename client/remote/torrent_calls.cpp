@@ -1,5 +1,7 @@
 #include "client/remote/torrent_calls.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cctype>
 #include <chrono>
@@ -122,7 +124,8 @@ void await_deletions(Rpc& client, Rows& rows, json answer) {
         by_id[row.id] = &row;
         row.kept = "the daemon does not report whether it has deleted the files";
     }
-    std::optional<Error> failure;
+    std::vector<std::int64_t> failed;
+    std::vector<std::string> reasons;
     for (std::chrono::milliseconds pause(5);; pause = std::min(2 * pause, std::chrono::milliseconds(500))) {
         std::vector<std::int64_t> pending;
         for (const json& one : answer.contains("deletions") ? answer.at("deletions") : json::array()) {
@@ -130,15 +133,19 @@ void await_deletions(Rpc& client, Rows& rows, json answer) {
             one.at("why").get_to(row.kept);
             if (one.at("state") == "deleting") pending.push_back(row.id);
             if (one.at("state") == "deleted") row.result = "deleted";
-            if (one.at("state") == "failed")
-                failure.emplace(ExitCode::kFileSystem, "torrent " + std::to_string(row.id),
-                                "was removed, but its files were not all deleted: " + row.kept);
+            if (one.at("state") == "failed") {
+                failed.push_back(row.id);
+                reasons.push_back(row.kept);
+            }
         }
         if (pending.empty()) break;
         std::this_thread::sleep_for(pause);
         answer = client.call("deletion-get", {{"ids", pending}});
     }
-    if (failure) throw Error(*failure);
+    if (failed.empty()) return;
+    throw Error(ExitCode::kFileSystem,
+                fmt::format("{} {}", failed.size() == 1 ? "torrent" : "torrents", fmt::join(failed, ", ")),
+                fmt::format("removed, but not all files were deleted: {}", fmt::join(reasons, "; ")));
 }
 
 }  // namespace

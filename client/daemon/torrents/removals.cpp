@@ -40,7 +40,7 @@ void Removals::report(TorrentNumber number, DeletionView result) {
 DeletionView Removals::deletion(TorrentNumber number) const {
     const auto result = results_.find(number);
     return result != results_.end()
-               ? result->second.first
+               ? result->second.view
                : DeletionView{DeletionView::State::kFailed, "the daemon no longer knows the result"};
 }
 
@@ -87,8 +87,8 @@ void Removals::look() {
 void Removals::tick(std::int64_t now) {
     for (Removal& removal : removals_) --removal.looks;
     for (auto& [number, result] : results_)
-        result.second += result.first.state == DeletionView::State::kDeleting ? 0 : 1;
-    std::erase_if(results_, [](const auto& result) { return result.second.second > kRecent; });
+        if (result.view.state != DeletionView::State::kDeleting) ++result.age;
+    std::erase_if(results_, [](const auto& result) { return result.second.age > kRecent; });
     look();
     std::erase_if(folders_, [](auto& folder) {
         std::error_code error;

@@ -53,12 +53,17 @@ class Removals {
         std::optional<std::string> failure;  ///< see finish()
     };
 
+    struct Result {
+        DeletionView view;
+        std::int64_t age = 0;  ///< seconds since the deletion ended
+    };
+
     bool is_over(Removal& removal);
 
     StateStore& store_;
     std::vector<Removal> removals_;
-    std::map<TorrentNumber, std::pair<DeletionView, std::int64_t>> results_;  ///< and their ages in seconds
-    std::vector<std::pair<std::filesystem::path, int>> folders_;              ///< and the looks that are left
+    std::map<TorrentNumber, Result> results_;
+    std::vector<std::pair<std::filesystem::path, int>> folders_;  ///< and the looks that are left
     std::vector<std::pair<std::int64_t, TorrentNumber>> recent_;
 };
 

@@ -93,9 +93,13 @@ class OldReleases(RestrictedCase):
         self.advance(machine, 1, 2, 3)
         self.assertEqual(self.shoal("remove", "1", "--delete-content", "--rpc", machine.rpc), "deleted 1 set\n")
         self.assertFalse((machine.to / "1" / "set").exists())
-        self.shoal("pause", "2", "--rpc", machine.rpc)  # or the next change would start a check
-        os.chown(machine.to / "2" / "set" / "sub", 0, -1)
-        self.assertIn("/2/set: Permission denied", self.shoal("remove", "2", "--delete-content", "--rpc", machine.rpc, code=5))
+        self.advance(machine, 4)
+        for number in "23":
+            self.shoal("pause", number, "--rpc", machine.rpc)  # or the next change would start a check
+            os.chown(machine.to / number / "set" / "sub", 0, -1)
+        error = self.shoal("remove", "2", "3", "--delete-content", "--rpc", machine.rpc, code=5)
+        for number in "23":
+            self.assertIn(f"/{number}/set: Permission denied", error)
 
 
 class PowerCut(RestrictedCase):
