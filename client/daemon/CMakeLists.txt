@@ -41,6 +41,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/session_settings.cpp
   torrents/session_state.cpp
   torrents/staging_pool.cpp
+  torrents/start_request.cpp
   torrents/state_health.cpp
   torrents/state_saver.cpp
   torrents/swarm_engine.cpp

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "client/daemon/torrents/start_request.hpp"
+
 namespace shoal::daemon {
 namespace {
 
@@ -20,7 +22,7 @@ void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
     if (torrent.preparing()) return;  // all of it is looked at after that
     if (torrent.record.is_displaced()) {
-        starter_.start(torrent);  // which checks all of it first
+        StartRequest(parts_, starter_).start(torrent);  // which checks all of it first
         return;
     }
     if (torrent.is<Delivering>()) {

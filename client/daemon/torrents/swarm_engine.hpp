@@ -7,6 +7,7 @@
 #include "client/daemon/torrents/content_mover.hpp"
 #include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/content_verifier.hpp"
+#include "client/daemon/torrents/start_request.hpp"
 #include "client/daemon/torrents/torrent_registry.hpp"
 #include "client/daemon/torrents/torrent_upkeep.hpp"
 
@@ -99,7 +100,7 @@ class SwarmEngine : public Engine {
         return registry_.add_together(adds);
     }
     std::vector<std::string> start(TorrentNumber number) override {
-        return starter_.start(parts_.torrents.at(number));
+        return StartRequest(parts_, starter_).start(parts_.torrents.at(number));
     }
     void stop(TorrentNumber number) override;
     void verify(TorrentNumber number) override { verifier_.verify(parts_.torrents.at(number)); }

@@ -24,6 +24,13 @@ bool Torrent::await_flush() {
     return true;
 }
 
+void Torrent::permit_repair() {
+    if (record.role == TorrentRole::kRelease)
+        destination.allow_replacing();
+    else
+        destination.allow_repair();
+}
+
 void Torrent::request_flush() {
     if (transfer.is_joined() && await_flush()) transfer.flush();
 }

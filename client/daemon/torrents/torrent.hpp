@@ -137,6 +137,9 @@ class Torrent {
     bool await_flush();
     /// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
     void request_flush();
+    /// Permits it to replace its own files. Only a release may also lose other files, because its directory
+    /// belongs to the daemon.
+    void permit_repair();
     /// Returns to Flushing until the comparison has ended.
     void await_comparison(Flushing flushing) { work_ = std::move(flushing); }
     void begin_delivery(Delivering delivery) { work_ = std::move(delivery); }

@@ -7,6 +7,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/daemon/torrents/legacy_upgrade.hpp"
+#include "client/daemon/torrents/start_request.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/remove_content.hpp"
@@ -170,7 +171,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         for (const std::string& label : request.labels)
             if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);
         if (already_serves(other, record.folder)) {
-            starter_.start(other);
+            StartRequest(parts_, starter_).start(other);
             return {*known, true};
         }
         record.settings = other.record.settings;

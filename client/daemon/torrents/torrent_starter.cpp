@@ -41,130 +41,7 @@ bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) 
             client::has_hard_links(facts, torrent.destination.content_path()));
 }
 
-/// Only a release's directory belongs to the daemon. Any other may also hold files of the user.
-void permit_repair(Torrent& torrent) {
-    if (torrent.record.role == TorrentRole::kRelease)
-        torrent.destination.allow_replacing();
-    else
-        torrent.destination.allow_repair();
-}
-
-/// Returns whether the torrent is neither in the swarm nor on its way into it.
-bool is_out(const Torrent& torrent) {
-    return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
-}
-
-/// Returns whether the torrent may still have to write content.
-bool may_download(const Torrent& torrent) {
-    return !torrent.complete() && torrent.has_metadata && !torrent.is_source();
-}
-
 }  // namespace
-
-std::vector<std::string> TorrentStarter::start(Torrent& torrent) {
-    discard_stale_state(torrent);
-    if (is_out(torrent) && !rejoin(torrent)) return {};
-    if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
-    // It is being copied, or its turn has not come: what is to come is saved with it.
-    torrent.clear_error();
-    torrent.record.started = true;
-    torrent.activity.paused = false;
-    parts_.saver.touch_soon(torrent);
-    return {};
-}
-
-void TorrentStarter::discard_stale_state(Torrent& torrent) {
-    if (torrent.record.is_displaced()) {
-        if (const Torrent* const owner = parts_.places.other_owner(torrent))
-            throw ContentPlaces::not_its_own(torrent, *owner);
-        // Nobody has it any more. What lies there now is looked at before anything is written.
-        torrent.record.have = {};
-        torrent.destination.start_over(torrent.is_source());
-    }
-    // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
-    if (torrent.is_source() && torrent.record.is_unverified() && !torrent.checking()) leave(torrent);
-    // A shared file may have been changed through the earlier release, and must then be replaced.
-    if (torrent.destination.has_linked() && torrent.trouble == TroubleKind::kLocal &&
-        torrent.trouble_reason != TroubleReason::kDiskFull) {
-        leave(torrent);
-        torrent.destination.set_linked({});
-    }
-}
-
-bool TorrentStarter::rejoin(Torrent& torrent) {
-    // What it was to start from may be gone.
-    if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
-    // Thousands may have found no room, and are started by one request.
-    if (torrent.record.is_staged())
-        join_in_turn(torrent, parts_.store.manifest(torrent.number()).value_or(""));
-    else
-        join(torrent);
-    return !is_out(torrent);
-}
-
-bool TorrentStarter::needs_update(const Torrent& torrent) const {
-    // Content is never replaced through a link, nor while the check runs that shows whether it differs.
-    const bool unverified = torrent.record.is_unverified();
-    if (const auto link = may_download(torrent) ? parts_.places.find_link(torrent) : std::nullopt) {
-        if (torrent.checking() && unverified) return false;
-        throw client::link_error(*link);
-    }
-    if (!unverified || torrent.is_source()) return false;
-    // A check fails at an entry of the wrong type, and would never end.
-    return !torrent.checking() ||
-           (torrent.trouble == TroubleKind::kLocal && parts_.places.has_wrong_type(torrent));
-}
-
-std::vector<std::string> TorrentStarter::start_update(Torrent& torrent) {
-    parts_.places.require_replaceable(torrent);
-    torrent.clear_error();
-    torrent.record.started = true;
-    torrent.started_at = parts_.clock();
-    std::vector<std::string> replaced = parts_.places.doubtful_files(torrent);
-    begin_update(torrent);
-    return replaced;
-}
-
-std::vector<std::string> TorrentStarter::resume(Torrent& torrent) {
-    const bool was_failed = torrent.trouble == TroubleKind::kLocal;
-    torrent.clear_error();
-    // Something has the name of what is complete, and it was said so.
-    const bool undelivered =
-        torrent.has_metadata && torrent.record.needs_delivery() && parts_.places.has_all_wanted(torrent);
-    std::vector<std::string> replaced;
-    if (was_failed && undelivered) {
-        replaced = parts_.places.doubtful_files(torrent);
-        permit_repair(torrent);
-    }
-    if (!torrent.record.started || was_failed || torrent.activity.paused) torrent.started_at = parts_.clock();
-    torrent.record.started = true;
-    torrent.record.goal_met = false;
-    parts_.saver.touch_soon(torrent);
-    if (!undelivered && !reserve_space(torrent)) return {};
-    if (!undelivered && repair_if_damaged(torrent)) return {};
-    torrent.activity.paused = false;
-    if (torrent.record.is_unverified())
-        parts_.swarm.retry_held(torrent.transfer.id());
-    else
-        parts_.swarm.retry(torrent.transfer.id());
-    // The session reverts a selection for which it could not copy data to or from the parts file.
-    if (was_failed && !torrent.record.file_choices.empty())
-        parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
-    parts_.web_seeds.begin(torrent);
-    if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
-    return replaced;
-}
-
-bool TorrentStarter::reserve_space(Torrent& torrent) {
-    const bool grows = may_download(torrent) && torrent.record.is_staged();
-    if (!grows || parts_.space.has(torrent.number())) return true;
-    const auto facts = facts_of(parts_.store, torrent);
-    if (!facts) return true;
-    auto need = find_room(torrent, *facts, true);
-    if (!need) return false;
-    parts_.space.promise(torrent.number(), std::move(*need));
-    return true;
-}
 
 void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {
     parts_.torrents.name_hashes(torrent, {facts.info_hash_v1, facts.info_hash_v2});
@@ -384,7 +261,7 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     leave(torrent);
     record.have = {};
     record.swarm_state = {};
-    permit_repair(torrent);
+    torrent.permit_repair();
     torrent.destination.stage();
     // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
     parts_.store.save(record);

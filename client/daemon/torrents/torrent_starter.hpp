@@ -3,7 +3,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/torrents/engine_parts.hpp"
@@ -16,14 +15,14 @@ class TorrentStarter {
   public:
     explicit TorrentStarter(EngineParts& parts) : parts_(parts) {}
 
-    /// Carries out the user's request to start a torrent, which also permits it to repair its content.
-    /// @return the existing files that this request has newly permitted it to replace if they differ
-    std::vector<std::string> start(Torrent& torrent);
     /// A torrent that does not fit on its disk stays out of the swarm, with that as its error.
     void join(Torrent& torrent, const std::string& manifest_bytes);
     void join(Torrent& torrent) { join(torrent, parts_.store.manifest(torrent.number()).value_or("")); }
     /// The same, when the JoinQueue permits it.
     void join_in_turn(Torrent& torrent, const std::string& manifest_bytes);
+    /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
+    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
+                                                 bool begun);
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
     void leave(Torrent& torrent, bool delete_content = false);
@@ -53,24 +52,9 @@ class TorrentStarter {
     void copied(Torrent& torrent, const std::exception_ptr& failure);
 
   private:
-    // The steps of start().
-    /// Makes a torrent begin again if what it knows of its files cannot be trusted.
-    void discard_stale_state(Torrent& torrent);
-    /// Returns false if the torrent still does not fit on its disk.
-    bool rejoin(Torrent& torrent);
-    /// Returns whether other content is at its destination. Throws Error if a link leads out of that.
-    [[nodiscard]] bool needs_update(const Torrent& torrent) const;
-    std::vector<std::string> start_update(Torrent& torrent);
-    std::vector<std::string> resume(Torrent& torrent);
-    /// Returns false, and stops the torrent, if the rest of its download does not fit on its disk.
-    bool reserve_space(Torrent& torrent);
-
     /// Takes a torrent out of the daemon's lists of joined ones.
     void end_run(Torrent& torrent);
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
-    /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
-    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
-                                                 bool begun);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
     /// Makes the torrent Copying until `job` has run in the background.
     void prepare(Torrent& torrent, client::ReuseJob job);
