@@ -42,6 +42,12 @@ class Mark {
 
 }  // namespace
 
+manifest::PathSet path_set(const std::vector<StampedFile>& files) {
+    manifest::PathSet paths;
+    for (const StampedFile& file : files) paths.insert(file.path);
+    return paths;
+}
+
 ContentWatch::ContentWatch(const manifest::Manifest& manifest, const std::filesystem::path& path,
                            bool directories)
     : root_(path.string()),

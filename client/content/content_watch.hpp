@@ -10,6 +10,7 @@
 #include "common/posix/file_stamp.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/manifest.hpp"
+#include "manifest/tree.hpp"
 
 namespace shoal::client {
 
@@ -20,6 +21,9 @@ struct StampedFile {
     std::string path;
     std::optional<FileStamp> stamp;  ///< from content_stamp()
 };
+
+/// The result refers to the strings of `files`.
+manifest::PathSet path_set(const std::vector<StampedFile>& files);
 
 /// Notices by stat(2) that somebody writes to complete content, replaces or removes it, while it is served.
 /// What it notices may be harmless (a new link to a file, other permissions): only reading tells.

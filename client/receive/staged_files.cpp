@@ -21,6 +21,12 @@ std::vector<bool> without_pieces(std::vector<bool> pieces, const std::vector<boo
     return pieces;
 }
 
+/// Removes all but `others`, which may be shorter, from `pieces`.
+void keep_only(std::vector<bool>& pieces, const std::vector<bool>& others) {
+    for (std::size_t piece = 0; piece < pieces.size(); ++piece)
+        if (piece >= others.size() || !others[piece]) pieces[piece] = false;
+}
+
 }  // namespace
 
 struct StagedFiles::File {
@@ -59,15 +65,16 @@ StagedFiles::StagedFiles(const Destination& destination, const Manifest& manifes
     // After a power cut, a file can have its last size and times without its last data.
     const bool trusted = applies && is_current_boot(record.boot);
     add_unchecked(trusted ? without_pieces(have, without_pieces(record.have, record.unchecked)) : have);
+    const std::vector<File> files = list(manifest);
     // A short file is an unfinished copy of an older version, which may be made again.
-    for (const File& file : list(manifest))
+    for (const File& file : files)
         if (applies && record.stamps[file.entry]) {
             written_->reset(file.number, record.stamps[file.entry]);
             if (record.stamps[file.entry]->size != file.size) written_->mark_changed(file.number);
         }
-    compare(manifest);
-    unchecked_ = without_pieces(unchecked_, without_pieces(unchecked_, have));
-    lose_missing_data(manifest);
+    compare(files);
+    keep_only(unchecked_, have);
+    lose_missing_data(files);
     lose_unchecked_holes(manifest);
 }
 
@@ -76,8 +83,7 @@ std::vector<StagedFiles::File> StagedFiles::list(const Manifest& manifest) const
     const std::filesystem::path root = destination_.staging_layout().content(record.name);
     const std::vector<bool>& in_place = destination_.pieces_in_place();
     // The destination compares these itself, because this process changes their ctimes.
-    manifest::PathSet linked;
-    for (const StampedFile& file : destination_.linked()) linked.insert(file.path);
+    const manifest::PathSet linked = path_set(destination_.linked());
     std::vector<File> files;
     File file;
     for (const manifest::FileEntry& entry : manifest.files) {
@@ -106,7 +112,10 @@ void StagedFiles::mark(std::vector<bool>& pieces, const File& file, std::uint64_
 }
 
 std::string StagedFiles::compare(const Manifest& manifest) {
-    const std::vector<File> files = list(manifest);
+    return compare(list(manifest));
+}
+
+std::string StagedFiles::compare(const std::vector<File>& files) {
     std::vector<std::uint8_t> unchanged(files.size());
     for_each_index(files.size(), [&](std::size_t at) {
         unchanged[at] = written_->is_unchanged(files[at].number, [&] { return stamp_of(files[at].path); }) &&
@@ -144,9 +153,9 @@ std::string StagedFiles::find_other_version(const Manifest& manifest) const {
     return other == same.end() ? "" : files[static_cast<std::size_t>(other - same.begin())].path;
 }
 
-void StagedFiles::lose_missing_data(const Manifest& manifest) {
+void StagedFiles::lose_missing_data(const std::vector<File>& files) {
     if (!is_piecewise()) return;
-    for (const File& file : list(manifest))
+    for (const File& file : files)
         mark(lost_, file, written_->expected(file.number).value_or(FileStamp()).size);
 }
 
@@ -185,9 +194,9 @@ std::vector<bool> StagedFiles::remaining(std::vector<bool> have) const {
 }
 
 std::vector<bool> StagedFiles::begin(const Manifest& manifest, std::vector<bool> have) {
-    if (any_set(have)) lose_missing_data(manifest);
+    if (any_set(have)) lose_missing_data(list(manifest));
     initial_ = remaining(std::move(have));
-    unchecked_ = without_pieces(unchecked_, without_pieces(unchecked_, initial_));
+    keep_only(unchecked_, initial_);
     lost_.assign(lost_.size(), false);
     changed_ = false;
     return initial_;

@@ -61,7 +61,8 @@ class StagedFiles {
     [[nodiscard]] bool is_piecewise() const;
     /// Marks the pieces that have bytes of the file from `offset` on.
     void mark(std::vector<bool>& pieces, const File& file, std::uint64_t offset) const;
-    void lose_missing_data(const Manifest& manifest);
+    std::string compare(const std::vector<File>& files);
+    void lose_missing_data(const std::vector<File>& files);
     void lose_unchecked_holes(const Manifest& manifest);
 
     const Destination& destination_;
