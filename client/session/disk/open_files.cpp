@@ -14,14 +14,6 @@
 namespace shoal::client::disk {
 namespace {
 
-/// Only its owner may create a staging directory, because it has a lock and may have to be private.
-bool is_in_deleted_staging(const std::string& path) {
-    const std::size_t name = path.find("/.shoal-");
-    const std::size_t below = name == std::string::npos ? name : path.find('/', name + 1);
-    return below != std::string::npos &&
-           ::access(path.substr(0, path.find('/', below + 1)).c_str(), F_OK) != 0;
-}
-
 int open_for_writing(const WriteTarget& target) {
     const char* const path = target.path.c_str();
     const int flags = O_RDWR | O_CLOEXEC | (target.written ? O_NOFOLLOW : 0);
@@ -29,8 +21,9 @@ int open_for_writing(const WriteTarget& target) {
     if (target.written && target.written->expected(target.number).value_or(FileStamp()).size > 0)
         return ::open(path, flags);
     const int descriptor = ::open(path, flags | O_CREAT, target.permissions);
-    if (descriptor >= 0 || errno != ENOENT || (target.written && is_in_deleted_staging(target.path)))
-        return descriptor;
+    if (descriptor >= 0 || errno != ENOENT) return descriptor;
+    // Only its owner may create a staging directory, because it has a lock and may have to be private.
+    if (target.written && ::access(target.root.c_str(), F_OK) != 0) return -1;
     if (const std::error_code error = create_parents(target.path)) {
         errno = error.value();
         return -1;

@@ -39,6 +39,7 @@ struct WriteTarget {
     mode_t permissions = 0666;                ///< of a new file, before the umask applies
     std::shared_ptr<WrittenFiles> written{};  ///< records the writes; may be null
     std::size_t number = 0;                   ///< in `written`
+    std::string root{};                       ///< the torrent's directory; with `written`, it must exist
 };
 
 /// A file descriptor that is closed with its last user.

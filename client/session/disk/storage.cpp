@@ -177,7 +177,7 @@ OpenFiles::File Storage::create(int index, const std::string& path, std::int64_t
     if (OpenFiles::File known = open_files_.find(this, index, true)) return known;
     const std::size_t number =
         recorded_number(index == kPartsIndex ? files_.end_file() : lt::file_index_t(index));
-    return open_files_.create(this, index, {path, size, mode, recorded_, number},
+    return open_files_.create(this, index, {path, size, mode, recorded_, number, folder_},
                               [losses = losses_, path](int reason) { losses->add(path, reason); });
 }
 
