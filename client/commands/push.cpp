@@ -201,7 +201,7 @@ void require_no_copy(const push::StaleHashes& stale, push::PushOptions options, 
     }
     throw Error(ExitCode::kMismatch, stale.what(),
                 (holders.empty() ? "a host that could not be checked" : compress_hosts(holders)) +
-                    " may have the earlier bytes, which are not replaced",
+                    " may have the earlier version, so nothing was replaced",
                 "restore the file if it is damaged, or add --checksum to push it as it is now");
 }
 
