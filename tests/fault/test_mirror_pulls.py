@@ -57,13 +57,13 @@ class Pulls(MirrorFleet):
         self.assert_finished(pulls, 1.5)
 
     def test_a_frozen_tracker_is_awaited_once_and_used_again(self) -> None:
-        self.tracker.process.send_signal(signal.SIGSTOP)
-        self.addCleanup(self.tracker.process.send_signal, signal.SIGCONT)
+        self.tracker.freeze()
+        self.addCleanup(self.tracker.thaw)
         self.assert_finished([self.pool.submit(self.clients(0, self.registry).skopeo, "app:v1")])
         log = self.daemons[0].output()
         self.assertLess(log.index("cannot use a tracker"), log.index("downloading a blob"))
         self.assertNotIn("uses a tracker again", log)
-        self.tracker.process.send_signal(signal.SIGCONT)
+        self.tracker.thaw()
         self.wait_until_shared(self.image)
 
     def test_the_registry_dies_while_a_second_host_begins_and_the_first_finishes(self) -> None:

@@ -47,7 +47,7 @@ class ZoneFaults(unittest.TestCase):
         gets = self.route.start_gets()
         self.await_part(0.2)
         for host in self.hosts[:3]:
-            gets[host].process.send_signal(signal.SIGSTOP)
+            gets[host].freeze()
             # nsenter stops with its program, and continues it.
             self.addCleanup(os.kill, gets[host].process.pid, signal.SIGCONT)
         self.assert_complete(self.hosts[3:])

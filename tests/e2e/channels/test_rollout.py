@@ -72,11 +72,11 @@ class Rollout(FollowingCase):
     def test_while_no_tracker_answers_no_further_wave_begins(self):
         first = self.follow()
         self.release(2, "--staged")
-        self.canary.daemon.process.send_signal(signal.SIGSTOP)
+        self.canary.daemon.freeze()
         rollout = self.begin()
         rollout.wait_for("wave 1 of 2: release 2")
         self.tracker.stop(signal.SIGKILL)
-        self.canary.daemon.process.send_signal(signal.SIGCONT)
+        self.canary.daemon.thaw()
         rollout.wait_for("warning: ")
         self.assertEqual(self.other.current(), {"today": first})
         self.tracker.start()

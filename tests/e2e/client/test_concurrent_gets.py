@@ -73,7 +73,7 @@ class ConcurrentGets(ClientTest):
         self.assertEqual(impatient.wait(), 4)
         self.assertIn("timed out: the other process that is downloading this torrent makes no progress", impatient.output())
         patient.wait_for(WAITING)
-        first.process.send_signal(signal.SIGSTOP)
+        first.freeze()
         self.start_origin()
         first.stop(signal.SIGKILL)
         self.assert_all_succeed([patient])

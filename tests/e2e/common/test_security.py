@@ -6,7 +6,6 @@ import os
 import pathlib
 import re
 import resource
-import signal
 import tempfile
 import unittest
 
@@ -242,11 +241,11 @@ class Defaults(unittest.TestCase):
         endless = slow_to_hash(self.folder / "endless")
         process, folder = self.start(self.hub, "torrentgen", program("torrentgen"), "create", endless, "-a", announce_url(self.hub))
         wait_until(lambda: len(os.listdir(f"/proc/{process.process.pid}/task")) > 1 or process.process.poll() is not None, "it hashes")
-        process.process.send_signal(signal.SIGSTOP)  # its descriptors stay as they are while they are read
+        process.freeze()  # its descriptors stay as they are while they are read
         try:
             self.assertIsNone(process.process.poll(), process.output())
             self.check_sockets("torrentgen", process)
         finally:
-            process.process.send_signal(signal.SIGCONT)
+            process.thaw()
         process.stop()
         self.assertEqual(list(folder.iterdir()), [])

@@ -77,11 +77,11 @@ class Containerd(AgentCase):
         self.assertEqual(self.mirrored(), {"_default", "a.example", "b.example_5000_", "known.example"})
         self.assertEqual(merged["a.example/hosts.toml"][:2], before["a.example/hosts.toml"][:2])
 
-        daemon.process.send_signal(signal.SIGSTOP)
-        self.addCleanup(daemon.process.send_signal, signal.SIGCONT)
+        daemon.freeze()
+        self.addCleanup(daemon.thaw)
         self.wait_for_status("containerd: bypasses the mirror", ready=False)
         self.assertEqual(read_tree(self.certs), before)
-        daemon.process.send_signal(signal.SIGCONT)
+        daemon.thaw()
         self.wait_for_status(ready=True)
 
         agent.stop(signal.SIGKILL)

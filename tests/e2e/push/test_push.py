@@ -147,11 +147,11 @@ class Failures(LauncherCase):
 
     def test_agents_exit_when_the_origin_is_silent(self):
         push = self.start_slow_push("a", "--timeout", SHORT)
-        push.process.send_signal(signal.SIGSTOP)
+        push.freeze()
         self.addCleanup(push.process.kill)
         wait_until(lambda: self.processes() == {self.origin.namespace: [push.process.pid]}, "the agent exits")
         self.assertEqual([name[:7] for name in os.listdir(self.out("a"))], [".shoal-"])
-        push.process.send_signal(signal.SIGCONT)
+        push.thaw()
         self.assertEqual(push.wait(), 1, push.output())
         self.assertIn("heard nothing from the origin", push.output())
 
