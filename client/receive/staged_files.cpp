@@ -74,7 +74,7 @@ StagedFiles::StagedFiles(const Destination& destination, const Manifest& manifes
         }
     compare(files);
     keep_only(unchecked_, have);
-    lose_missing_data(files);
+    if (is_piecewise()) lose_missing_data(files);
     lose_unchecked_holes(manifest);
 }
 
@@ -154,7 +154,6 @@ std::string StagedFiles::find_other_version(const Manifest& manifest) const {
 }
 
 void StagedFiles::lose_missing_data(const std::vector<File>& files) {
-    if (!is_piecewise()) return;
     for (const File& file : files)
         mark(lost_, file, written_->expected(file.number).value_or(FileStamp()).size);
 }
@@ -194,7 +193,7 @@ std::vector<bool> StagedFiles::remaining(std::vector<bool> have) const {
 }
 
 std::vector<bool> StagedFiles::begin(const Manifest& manifest, std::vector<bool> have) {
-    if (any_set(have)) lose_missing_data(list(manifest));
+    if (is_piecewise() && any_set(have)) lose_missing_data(list(manifest));
     initial_ = remaining(std::move(have));
     keep_only(unchecked_, initial_);
     lost_.assign(lost_.size(), false);
