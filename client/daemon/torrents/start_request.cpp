@@ -24,7 +24,7 @@ std::vector<std::string> StartRequest::start(Torrent& torrent) {
     discard_stale_state(torrent);
     if (is_out(torrent) && !rejoin(torrent)) return {};
     if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
-    // It is being copied, or its turn has not come: what is to come is saved with it.
+    // It is being copied or is queued, and will start when it joins the swarm.
     torrent.clear_error();
     torrent.record.started = true;
     torrent.activity.paused = false;
@@ -36,7 +36,7 @@ void StartRequest::discard_stale_state(Torrent& torrent) {
     if (torrent.record.is_displaced()) {
         if (const Torrent* const owner = parts_.places.other_owner(torrent))
             throw ContentPlaces::not_its_own(torrent, *owner);
-        // Nobody has it any more. What lies there now is looked at before anything is written.
+        // No other torrent owns the destination now. Its files are checked before anything is written.
         torrent.record.have = {};
         torrent.destination.start_over(torrent.is_source());
     }
@@ -51,9 +51,9 @@ void StartRequest::discard_stale_state(Torrent& torrent) {
 }
 
 bool StartRequest::rejoin(Torrent& torrent) {
-    // What it was to start from may be gone.
+    // The older version that it was to reuse may have been deleted.
     if (!client::is_there(torrent.record.reuse)) torrent.record.reuse.clear();
-    // Thousands may have found no room, and are started by one request.
+    // One request may start thousands of torrents that were waiting for free space.
     if (torrent.record.is_staged())
         starter_.join_in_turn(torrent, parts_.store.manifest(torrent.number()).value_or(""));
     else
@@ -87,7 +87,7 @@ std::vector<std::string> StartRequest::start_update(Torrent& torrent) {
 std::vector<std::string> StartRequest::resume(Torrent& torrent) {
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
     torrent.clear_error();
-    // Something has the name of what is complete, and it was said so.
+    // A complete download stays undelivered if another file is at its destination.
     const bool undelivered =
         torrent.has_metadata && torrent.record.needs_delivery() && parts_.places.has_all_wanted(torrent);
     std::vector<std::string> replaced;
