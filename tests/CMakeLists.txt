@@ -44,7 +44,9 @@ cmake_path(GET SHOAL_PYTHON PARENT_PATH SHOAL_PYTHON_DIRECTORY)
 add_custom_target(python_bytecode ALL
   COMMAND "${SHOAL_PYTHON}" -m compileall -q tests bench WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}" VERBATIM)
 
-# shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test.
+set(SHOAL_WHOLE_MACHINE_TESTS "test_(fanout|slow_cpu|transfer|push_bench|mirror_bench)")
+
+# shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test, with namespaces of its own.
 function(shoal_program_tests label)
   # A new build has no record of durations. The long tests start first, and the unit tests fill the end.
   set(cost 30)
@@ -56,6 +58,11 @@ function(shoal_program_tests label)
     file(STRINGS "${file}" lines REGEX "^class [A-Za-z0-9_]+\\(|^    def test_")
     cmake_path(GET file STEM module)
     cmake_path(GET file PARENT_PATH directory)
+    # The benchmarks change settings that only the machine's own network namespace has.
+    set(isolated "${PROJECT_SOURCE_DIR}/tests/support/isolated.sh")
+    if(module MATCHES "^${SHOAL_WHOLE_MACHINE_TESTS}$")
+      set(isolated "")
+    endif()
     set(class "")
     foreach(line IN LISTS lines)
       if(line MATCHES "^class ([A-Za-z0-9_]+)")
@@ -63,7 +70,7 @@ function(shoal_program_tests label)
       elseif(line MATCHES "def (test_[A-Za-z0-9_]+)")
         set(test "${label}.${module}.${class}.${CMAKE_MATCH_1}")
         add_test(NAME "${test}"
-          COMMAND "${SHOAL_PYTHON}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
+          COMMAND ${isolated} "${SHOAL_PYTHON}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${directory}")
         set_tests_properties("${test}" PROPERTIES LABELS "${label}" TIMEOUT ${SHOAL_TEST_TIMEOUT}
           ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1;AWS_EC2_METADATA_DISABLED=true"

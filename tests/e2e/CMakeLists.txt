@@ -3,7 +3,7 @@ shoal_program_tests(e2e ${files})
 
 # They look at what the whole machine has left over, or change its settings for a while: one at a time, and therefore first.
 get_property(tests DIRECTORY PROPERTY TESTS)
-list(FILTER tests INCLUDE REGEX "test_(fanout|slow_cpu|transfer|push_bench|mirror_bench)\\.")
+list(FILTER tests INCLUDE REGEX "${SHOAL_WHOLE_MACHINE_TESTS}\\.")
 set_tests_properties(${tests} PROPERTIES RESOURCE_LOCK fanout COST 1000)
 
 # They wait and work in the ways that slowed clocks and threads must reach. No sanitizer: they run with those libraries loaded first.
