@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "bench/fanout/simulate/scenario.hpp"
 #include "common/base/error.hpp"
 
@@ -77,6 +79,33 @@ TEST(Simulation, TwoOriginsSendLittleMoreThanOneCopyBetweenThem) {
     const Outcome outcome = run(scenario);
     EXPECT_EQ(outcome.unfinished, 0U);
     EXPECT_LT(outcome.copies_until_one, 1.2);
+}
+
+/// The most copies that enter one of two zones with four machines each, over many orders of events.
+double copies_into_a_zone(std::uint32_t origins, std::uint32_t pieces) {
+    Scenario scenario;
+    scenario.zones = 2;
+    scenario.origins = origins;
+    scenario.hosts = 8 - origins;
+    scenario.size = 8 << 20;
+    scenario.piece_size = (8 << 20) / pieces;
+    scenario.rate = 3e6;
+    double most = 0;
+    for (scenario.seed = 1; scenario.seed <= 20; ++scenario.seed) {
+        const Outcome outcome = run(scenario);
+        EXPECT_EQ(outcome.unfinished, 0U);
+        most = std::max(most, std::ranges::max(outcome.entered));
+    }
+    return most;
+}
+
+TEST(Simulation, ContentEntersAZoneAboutOnce) {
+    EXPECT_LT(copies_into_a_zone(1, 128), 1.7);
+    EXPECT_LT(copies_into_a_zone(1, 1), 2.5);
+}
+
+TEST(Simulation, AZoneWithASeedImportsLittle) {
+    EXPECT_LT(copies_into_a_zone(2, 128), 0.5);
 }
 
 TEST(Simulation, SlowLinksAreNotTakenForStalls) {
