@@ -12,6 +12,7 @@ from channel_support import FollowingCase, Machine
 from client_support import random_file
 from shoal_testing.processes import wait_until
 from shoal_testing.tools import program
+from shoal_testing.withholding import WithholdingSeed
 
 MISMATCH = 6
 
@@ -49,11 +50,15 @@ class Disks(FollowingCase):
     def test_a_download_that_meets_a_full_disk_gives_its_space_back(self):
         machine = Machine(self, "one")
         self.small_disk(machine.to, "30m")
+        content = random_file(self.content, 20_000_000).read_bytes()
+        self.publish()
+        self.latest("-o", "release.torrent")
+        seed = self.enterContext(WithholdingSeed(self.folder / "release.torrent", self.content, self.folder, pieces=40))
         machine.follow()
-        content = self.release(1, "--limit-up", "2MB/s", size=20_000_000)
         wait_until(lambda: shutil.disk_usage(machine.to).used > 2_000_000, "a part of the release")
         others = machine.to / "others"
         others.write_bytes(bytes(shutil.disk_usage(machine.to).free - 8_000_000))
+        seed.release()
         self.assertIn("No space left", machine.wait("failed", 1)["why"])
         wait_until(lambda: shutil.disk_usage(machine.to).free > 9_000_000, "the free space")
         others.unlink()
