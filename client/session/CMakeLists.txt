@@ -6,6 +6,7 @@ add_library(shoal_session_private STATIC
   internals/dial_now.cpp
   internals/last_announces.cpp
   internals/payload_totals.cpp
+  internals/pending_handshakes.cpp
   internals/ssl_torrents.cpp
   internals/tls_batches.cpp
   internals/tls_connection.cpp)

@@ -7,6 +7,7 @@
 
 #include "client/policy/served_peers.hpp"
 #include "client/session/internals/certificate_lookup.hpp"
+#include "client/session/internals/pending_handshakes.hpp"
 #include "client/session/listen_settings.hpp"
 #include "client/session/membership/member_check.hpp"
 #include "client/session/paths/allowed_addresses.hpp"
@@ -101,6 +102,7 @@ void Sessions::add_plugins(lt::session& session) const {
     reset_peer_classes(session, network_);
     session.set_ip_filter(filter_for(profile_.peers_from));
     add_torrent_plugins(session, network_, profile_.encryption, news_);
+    session.add_extension(internals::keep_pending_handshakes());
     session.add_extension(
         [one = card_traffic_](const lt::torrent_handle&, lt::client_data_t) { return one; });
 }

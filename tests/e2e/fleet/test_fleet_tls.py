@@ -58,6 +58,16 @@ class FleetTls(FleetCase):
         self.assertGreater(len(capture.data), MIB)
         self.assertFalse(capture.shows(self.content.read_bytes()))
 
+    def test_a_seed_stops_in_order_during_handshakes(self) -> None:
+        # The C library then overwrites freed memory.
+        with unittest.mock.patch.dict(os.environ, GLIBC_TUNABLES="glibc.malloc.tcache_count=0:glibc.malloc.perturb=165"):
+            seed = self.seed()
+        with namespaces.inside(self.member.namespace):
+            for _ in range(5):
+                self.enterContext(socket.create_connection((self.origin.address, 6881))).sendall(b"\x16")
+        self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer)  # it has accepted the earlier connections by then
+        self.assertEqual(seed.stop(), 0)
+
     def test_running_services_follow_the_file(self) -> None:
         self.init("--no-tls")
         self.start_tracker(self.fleet)
