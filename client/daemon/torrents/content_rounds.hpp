@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -19,6 +20,8 @@ class ContentRounds {
 
     /// Once a second. What is being sent comes first.
     void tick();
+    /// Checks all files of a torrent that is being served.
+    void check_now(Torrent& torrent) { look(torrent, SIZE_MAX); }
 
   private:
     /// @return files that were looked at

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "client/content/existing_content.hpp"
+#include "client/daemon/torrents/start_request.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -291,6 +292,13 @@ void SwarmEngine::on(Torrent& torrent, const client::FilePlaceFailed& failed) {
     delivery_.abort(torrent);
     parts_.outcomes.fail(torrent, reason_of(failed.error_number),
                          "cannot move a file to its destination: " + failed.why);
+}
+
+std::vector<std::string> SwarmEngine::start(TorrentNumber number) {
+    Torrent& torrent = parts_.torrents.at(number);
+    std::vector<std::string> replaced = StartRequest(parts_, starter_).start(torrent);
+    rounds_.check_now(torrent);  // its files were not watched while it was stopped
+    return replaced;
 }
 
 void SwarmEngine::stop(TorrentNumber number) {

@@ -7,7 +7,6 @@
 #include "client/daemon/torrents/content_mover.hpp"
 #include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/content_verifier.hpp"
-#include "client/daemon/torrents/start_request.hpp"
 #include "client/daemon/torrents/torrent_registry.hpp"
 #include "client/daemon/torrents/torrent_upkeep.hpp"
 
@@ -99,9 +98,7 @@ class SwarmEngine : public Engine {
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
         return registry_.add_together(adds);
     }
-    std::vector<std::string> start(TorrentNumber number) override {
-        return StartRequest(parts_, starter_).start(parts_.torrents.at(number));
-    }
+    std::vector<std::string> start(TorrentNumber number) override;
     void stop(TorrentNumber number) override;
     void verify(TorrentNumber number) override { verifier_.verify(parts_.torrents.at(number)); }
     void reannounce(TorrentNumber number) override;

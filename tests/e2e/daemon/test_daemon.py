@@ -14,6 +14,20 @@ from shoal_testing.tools import program, tool
 
 
 class Daemon(DaemonTest):
+    def test_content_that_was_deleted_during_a_pause_is_not_resumed_as_complete(self):
+        content, torrent = self.torrent()
+        daemon = self.daemon()
+
+        def is_seeding():
+            return daemon.rpc("torrent-get", fields=["status"])["torrents"] == [{"status": 6}]
+
+        self.remote(daemon, "--add", str(torrent), "--download-dir", str(content.parent))
+        wait_until(is_seeding, "the check")
+        daemon.rpc("torrent-stop")
+        content.unlink()
+        daemon.rpc("torrent-start")
+        self.assertFalse(is_seeding())
+
     def test_transmission_remote_drives_it(self):
         content, torrent = self.torrent()
         daemon = self.daemon()
