@@ -1,5 +1,6 @@
 add_library(shoal_channel STATIC
   bencode_reader.cpp
+  change.cpp
   channel_name.cpp
   ed25519.cpp
   expiry.cpp

@@ -1,5 +1,7 @@
 #include "channel/head.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "channel/bencode_reader.hpp"
@@ -7,12 +9,14 @@
 #include "common/base/error.hpp"
 #include "common/text/bencode_writer.hpp"
 #include "common/text/hex.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::channel {
 namespace {
 
 constexpr std::string_view kHeadType = "shoal.head";
 constexpr std::int64_t kHeadFormat = 1;
+constexpr std::string_view kAttemptLabel = "shoal.retry.";
 
 std::string problem_of(const Wave& wave) {
     if (wave.share < 0 || wave.share > kBuckets) return "the wave's percentage is out of range";
@@ -34,11 +38,31 @@ std::string problem_of(const Head& head) {
     return head.wave ? problem_of(*head.wave) : std::string();
 }
 
+std::string attempt_label(std::int64_t attempt) {
+    return fmt::format("{}{}", kAttemptLabel, attempt);
+}
+
+void take_attempt_from_labels(Wave& wave) {
+    const auto label = std::ranges::find_if(
+        wave.labels, [](const std::string& one) { return one.starts_with(kAttemptLabel); });
+    if (label == wave.labels.end()) return;
+    const std::int64_t attempt =
+        parse_number<std::int64_t>(std::string_view(*label).substr(kAttemptLabel.size())).value_or(0);
+    if (attempt <= 0 || attempt_label(attempt) != *label) return;
+    wave.attempt = attempt;
+    wave.labels.erase(label);
+}
+
 void write_wave(BencodeWriter& out, const Wave& wave) {
     out.key("wave");
     out.begin_dict();
     if (wave.others) out.entry("digest", view(wave.others->digest));
-    out.list_entry("labels", wave.labels);
+    std::vector<std::string> labels = wave.labels;
+    if (wave.attempt > 0 && labels.size() < kMostLabels) {
+        const std::string label = attempt_label(wave.attempt);
+        labels.insert(std::ranges::lower_bound(labels, label), label);
+    }
+    out.list_entry("labels", labels);
     if (wave.others) out.entry("release", wave.others->number);
     out.entry("share", wave.share);
     out.end();
@@ -143,6 +167,7 @@ SignedHead read_head(std::string_view bytes, std::string_view source) {
     in.end();
     in.finish();
     if (const std::string problem = problem_of(out.head); !problem.empty()) in.fail(problem);
+    if (out.head.wave) take_attempt_from_labels(*out.head.wave);
     return out;
 }
 

@@ -228,6 +228,12 @@ std::string chunk_index_of(std::string_view bytes, std::string_view source_name)
     return std::string(StrictDict(top, source_name).string(kChunkIndexKey).value_or(""));
 }
 
+std::string content_name_of(std::string_view bytes, std::string_view source_name) {
+    const lt::bdecode_node top = decode(bytes, source_name);
+    const lt::bdecode_node info = StrictDict(top, source_name).dict("info");
+    return info ? std::string(StrictDict(info, source_name).string("name").value_or("")) : std::string();
+}
+
 Manifest load_manifest(const std::string& path, std::string* bytes) {
     std::string content = read_file(path, kMaxManifestBytes);
     Manifest manifest = parse_manifest(content, path == "-" ? "standard input" : path);

@@ -125,6 +125,9 @@ inline constexpr std::string_view kChunkIndexKey = "chunk index";
 /// manifest.
 std::string chunk_index_of(std::string_view bytes, std::string_view source_name);
 
+/// The content's name, unchecked, without the cost of parsing its files. Throws Error (kBadTorrent).
+std::string content_name_of(std::string_view bytes, std::string_view source_name);
+
 /// read_file and parse_manifest in one; "-" is standard input. `bytes` receives the file where it is not
 /// null.
 Manifest load_manifest(const std::string& path, std::string* bytes = nullptr);

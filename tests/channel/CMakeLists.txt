@@ -5,7 +5,7 @@ shoal_unit_test(channel_tests
     channel_name_test.cpp
     ed25519_test.cpp
     expiry_test.cpp
-    head_test.cpp
+    change_test.cpp head_test.cpp
     minisign_test.cpp
     publication_test.cpp
     ratchet_test.cpp

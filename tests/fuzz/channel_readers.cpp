@@ -1,3 +1,4 @@
+#include "channel/change.hpp"
 #include "channel/publication.hpp"
 #include "channel/release_item.hpp"
 #include "channel/root_draft.hpp"
@@ -44,6 +45,7 @@ bool read_root(std::string_view bytes) {
 
 bool read_item(std::string_view bytes) {
     static_cast<void>(claims_to_be_head(bytes));
+    static_cast<void>(read_change(bytes, root()));
     const bool head = read_and_write(bytes, [&] { return write_head(read_head(bytes, "it")); });
     const bool release = takes([&] { read_release_item(bytes, root(), "it"); });
     return takes([&] { client::read_said(bytes, root(), "it"); }) || head || release;
