@@ -257,6 +257,7 @@ paths:
                 additionalProperties: false
                 properties:
                   send_release: {type: string, pattern: "^[0-9a-f]{64}$", description: "The digest of the current or previous release, which the tracker lacks; a host that has it sends `POST ?recover`"}
+                  duplicate: {const: true, description: "Another machine reports with this id. The report was ignored, and the host should choose a new id"}
         "201": {description: "It is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
@@ -268,16 +269,17 @@ paths:
     post:
       tags: [tracker]
       operationId: forgetHost
-      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release
+      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release; with `?change`, takes the outcome of a change
       description: >-
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
-        `?watcher` needs the role `publish` where the tracker has a token file.
+        `?watcher` and `?change` need the role `publish` where the tracker has a token file.
+        The body of `?change` is a signed change (dev/channel-format.md). The status is 200 if the tracker has it already, or has a later one.
         `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
         status is 403 for any other release, and 409 if the tracker lacks no release. A host that lacks it too sends an empty body. The body may exceed 1 MiB for 16 s after `send_release`.
       security: [{}, {bearer: []}]
       requestBody:
         required: true
-        description: The host's name or id, the heartbeat, or the release
+        description: The host's name or id, the heartbeat, the release, or the change
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
           text/plain: {schema: {type: string}}
@@ -286,7 +288,7 @@ paths:
         "200":
           description: The host as it was listed, or an empty object for a heartbeat
           content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Host"}, {type: object, maxProperties: 0}]}}}
-        "201": {description: "The recovered release is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
+        "201": {description: "The recovered release or the change is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -480,7 +482,11 @@ components:
                 items:
                   type: object
                   required: [number, digest, size, note, published_at, hosts]
-                  properties: {published_at: {type: integer, description: "Unix seconds; 0: it waits for a rollout"}}
+                  properties:
+                    published_at: {type: integer, description: "Unix seconds; 0: it waits for a rollout"}
+                    name: {type: string, description: of the file or directory that was published}
+                    info_hash: {type: string}
+              change: {$ref: "#/components/schemas/Change"}
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
               watcher: {$ref: "#/components/schemas/Watcher"}
               failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/Host"}}
@@ -492,6 +498,17 @@ components:
     HighestRelease: {type: integer, minimum: 0, description: "No new release may have this number or a lower one, even after a key was replaced"}
     HighestSequence: {type: integer, minimum: 0, description: "The highest sequence that was used, also by keys that were replaced"}
     HeadLifetime: {type: integer, minimum: 1, description: "How long a new head is valid, in seconds"}
+    Change:
+      type: [object, "null"]
+      description: The channel's last change; null if the publisher of its head has recorded none
+      required: [action, state, desired, stable, user, reason, text, signed]
+      properties:
+        action: {type: string, enum: [publish, rollout, rollback]}
+        state: {type: string, enum: [in progress, sent, finished, undone, failed]}
+        desired: {type: integer}
+        stable: {type: [integer, "null"], description: "`desired` once it is finished, and otherwise the stable release when it began"}
+        reason: {type: string, description: The hosts that have failed or were skipped}
+        signed: {type: string, contentEncoding: base64, description: Publishers verify this and ignore the other keys}
     WatcherReport:
       type: object
       required: [name, problem, stopped, interval]
@@ -521,6 +538,8 @@ components:
         newest: {type: integer, minimum: 0, description: the release that its state is about}
         sequence: {type: integer, minimum: 0, description: of the head that it knows}
         digest: {type: string, pattern: "^[0-9a-f]{64}$", description: "of the release `newest`. Without it, the tracker compares only the number"}
+        instance: {type: string, maxLength: 64, description: differs for each run of a daemon}
+        continues: {type: boolean, description: "the tracker has accepted an earlier report of this instance, so a report of another one in between came from a clone"}
         checked_ago: {type: integer, minimum: 0, description: "seconds since the start of the last `--health` run that passed"}
         head: {type: string, contentEncoding: base64, description: "the signed head that it knows. The tracker verifies it, and takes it if its own is older, as after a restore"}
         interval: {type: integer, minimum: 1, maximum: 300, default: 300, description: the maximum number of seconds until its next report}
@@ -554,6 +573,7 @@ components:
             highest_sequence: {$ref: "#/components/schemas/HighestSequence"}
             head_lifetime: {$ref: "#/components/schemas/HeadLifetime"}
             watcher: {$ref: "#/components/schemas/Watcher"}
+            change: {$ref: "#/components/schemas/Change"}
             awaits_reports:
               type: boolean
               description: >-

@@ -63,13 +63,15 @@ Table release_table(const json& status) {
                     {"HOSTS", Table::kRight},
                     {"SIZE", Table::kRight, 0, 1},
                     {"PUBLISHED"},
+                    {"NAME", Table::kLeft, 8, 0, true},
                     {"NOTE", Table::kLeft, 8}});
     for (const json& release : status.value("releases", json::array())) {
         const std::int64_t published_at = release.value("published_at", std::int64_t{0});
-        releases.add(
-            {release_cell(release, "number"), std::to_string(release.value("hosts", std::int64_t{0})),
-             format_size(release.value("size", std::uint64_t{0})),
-             published_at == 0 ? "waits for a rollout" : utc(published_at), text_cell(release, "note")});
+        releases.add({release_cell(release, "number"),
+                      std::to_string(release.value("hosts", std::int64_t{0})),
+                      format_size(release.value("size", std::uint64_t{0})),
+                      published_at == 0 ? "waits for a rollout" : utc(published_at),
+                      text_cell(release, "name"), text_cell(release, "note")});
     }
     return releases;
 }
@@ -141,6 +143,8 @@ void print_channel_status(const std::string& name, const json& status, json host
         fmt::print("{} release {}, sequence {}: {}\n", name, number,
                    status.value("sequence", std::int64_t{0}), state_counts(hosts));
         if (const json wave = status.value("wave", json()); wave.is_object()) print_wave(wave);
+        if (const json change = status.value("change", json()); change.is_object())
+            fmt::print("last change: {}\n", text_cell(change, "text"));
         print_table(release_table(status));
     }
     if (const auto notice = expiry_of(status, now))

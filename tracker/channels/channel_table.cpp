@@ -315,6 +315,17 @@ ChannelAnswer ChannelTable::offer(std::string_view name, std::string_view packag
     }
 }
 
+ChannelAnswer ChannelTable::record_change(std::string_view name, std::string_view change) {
+    const Lock lock(mutex_);
+    const auto found = entries_.find(name);
+    if (found == entries_.end()) return unknown(name);
+    const auto read = channel::read_change(change, found->second.root.root);
+    if (!read) return {Outcome::kRefused, "not a change that a head key of this channel has signed"};
+    if (!found->second.view.record(*read, change)) return {Outcome::kKnown, {}};
+    changed_.insert(found->first);
+    return {};
+}
+
 bool ChannelTable::remove(std::string_view name) {
     const Lock lock(mutex_);
     const auto found = entries_.find(name);
@@ -375,6 +386,7 @@ bool ChannelTable::merge(const ChannelRecord& record, const std::vector<ReleaseR
             published_at = release.published_at;
     }
     if (view.package) note(publish(view.name, record.publication, published_at));
+    note(record_change(view.name, record.change));
     const Lock lock(mutex_);
     const auto here = entries_.find(view.name);
     if (here == entries_.end()) return false;
@@ -385,6 +397,7 @@ bool ChannelTable::merge(const ChannelRecord& record, const std::vector<ReleaseR
     const bool newer_root = ours.root_version > view.root_version;
     const bool newer_head = ours.package && (!view.package || ours.sequence > view.sequence);
     if (newer_root || newer_head) touch(view.name);
+    if (ours.change && view.change && ours.change->is_later_than(*view.change)) changed_.insert(view.name);
     return news;
 }
 
@@ -426,7 +439,8 @@ void ChannelTable::take_changes(Changes& changes) {
         }
         const ChannelView& view = found->second.view;
         changes.channels.push_back({name, *view.root, view.publication(), found->second.ratchet,
-                                    write_files(view.earlier_roots), view.used.release, view.used.sequence});
+                                    write_files(view.earlier_roots), view.used.release, view.used.sequence,
+                                    view.change ? view.change->bytes : std::string()});
     }
 }
 
@@ -449,6 +463,8 @@ void ChannelTable::restore(const ChannelRecord& record) {
                                                            kMaxReleaseManifestBytes, record.name);
         entry.view.show(publication);
         entry.view.releases.push_back(kept_release(publication.release, entry.view.package, 0));
+        if (const auto change = channel::read_change(record.change, entry.root.root))
+            entry.view.record(*change, record.change);
     }
     const Lock lock(mutex_);
     entries_.insert_or_assign(entry.view.name, std::move(entry));

@@ -63,6 +63,8 @@ class ChannelTable final : public ChangeSource {
     ChannelAnswer recover(std::string_view name, std::string_view head);
     /// Takes the channel::Package of ChannelView::missing_release(), and no other.
     ChannelAnswer complete(std::string_view name, std::string_view package, channel::UnixSeconds now);
+    /// Takes the signed channel::Change of the current head. An outdated one counts as known.
+    ChannelAnswer record_change(std::string_view name, std::string_view change);
     /// False where there is none.
     bool remove(std::string_view name);
 

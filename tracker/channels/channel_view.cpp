@@ -3,15 +3,20 @@
 #include <algorithm>
 
 #include "common/text/bencode_writer.hpp"
+#include "common/text/printable.hpp"
+#include "manifest/manifest.hpp"
 
 namespace shoal::tracker {
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,
                          std::int64_t at) {
-    return {release.name(),          at,
-            release.release.size,    release.release.note,
-            std::move(package),      swarms_of_release(release.release),
-            release.release.previous};
+    constexpr std::size_t kMaxNameCharacters = 100;
+    std::string name = printable(
+        manifest::content_name_of(channel::manifest_in_package(*package), "the release"), kMaxNameCharacters);
+    return {release.name(),           at,
+            release.release.size,     release.release.note,
+            std::move(package),       swarms_of_release(release.release),
+            release.release.previous, std::move(name)};
 }
 
 std::vector<InfoHash> swarms_of_release(const channel::Release& release) {
@@ -45,6 +50,9 @@ std::string ChannelView::publication() const {
 }
 
 void ChannelView::show(const channel::Publication& next) {
+    if (change && !(change->describes(next.head.head) &&
+                    channel::read_head(*head, "the head").head.wave == next.head.head.wave))
+        change.reset();
     package = shared_bytes(channel::write_package(next.release, next.manifest));
     for (const KeptRelease& kept : releases)
         if (*kept.package == *package) package = kept.package;
@@ -62,7 +70,16 @@ void ChannelView::show(const channel::Publication& next) {
     if (wave && wave->share == channel::kBuckets) wave.reset();
 }
 
+bool ChannelView::record(const channel::Change& next, std::string_view bytes) {
+    if (!head || !next.describes(channel::read_head(*head, "the head").head) ||
+        (change && !next.is_later_than(*change)))
+        return false;
+    change = std::make_shared<const RecordedChange>(RecordedChange{next, std::string(bytes)});
+    return true;
+}
+
 void ChannelView::withdraw_publication() {
+    change.reset();
     package = head = nullptr;
     head_expires = 0;
     release = {};

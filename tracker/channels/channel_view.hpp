@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "channel/change.hpp"
 #include "channel/publication.hpp"
 #include "channel/used_numbers.hpp"
 #include "tracker/model/record.hpp"
@@ -27,6 +28,7 @@ struct KeptRelease {
     std::shared_ptr<const std::string> package;  ///< channel::Package
     std::vector<InfoHash> info_hashes{};
     std::optional<channel::Sha256> previous{};  ///< see channel::Release
+    std::string content_name{};
 };
 
 KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<const std::string> package,
@@ -34,6 +36,10 @@ KeptRelease kept_release(const channel::SignedRelease& release, std::shared_ptr<
 
 /// Returns the info-hashes that peers announce, v1 first.
 std::vector<InfoHash> swarms_of_release(const channel::Release& release);
+
+struct RecordedChange : channel::Change {
+    std::string bytes;  ///< as it was signed
+};
 
 /// A channel as it is now. What it points at never changes.
 struct ChannelView {
@@ -58,6 +64,7 @@ struct ChannelView {
     channel::Sha256 digest{};                    ///< of the release
     std::optional<channel::ReleaseName> others;  ///< of its wave, also of one for all hosts
     std::optional<channel::Wave> wave;
+    std::shared_ptr<const RecordedChange> change;  ///< null: an older publisher, or a recovered head
     std::vector<KeptRelease> releases;  ///< as many as followers keep, the one that was named last at the end
 
     /// Null: it is not here.
@@ -69,6 +76,8 @@ struct ChannelView {
     [[nodiscard]] std::string publication() const;
     void show(const channel::Publication& next);
     void withdraw_publication();
+    /// Returns false unless the change describes the head, and is later than the one that is there.
+    bool record(const channel::Change& next, std::string_view bytes);
     /// The releases beside the current one that a rollback leads to, and that new hosts may have to download.
     [[nodiscard]] std::vector<channel::Sha256> needed_beside() const;
     /// A release that followers should send, because it is the awaited head's or is needed and not here.

@@ -92,6 +92,13 @@ bool HostTable::report(HostRecord report) {
     return true;
 }
 
+bool HostTable::has_other_instance(const HostRecord& report) const {
+    const Lock lock(mutex_);
+    const auto found = hosts_.find({report.channel, report.host});
+    return found != hosts_.end() && !found->second.instance.empty() &&
+           found->second.instance != report.instance;
+}
+
 std::string_view WatcherReport::state(std::int64_t now) const {
     if (stopped) return "stopped";
     if (now - seen_at >= kMissedReports * interval) return "silent";
@@ -166,6 +173,8 @@ void HostTable::merge(HostRecord record) {
     const Key key{record.channel, record.host};
     const auto known = hosts_.find(key);
     if (known != hosts_.end() && record.place.empty()) record.place = known->second.place;
+    if (known != hosts_.end() && record.seen_at == known->second.seen_at)
+        record.instance = known->second.instance;
     // An older tracker repeats a report without the fields that it does not know.
     if (known != hosts_.end() && record.interval == 0 && record.seen_at == known->second.seen_at) {
         record.interval = known->second.interval;

@@ -50,6 +50,8 @@ class HostTable final : public ChangeSource {
 
     /// False where there is no place for another one. `since` is the table's to know.
     bool report(HostRecord report);
+    /// Whether the last report with this id came from another daemon.
+    [[nodiscard]] bool has_other_instance(const HostRecord& report) const;
     void report_watcher(const WatcherReport& report);
     [[nodiscard]] std::optional<WatcherReport> watcher(const std::string& channel) const;
     /// Of one channel, by name and id.

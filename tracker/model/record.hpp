@@ -76,6 +76,7 @@ struct ChannelRecord {
     std::string earlier{};    ///< the `.channel` files before the root, as a bencoded list; empty: none
     std::int64_t highest_release = 0;   ///< see channel::UsedNumbers
     std::int64_t highest_sequence = 0;  ///< the same
+    std::string change{};               ///< a signed channel::Change; empty: none
 
     bool operator==(const ChannelRecord&) const = default;
 };
@@ -132,6 +133,9 @@ struct HostRecord {
     std::int64_t rate = 0;        ///< of that download, in bytes a second
     std::string digest{};         ///< of the release `newest`, as 64 hex digits; empty: not reported
     std::int64_t checked_at = 0;  ///< when its health program last passed; 0: it has none, or not yet
+    /// Differs for each run of a daemon, and so between clones. It is neither stored nor shared; empty:
+    /// unknown.
+    std::string instance{};
 
     bool operator==(const HostRecord&) const = default;
 };

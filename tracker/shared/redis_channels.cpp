@@ -56,7 +56,7 @@ void write_channels(const Changes& changes,
         send({"HSET", key(kChannelKey, record.name), "root", record.root, "earlier", record.earlier,
               "publication", record.publication, "ratchet", record.ratchet, "highest_release",
               std::to_string(record.highest_release), "highest_sequence",
-              std::to_string(record.highest_sequence)});
+              std::to_string(record.highest_sequence), "change", record.change});
     }
     for (const ReleaseRecord& record : changes.releases) {
         Writer value(sizeof(std::uint64_t) + record.package.size());
@@ -95,6 +95,7 @@ std::uint64_t load_channel(RedisConnection& connection, const std::string& name,
         if (field == "earlier") record.earlier = value;
         if (field == "publication") record.publication = value;
         if (field == "ratchet") record.ratchet = value;
+        if (field == "change") record.change = value;
         if (field == "highest_release")
             record.highest_release = parse_number<std::int64_t>(value).value_or(0);
         if (field == "highest_sequence")

@@ -15,7 +15,7 @@ namespace shoal::tracker {
 namespace {
 
 // Step i leads from version i to i + 1. A step that was released is never edited: add another one.
-constexpr std::array<const char*, 9> kMigrations{
+constexpr std::array<const char*, 10> kMigrations{
     R"(
 CREATE TABLE tracker (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -107,6 +107,9 @@ ALTER TABLE channel ADD COLUMN highest_release INTEGER NOT NULL DEFAULT 0;  -- a
 ALTER TABLE channel ADD COLUMN highest_sequence INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE channel_host ADD COLUMN digest TEXT NOT NULL DEFAULT '';  -- of the release `newest`
 ALTER TABLE channel_host ADD COLUMN checked_at INTEGER NOT NULL DEFAULT 0;
+)",
+    R"(
+ALTER TABLE channel ADD COLUMN change BLOB NOT NULL DEFAULT x'';  -- the signed record of its last change
 )"};
 
 }  // namespace

@@ -184,10 +184,11 @@ void SqliteStore::load(UnixSeconds now, UnixSeconds max_age,
 void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>& channel,
                                 const std::function<void(const ReleaseRecord&)>& release) {
     for_each_row(
-        "SELECT name, root, publication, ratchet, earlier, highest_release, highest_sequence FROM channel",
+        "SELECT name, root, publication, ratchet, earlier, highest_release, highest_sequence, change FROM "
+        "channel",
         [&](SQLite::Statement& row) {
             channel({text_at(row, 0), text_at(row, 1), text_at(row, 2), text_at(row, 3), text_at(row, 4),
-                     row.getColumn(5).getInt64(), row.getColumn(6).getInt64()});
+                     row.getColumn(5).getInt64(), row.getColumn(6).getInt64(), text_at(row, 7)});
         });
     for_each_row(
         "SELECT channel, digest, published_at, package FROM channel_release ORDER BY published_at = 0, "
@@ -292,10 +293,10 @@ void SqliteStore::write_channels(const Changes& changes) {
          {"DELETE FROM channel WHERE name = ?", "DELETE FROM channel_release WHERE channel = ?",
           "DELETE FROM channel_host WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"})
         execute_each(sql, changes.removed_channels, [](auto run, const std::string& name) { run(name); });
-    execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?, ?, ?)", changes.channels,
+    execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?, ?, ?, ?)", changes.channels,
                  [](auto run, const ChannelRecord& one) {
                      run(one.name, Blob{one.root}, Blob{one.publication}, Blob{one.ratchet},
-                         Blob{one.earlier}, one.highest_release, one.highest_sequence);
+                         Blob{one.earlier}, one.highest_release, one.highest_sequence, Blob{one.change});
                  });
     execute_each("DELETE FROM channel_release WHERE channel = ? AND digest = ?", changes.removed_releases,
                  [](auto run, const ReleaseRecord& one) { run(one.channel, Blob{one.digest}); });

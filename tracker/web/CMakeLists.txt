@@ -8,7 +8,7 @@ add_library(shoal_tracker_web STATIC
   answer_table.cpp
   api.cpp
   api_query.cpp
-  channel_routes.cpp
+  channel_history.cpp channel_routes.cpp
   channel_status.cpp
   fleet_gate.cpp
   host_report.cpp

@@ -14,6 +14,7 @@
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/text.hpp"
+#include "tracker/web/channel_history.hpp"
 #include "tracker/web/channel_status.hpp"
 #include "tracker/web/host_report.hpp"
 #include "tracker/web/json_answer.hpp"
@@ -28,20 +29,6 @@ constexpr std::string_view kRecovered = ", recovered from a follower";
 constexpr std::string_view kNotWritten =
     "the change is in effect, but the database cannot be written, so a restart would undo it; check /healthz "
     "and the log, then repeat the request";
-
-/// "release 43, sequence 51, for 10 % and label canary, by key 0123456789ABCDEF"
-std::string words_of(const ChannelView& view) {
-    std::string words = fmt::format("release {}, sequence {}", view.release.number, view.sequence);
-    if (view.wave) {
-        words +=
-            fmt::format(", for {:g} %", 100.0 * static_cast<double>(view.wave->share) / channel::kBuckets);
-        for (const std::string& label : view.wave->labels) words += " and label " + label;
-    }
-    const channel::SignedHead head = channel::read_head(*view.head, "the head");
-    for (const channel::PublicKey& key : channel::read_signed_root(*view.root, "the root").root.head_keys)
-        if (key.key == head.key) words += ", by key " + channel::key_name(key.id);
-    return words;
-}
 
 int status_of(ChannelAnswer::Outcome outcome) {
     using Outcome = ChannelAnswer::Outcome;
@@ -136,6 +123,7 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
         return take_heartbeat(request, name, response);
     if (request.method == "POST" && request.query == "recover")
         return recover_release(request, name, response);
+    if (request.method == "POST" && request.query == "change") return take_change(request, name, response);
     // Not DELETE: an older tracker would ignore the query and remove the channel.
     if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
@@ -270,6 +258,8 @@ void ChannelRoutes::publish(const http::Request& request, std::string_view name,
                                      ? channels_.table.point(name, request.body, calls_.now())
                                      : channels_.table.publish(name, request.body, calls_.now());
     if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
+    if (const auto change = decode_base64(request.header(channel::kChangeHeader)))
+        channels_.table.record_change(name, *change);
     published(request, name, answer);
     confirm(answer, calls_.persist(), response);
 }
@@ -278,9 +268,21 @@ void ChannelRoutes::published(const http::Request& request, std::string_view nam
                               const ChannelAnswer& answer, std::string_view remark) {
     const auto view = channels_.table.find(name);
     if (!view || !view->package) return;
-    if (answer.outcome == ChannelAnswer::Outcome::kTaken) note(request, name, words_of(*view).append(remark));
+    if (answer.outcome == ChannelAnswer::Outcome::kTaken)
+        note(request, name, describe_head(*view).append(remark));
     calls_.published(view->release);
     tell(*view);
+}
+
+void ChannelRoutes::take_change(const http::Request& request, std::string_view name,
+                                http::Response& response) {
+    if (!calls_.allows(request, Role::kPublish, response)) return;
+    const ChannelAnswer answer = channels_.table.record_change(name, request.body);
+    if (!is_there(answer)) return answer_error(response, status_of(answer.outcome), answer.why);
+    const auto view = channels_.table.find(name);
+    if (answer.outcome == ChannelAnswer::Outcome::kTaken && view && view->change)
+        note(request, name, describe_change(*view));
+    confirm(answer, calls_.persist(), response);
 }
 
 void ChannelRoutes::take_release(const http::Request& request, std::string_view name,
@@ -311,7 +313,11 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
     if (!view) answer_error(response, 404, "there is no such channel");
     try {
         std::string head;
-        HostRecord host = read_host_report(name, request.body, now, &head);
+        bool continues = false;
+        HostRecord host = read_host_report(name, request.body, now, &head, &continues);
+        // After a restart, the earlier daemon does not report again. A clone does.
+        if (continues && channels_.hosts.has_other_instance(host))
+            return answer_json(response, R"({"duplicate":true})");
         const bool has_head = host.sequence > 0;
         if (!view) return has_head ? recovery_.report_refused(name, now) : void();
         // A host that has only just got its head does not send it yet, but will with its next report.

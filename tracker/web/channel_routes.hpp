@@ -67,6 +67,7 @@ class ChannelRoutes {
     /// Logs a change of the channel's publication, and announces it.
     void published(const http::Request& request, std::string_view name, const ChannelAnswer& answer,
                    std::string_view remark = {});
+    void take_change(const http::Request& request, std::string_view name, http::Response& response);
     void take_heartbeat(const http::Request& request, std::string_view name, http::Response& response);
     void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);

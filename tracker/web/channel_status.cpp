@@ -5,7 +5,10 @@
 #include <utility>
 
 #include "channel/ed25519.hpp"
+#include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
+#include "common/text/printable.hpp"
+#include "tracker/web/channel_history.hpp"
 #include "tracker/web/host_report.hpp"
 
 namespace shoal::tracker {
@@ -43,12 +46,28 @@ nlohmann::ordered_json releases_json(const ChannelView& view, const std::vector<
         });
         out.push_back({{"number", release.name.number},
                        {"digest", hex(channel::view(release.name.digest))},
+                       {"name", release.content_name},
+                       {"info_hash", release.info_hashes.at(0).hex()},
                        {"size", release.size},
                        {"note", release.note},
                        {"published_at", release.published_at},
                        {"hosts", users}});
     }
     return out;
+}
+
+nlohmann::ordered_json change_json(const ChannelView& view) {
+    if (!view.change) return nullptr;
+    const RecordedChange& change = *view.change;
+    const auto stable = change.state == channel::Change::State::kFinished ? change.desired : change.previous;
+    return {{"action", name_of(change.action)},
+            {"state", name_of(change.state)},
+            {"desired", change.desired.number},
+            {"stable", stable ? nlohmann::ordered_json(stable->number) : nlohmann::ordered_json()},
+            {"user", printable(change.user)},
+            {"reason", printable(change.reason)},
+            {"text", describe_change(view)},
+            {"signed", encode_base64(change.bytes)}};
 }
 
 nlohmann::ordered_json wave_json(const channel::Wave& wave) {
@@ -66,6 +85,7 @@ nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector
                                       const HostTable& table, std::int64_t now) {
     nlohmann::ordered_json out = summary(view);
     out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
+    out["change"] = change_json(view);
     out["releases"] = releases_json(view, hosts);
     out["hosts"] = states_json(hosts);
     out["watcher"] = watcher_json(table.watcher(view.name), now);

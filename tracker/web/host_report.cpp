@@ -90,7 +90,7 @@ void note_missing_secret(HostRecord& host) {
 }
 
 HostRecord read_host_report(std::string_view channel, std::string_view body, std::int64_t now,
-                            std::string* head) {
+                            std::string* head, bool* continues) {
     const json from = parse_report(body);
     HostRecord host;
     host.channel = channel;
@@ -100,6 +100,8 @@ HostRecord read_host_report(std::string_view channel, std::string_view body, std
     if (host.host == kWatcherId) throw refused("host", "is reserved");
     host.name = text_of(from, "name", kMostName);
     if (from.contains("place")) host.place = text_of(from, "place", kMostHost);  // older followers send none
+    if (from.contains("instance")) host.instance = text_of(from, "instance", kMostHost);
+    if (continues != nullptr) *continues = from.value("continues", json()) == true;
     host.state = text_of(from, "state", kMostHost);
     if (std::find(kStates.begin(), kStates.end(), host.state) == kStates.end())
         throw refused("state", "is not a known state");

@@ -15,8 +15,9 @@ inline constexpr std::string_view kLeftState = "left";
 /// Reads a HostReport of docs/openapi.yaml; unknown keys are ignored. Throws Error (kRefused).
 /// @param now   when it has arrived
 /// @param head  gets the signed head that the report contains, if any; nothing of it is verified
+/// @param continues  gets whether an earlier report of the same instance was accepted
 HostRecord read_host_report(std::string_view channel, std::string_view body, std::int64_t now = 0,
-                            std::string* head = nullptr);
+                            std::string* head = nullptr, bool* continues = nullptr);
 
 /// A Host of docs/openapi.yaml.
 nlohmann::ordered_json host_json(const ListedHost& host);

@@ -167,7 +167,7 @@ class Reports(HostListCase):
         with contextlib.closing(sqlite3.connect(self.folder / "db")) as database:
             for column in ("report_interval", "permille", "rate", "digest", "checked_at"):
                 database.execute(f"ALTER TABLE channel_host DROP COLUMN {column}")
-            for column in ("highest_release", "highest_sequence"):
+            for column in ("highest_release", "highest_sequence", "change"):
                 database.execute(f"ALTER TABLE channel DROP COLUMN {column}")
             database.execute("PRAGMA user_version = 7")
             database.commit()

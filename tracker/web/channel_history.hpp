@@ -1,0 +1,15 @@
+#pragma once
+
+#include <string>
+
+#include "tracker/channels/channel_view.hpp"
+
+/// The lines of a channel's log.
+namespace shoal::tracker {
+
+/// "release 43, sequence 51, for 10 % and label canary, by key 0123456789ABCDEF", and its change.
+std::string describe_head(const ChannelView& view);
+/// "publish of release 43 (checkpoint-2000: a note) by ci@runner: finished". The view must have a change.
+std::string describe_change(const ChannelView& view);
+
+}  // namespace shoal::tracker
