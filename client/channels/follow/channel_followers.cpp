@@ -156,14 +156,27 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
 }
 
 client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
-    return {host_,       host_name_,      view.folder, view.labels,   std::string(name_of(view.state)),
-            view.why,    view.current,    view.newest, view.sequence, std::nullopt,
-            view.digest, view.checked_ago};
+    return {host_,       host_name_,       view.folder, view.labels,   std::string(name_of(view.state)),
+            view.why,    view.current,     view.newest, view.sequence, std::nullopt,
+            view.digest, view.checked_ago, {},          instance_};
+}
+
+void ChannelFollowers::replace_host_id() {
+    log::warning("a clone uses this host's id: choosing another", {{"id", host_}});
+    try {
+        store_.replace_host_id();
+        host_ = store_.host_id(host_name_);
+    } catch (const Error& failure) {
+        log::error("the new id lasts only until a restart", {{"why", failure.what()}});
+        host_ = random_id().substr(0, host_.size());
+    }
+    for (auto& [name, one] : followed_) one.follower->set_host(host_);
 }
 
 void ChannelFollowers::take(Followed& one, const fetch::HttpLoop::News& news, Time now) {
     if (one.reports->take(news, now)) {
         one.changed = true;  // what came meanwhile
+        if (one.reports->take_duplicate()) replace_host_id();
         one.reports->send_release_if_asked(std::bind_front(&Follower::package, one.follower.get()));
         return;
     }

@@ -91,6 +91,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void stop(Followed& one);
     [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
+    void replace_host_id();
     /// Listens again if the root or the fleet file names other trackers now.
     /// @return whether it does
     bool update_trackers(Followed& one);
@@ -125,6 +126,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     PackageDirectory packages_;
     std::string host_name_;
     std::string host_;
+    std::string instance_ = random_id();
     std::function<double()> random_;
     client::FleetAccess fleet_;
     fetch::HttpLoop http_;

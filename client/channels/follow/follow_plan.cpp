@@ -1,5 +1,7 @@
 #include "client/channels/follow/follow_plan.hpp"
 
+#include <algorithm>
+
 namespace shoal::daemon {
 
 std::optional<channel::ReleaseName> Assignment::due() const {
@@ -12,23 +14,58 @@ std::optional<channel::ReleaseName> Assignment::goal() const {
     if (head != nullptr && begun) return begun;
     const auto assigned = due();
     if (!assigned || !gave_up()) return assigned;
+    if (const LocalRelease* const same = record.releases.find(*assigned); same != nullptr && same->healthy)
+        return assigned;  // see is_return()
     if (const LocalRelease* const last = record.releases.last_healthy(*assigned, root.publish_keys))
         return last->name;
-    if (previous_rejected) return std::nullopt;
+    return previous_rejected ? std::nullopt : stable();
+}
+
+std::optional<channel::ReleaseName> Assignment::stable() const {
+    const auto assigned = due();
+    if (!assigned) return std::nullopt;
     if (head->wave && head->wave->others && head->wave->others != assigned) return head->wave->others;
-    const LocalRelease* const rejected = record.releases.find(*assigned);
-    if (rejected == nullptr || !rejected->previous) return std::nullopt;
-    const LocalRelease* const known = record.releases.with_digest(*rejected->previous);
-    return known == nullptr ? channel::ReleaseName{0, *rejected->previous} : known->name;
+    const LocalRelease* const release = record.releases.find(*assigned);
+    if (release == nullptr || !release->previous) return std::nullopt;
+    const LocalRelease* const known = record.releases.with_digest(*release->previous);
+    return known == nullptr ? channel::ReleaseName{0, *release->previous} : known->name;
+}
+
+std::optional<channel::ReleaseName> Assignment::substitute(const LocalRelease* current) const {
+    const auto assigned = due();
+    const auto name = stable();
+    if (!assigned || !name || name == record.told || begun || gave_up() || previous_rejected)
+        return std::nullopt;
+    const bool lags = current == nullptr || (current->name.number < assigned->number && !has(*name));
+    return lags && !has(*assigned) ? name : std::nullopt;
+}
+
+bool Assignment::is_return() const {
+    const auto assigned = due();
+    if (!assigned || begun || (head->staged() && assigned == head->newest())) return false;
+    return std::ranges::any_of(record.releases.all(), [&](const LocalRelease& one) {
+        return one.name == assigned ? one.healthy
+                                    : one.name.number > assigned->number && one.name != head->newest();
+    });
+}
+
+bool Assignment::still_rejects(const channel::Head& next) const {
+    const bool retries = head != nullptr && next.wave && next.wave->attempt > head->sequence;
+    return gave_up() && !retries && due() == Assignment{record, root, &next, host}.due();
 }
 
 bool Assignment::wants(const channel::ReleaseName& release) const {
     return head != nullptr && (release == head->newest() || release == due() || release == goal());
 }
 
-bool Assignment::has_newest() const {
-    const LocalRelease* const newest = head == nullptr ? nullptr : record.releases.find(head->newest());
-    return newest != nullptr && newest->complete;
+bool Assignment::has(const channel::ReleaseName& release) const {
+    const LocalRelease* const local = record.releases.find(release);
+    return local != nullptr && local->complete;
+}
+
+bool Assignment::has_two_downloads() const {
+    const auto assigned = due();
+    return assigned && !begun && assigned != head->newest() && !has(*assigned) && !has_newest();
 }
 
 FollowAction next_action(const Assignment& assignment, const DiskState& disk, bool has_check) {
@@ -37,7 +74,9 @@ FollowAction next_action(const Assignment& assignment, const DiskState& disk, bo
     if (const auto goal = assignment.goal()) {
         const LocalRelease* const release = record.releases.find(*goal);
         if (release != nullptr && (release->adopted || disk.goal_needs_repair)) return {kRepair, *goal};
-        if (release == nullptr || !release->complete) return {kDownload, *goal};
+        const bool stages_first = assignment.unserved && assignment.has_two_downloads();
+        if (release == nullptr || !release->complete)
+            return {kDownload, stages_first ? assignment.head->newest() : *goal};
         if (disk.current == nullptr || disk.current->name != *goal)
             return {has_check && !release->healthy ? kCheck : kSwitch, *goal};
         // A later head does not make a release healthy whose switch has failed, so that is tried again.

@@ -90,14 +90,20 @@ void FollowStore::remove_hooks(std::string_view channel) const {
     remove_file(folder_ / file_name(channel, ".hooks"));
 }
 
+void FollowStore::replace_host_id() const {
+    write_file_atomically(folder_ / kHost, random_id(), Overwrite::kYes, 0640);
+}
+
+std::string random_id() {
+    channel::Sha256 random{};
+    channel::fill_randomly(random.data(), random.size());
+    return hex(channel::view(random));
+}
+
 std::string FollowStore::host_id(std::string_view host_name) const {
     const fs::path path = folder_ / kHost;
     std::error_code error;
-    if (!fs::exists(path, error)) {
-        channel::Sha256 random{};
-        channel::fill_randomly(random.data(), random.size());
-        write_file_atomically(path, hex(channel::view(random)), Overwrite::kYes, 0640);
-    }
+    if (!fs::exists(path, error)) replace_host_id();
     constexpr std::size_t kDigits = 16;
     const std::string seed = fmt::format("{}\n{}", read_file(path, kMostBytes), host_name);
     return hex(channel::view(channel::sha256(seed))).substr(0, kDigits);

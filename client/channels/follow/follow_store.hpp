@@ -30,6 +30,8 @@ class FollowStore {
     /// What tells this machine from others: 16 hex digits that stay as long as the folder and the machine's
     /// name do. So a machine that was cloned is another one as soon as it has a name of its own.
     [[nodiscard]] std::string host_id(std::string_view host_name) const;
+    /// Makes host_id() return a new value, for a clone that has kept its name.
+    void replace_host_id() const;
 
   private:
     std::filesystem::path folder_;
@@ -37,5 +39,8 @@ class FollowStore {
 
 /// Where who may write it puts the programs for a channel.
 std::filesystem::path hooks_path(const std::filesystem::path& state_folder, std::string_view channel);
+
+/// Returns 64 hex digits.
+std::string random_id();
 
 }  // namespace shoal::daemon

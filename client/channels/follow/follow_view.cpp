@@ -55,6 +55,9 @@ void explain(FollowView& view, const FollowProblems& problems) {
     if (view.state == FollowState::kFetching && !problems.no_space.empty()) {
         view.state = FollowState::kFailed;
         view.why = problems.no_space;
+    } else if (view.state != FollowState::kHealthy && view.state != FollowState::kWaiting &&
+               problems.error_lasts) {
+        view.state = FollowState::kFailed;
     } else if (is_current && problems.keeps_changing) {
         view.state = FollowState::kFailed;
         view.why = "a program keeps writing to the release: stop it, and run 'shoal follow' again";

@@ -18,6 +18,7 @@ FollowView view_of(const Assignment& assignment, const FollowHooks& hooks, const
 /// What a follower has observed beside its record. An empty text means no problem.
 struct FollowProblems {
     std::string_view error;           ///< of a step that will be tried again
+    bool error_lasts = false;         ///< it is a local one that waiting will not end
     std::string_view no_space;        ///< see SpaceShortage::failure()
     std::string_view health_failure;  ///< of the last run of --health
     bool vanished = false;            ///< the channel's directory

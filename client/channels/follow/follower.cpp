@@ -44,7 +44,7 @@ void Follower::save() {
 }
 
 Assignment Follower::assignment() const {
-    return {record_, root(), head() ? &head()->head : nullptr, host_, begun_, previous_rejected_};
+    return {record_, root(), head() ? &head()->head : nullptr, host_, begun_, previous_rejected_, unserved_};
 }
 
 void Follower::guarded(const std::function<void()>& what) {
@@ -58,8 +58,12 @@ void Follower::guarded(const std::function<void()>& what) {
         state_ = Idle{};
         begun_.reset();
         again_at_ = calls_.engine().now() + kAgain;
-        if (reason_of(failure) == TroubleReason::kDiskFull)
-            make_room(failure.what(), client::missing_bytes_of(failure));
+        const TroubleReason reason = reason_of(failure);
+        const bool repeats = std::exchange(last_trouble_, trouble_) == trouble_;
+        trouble_lasts_ =
+            reason == TroubleReason::kNotPermitted || (repeats && reason != TroubleReason::kOther);
+        calls_.changed(*this);
+        if (reason == TroubleReason::kDiskFull) make_room(failure.what(), client::missing_bytes_of(failure));
     }
 }
 
@@ -161,8 +165,7 @@ void Follower::move_to_head() {
 
 bool Follower::is_advancing(const ReleaseName& release) const {
     if (!std::holds_alternative<Obtaining>(state_)) return !std::holds_alternative<Idle>(state_);
-    const bool is_repair = record_.told == release;
-    return !is_repair && fetch_.is_advancing(release);
+    return fetch_.is_advancing(release);
 }
 
 bool Follower::is_behind() const {
@@ -195,7 +198,7 @@ void Follower::inspect() {
         kept_.switch_to(*last);
         calls_.changed(*this);
     }
-    if (!std::holds_alternative<Idle>(state_)) return;
+    if (!std::holds_alternative<Idle>(state_)) return handle_stalled_download();
     if (used != nullptr && kept_.was_changed(*used)) {
         if (may_repair(*used)) {
             if (perform({FollowAction::Kind::kRepair, used->name})) step();
@@ -213,6 +216,7 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source, std::
     std::string why;
     guarded([&] {
         const auto before = assignment().goal();
+        const std::optional<channel::SignedHead> replaced = head();
         const std::string standstill = trust_.standstill();
         const TrustedHead::Answer answer = trust_.offer(bytes, calls_.engine().now(), source, tracker_now);
         why = answer.why;
@@ -220,14 +224,20 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source, std::
         if (!answer.is_new) return;
         space_.end();
         trust_.write_to(record_);
-        record_.given_up = 0;  // its sequence may be the new one too, where another key has signed that
-        record_.failure.clear();
+        const bool rejects =
+            replaced && Assignment{record_, root(), &replaced->head, host_}.still_rejects(head()->head);
+        record_.given_up = rejects ? sequence() : 0;
+        if (!rejects) record_.failure.clear();
+        previous_rejected_ &= rejects;
+        unserved_ = false;
+        last_trouble_.clear();
         changed();
         log::info("new head", {{"channel", name()},
                                {"release", std::to_string(head()->head.release)},
                                {"sequence", std::to_string(sequence())}});
         begun_.reset();
-        if (answer.continues && before && is_advancing(*before)) {
+        const bool repairs = record_.told == before && std::holds_alternative<Obtaining>(state_);
+        if (answer.continues && before && !repairs && is_advancing(*before)) {
             if (before != assignment().due()) begun_ = before;
             return;
         }
@@ -273,7 +283,9 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
 void Follower::take_package(std::string_view bytes, std::string_view source, const std::string& content) {
     guarded([&] {
         drop_overtaken();
-        if (fetch_.take_package(bytes, root(), source, content)) step();
+        const bool is_here = fetch_.take_package(bytes, root(), source, content);
+        if (begun_ && released() && released()->name().digest == begun_->digest) begun_ = released()->name();
+        if (is_here) step();
     });
     look();
 }
@@ -296,6 +308,23 @@ bool Follower::poll_download() {
     // progress.
     return begun_ &&
            (!is_advancing(*begun_) || (fetch_.is_far_from_done() && !std::exchange(skipped_, true)));
+}
+
+void Follower::handle_stalled_download() {
+    if (begun_ || (!fetch_.is_unserved() && space_.failure().empty())) return;
+    const LocalRelease* const last = record_.told ? record_.releases.find(*record_.told) : nullptr;
+    if (last != nullptr && last->name != assignment().goal() &&
+        (!last->complete || kept_.was_changed(*last)) && may_repair(*last)) {
+        begun_ = last->name;
+        if (last->complete) reopen(*last);
+    } else if (const auto substitute = assignment().substitute(kept_.current())) {
+        begun_ = substitute;
+    } else if (assignment().has_two_downloads()) {
+        unserved_ = !unserved_;
+    } else {
+        return;
+    }
+    step();
 }
 
 void Follower::look() {
@@ -359,6 +388,14 @@ void Follower::hook_ended(const HookResult& result) {
         if (is_news) calls_.changed(*this);
         if (auto* const telling = std::get_if<Telling>(&state_))
             return switch_hook_ended(*telling, is_health ? "--health" : "--on-switch", why);
+        if (is_health && why.empty() && assignment().gave_up() && record_.told == assignment().due() &&
+            record_.failure.starts_with("--health")) {
+            // It had nowhere to go back to, and its service has recovered.
+            record_.given_up = 0;
+            record_.failure.clear();
+            record_.told_failed = false;
+            told(*record_.releases.find(*record_.told));
+        }
         if (is_news && !why.empty()) log::warning("health check failed", {{"channel", name()}, {"why", why}});
         const auto* const checking = std::get_if<Checking>(&state_);
         if (checking == nullptr) return;
@@ -382,7 +419,7 @@ void Follower::switch_hook_ended(Telling& telling, std::string_view option, cons
     record_.told_ended = record_.told_failed = true;
     // On the way back there is nothing behind it to go back to.
     if (!assignment().gave_up()) {
-        const bool was_healthy = std::exchange(release.healthy, false);
+        const bool was_healthy = std::exchange(release.healthy, assignment().is_return());
         give_up(release.name, std::string(option) + ": " + why);
         // A superseded release must not stay in use during the next download either.
         const LocalRelease* const last = record_.releases.last_healthy(release.name, root().publish_keys);
@@ -397,6 +434,7 @@ void Follower::switch_hook_ended(Telling& telling, std::string_view option, cons
 void Follower::give_up(const ReleaseName& release, const std::string& why) {
     if (std::exchange(begun_, std::nullopt)) {
         overtaken_ = true;  // the head's own release has not been tried yet
+        previous_rejected_ = release == assignment().stable();
     } else if (assignment().gave_up()) {
         previous_rejected_ = true;
     } else {
@@ -447,6 +485,15 @@ void Follower::reopen(const LocalRelease& release) {
     kept_.reopen(release);
 }
 
+void Follower::set_host(std::string host) {
+    const auto before = assignment().due();
+    host_ = std::move(host);
+    calls_.changed(*this);
+    if (assignment().due() == before) return;
+    record_.given_up = 0;
+    guarded([this] { move_to_head(); });
+}
+
 void Follower::leave() {
     stop_hook();
     fetch_.stop();
@@ -468,6 +515,7 @@ FollowView Follower::view() const {
     if (const auto passed_at = health_.passed_at())
         view.checked_ago = std::max<std::int64_t>(0, now - *passed_at);
     explain(view, {.error = trouble_.empty() ? fetch_.trouble() : trouble_,
+                   .error_lasts = trouble_.empty() ? fetch_.keeps_failing() : trouble_lasts_,
                    .no_space = space_.failure(),
                    .health_failure = health_.failure(),
                    .vanished = kept_.has_vanished(),

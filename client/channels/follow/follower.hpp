@@ -38,10 +38,10 @@ namespace shoal::daemon {
 ///
 ///     Idle -> Obtaining -> Checking -> Telling -> Idle
 ///
-/// If a program fails, this host rejects the head, and uses the previous release until there is a newer head.
-/// A later failure of --health is only reported. A newer head may come in each state. If it only adds
-/// releases, the one under way is finished first, for as long as it receives data; otherwise a slow host
-/// would never switch. Any other head, and any new root, ends that work.
+/// If a program fails, this host rejects the release, and uses the previous one for as long as
+/// Assignment::still_rejects(). A later failure of --health is only reported. A newer head may come in each
+/// state. If it only adds releases, the one under way is finished first, for as long as it receives data;
+/// otherwise a slow host would never switch. Any other head, and any new root, ends that work.
 class Follower {
   public:
     /// Throws Error (kRefused) for a record whose root or ratchet is damaged.
@@ -94,6 +94,8 @@ class Follower {
     void look();
     /// Once a second: what was put off, and releases that nobody needs any more.
     void tick();
+    /// Takes another host id, which may put it into another wave.
+    void set_host(std::string host);
     /// Its torrents go, their content stays.
     void leave();
 
@@ -152,6 +154,9 @@ class Follower {
     void give_up(const channel::ReleaseName& release, const std::string& why);
     /// Somebody has changed its files, or nobody has verified them yet.
     void reopen(const LocalRelease& release);
+    /// While the download gets no data or no space, repairs the current release, or turns to the stable or
+    /// the staged one.
+    void handle_stalled_download();
     /// Runs --health if it is due.
     void check_health(std::int64_t now);
 
@@ -168,8 +173,11 @@ class Follower {
     std::variant<Idle, Obtaining, Checking, Telling> state_;
     std::optional<channel::ReleaseName> begun_;  ///< superseded, but switched to before the head's release
     bool previous_rejected_ = false;             ///< see Assignment
+    bool unserved_ = false;                      ///< the same
     int discarded_ = 0;                          ///< downloads that have filled the disk, since one has ended
     std::string trouble_;                        ///< what holds it up, beside fetch_'s own
+    std::string last_trouble_;                   ///< of the attempt before
+    bool trouble_lasts_ = false;
     bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data
     bool skipped_ = false;     ///< a long download was abandoned, and none has ended since
     bool unsaved_ = false;

@@ -75,6 +75,16 @@ bool ReleaseFetch::is_far_from_done() const {
     return fetching != nullptr && fetching->far_from_done;
 }
 
+bool ReleaseFetch::is_unserved() const {
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    return fetching != nullptr && fetching->unserved;
+}
+
+bool ReleaseFetch::keeps_failing() const {
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    return fetching != nullptr && fetching->failures > 1 && !trouble_.empty() && !fetching->downloads;
+}
+
 bool ReleaseFetch::asks_for(const channel::ReleaseName& name) const {
     const auto* const asking = std::get_if<Asking>(&state_);
     return asking != nullptr && asking->name == name;
@@ -186,7 +196,12 @@ bool ReleaseFetch::look() {
         fetching->downloads = false;
         if (fetching->again_at == 0) {
             fetching->failed_at = now;
-            fetching->again_at = now + kLongestWait;
+            if (!full) ++fetching->failures;
+            // The second attempt shows whether a missing permission lasts, and a rollout waits for that.
+            const bool soon =
+                fetching->failures == 1 && torrent.trouble_reason == TroubleReason::kNotPermitted;
+            fetching->again_at = now + (soon ? 1 : kLongestWait);
+            calls_.changed(follower_);
             return !full;
         }
         if (now < fetching->again_at) return true;
@@ -248,6 +263,7 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
     fetching.explain_at = now + kStallTime;
     std::string why;
     const SlowView slow = moved ? SlowView{} : calls_.engine().slow(fetching.torrent);
+    fetching.unserved = !moved && torrent.state == TorrentState::kDownloading;
     const std::int64_t number = fetching.name.number;
     if (!moved && torrent.state == TorrentState::kStopped) {
         why = fmt::format("release {} is paused: 'shoal resume {}' continues it", number, torrent.number);

@@ -44,6 +44,10 @@ class ReleaseFetch {
     [[nodiscard]] bool is_advancing(const channel::ReleaseName& name) const;
     /// Whether its rate shows that the download needs more than half a minute yet.
     [[nodiscard]] bool is_far_from_done() const;
+    /// Whether nothing has arrived for a while.
+    [[nodiscard]] bool is_unserved() const;
+    /// Whether its torrent has a local error, and had one in the attempt before too.
+    [[nodiscard]] bool keeps_failing() const;
     /// Does it wait for a manifest?
     [[nodiscard]] bool asks() const { return std::holds_alternative<Asking>(state_); }
     /// Does it wait for the manifest of this release?
@@ -92,6 +96,8 @@ class ReleaseFetch {
         bool stalled = false;
         bool downloads = false;
         bool far_from_done = false;
+        bool unserved = false;
+        int failures = 0;
     };
     struct WritingOut {
         channel::ReleaseName name;

@@ -92,6 +92,8 @@ void HostReports::tell(const HostReport& report, Time now) {
         if (tracker.request != 0) http_.cancel(tracker.request);
         fetch::HttpRequest request = fetch::tracker_request(tracker.url + "?host");
         request.method = "PUT";
+        if (!report.instance.empty())
+            body.update({{"instance", report.instance}, {"continues", tracker.continues}});
         request.body = report_text(body);
         request.headers = {"Content-Type: application/json"};
         tracker.request = http_.ask(std::move(request), kMostAnswer);
@@ -148,6 +150,8 @@ bool HostReports::take(const fetch::HttpLoop::News& news, Time now) {
         found->wanted = from_hex<std::tuple_size_v<channel::Sha256>>(wanted->get<std::string>());
     found->request = 0;
     found->status = news.error ? 0 : news.head.status;
+    found->continues |= found->status == kTaken;
+    duplicate_ |= answer.contains("duplicate");
     const seconds pause = news.error || found->status == kNoChannel ? kUnreachable
                           : found->status == kTaken                 ? found->pause
                                                                     : kReportInterval;

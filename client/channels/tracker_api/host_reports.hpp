@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "channel/ed25519.hpp"
@@ -35,8 +36,9 @@ struct HostReport {
     std::string digest{};              ///< of `newest`, in hex; empty: it has no head
     // As with `download`, a change of these two is not sent at once.
     std::optional<std::int64_t>
-        checked_ago{};   ///< seconds since the start of the last health check that passed
-    std::string head{};  ///< the signed head, for a tracker that has lost it; may be empty
+        checked_ago{};       ///< seconds since the start of the last health check that passed
+    std::string head{};      ///< the signed head, for a tracker that has lost it; may be empty
+    std::string instance{};  ///< differs for each run of a daemon
 };
 
 /// The maximum time between two reports. A tracker calls a host silent after three of them; 1,000 hosts send
@@ -67,6 +69,8 @@ class HostReports {
     void send_release_if_asked(const std::function<std::string(const channel::Sha256&)>& package_of);
     /// Whether every tracker has accepted or refused this report.
     [[nodiscard]] bool is_answered(const HostReport& report) const;
+    /// Whether a tracker has answered, since the last call, that another machine uses this host's id.
+    [[nodiscard]] bool take_duplicate() { return std::exchange(duplicate_, false); }
     /// True where the news is of a request of its own.
     bool take(const fetch::HttpLoop::News& news, Time now);
 
@@ -81,11 +85,13 @@ class HostReports {
         std::optional<channel::Sha256> wanted{};    ///< the release that it has asked for
         std::optional<channel::Sha256> uploaded{};  ///< last; it is not sent again after a refusal
         fetch::HttpRequests::Id upload = 0;         ///< of that release
+        bool continues = false;                     ///< it has accepted a report
     };
 
     fetch::HttpRequests& http_;
     std::vector<Tracker> trackers_;
     std::function<double()> random_;
+    bool duplicate_ = false;
 };
 
 /// Reports to the trackers that this host has stopped following channels, and retries for up to an hour.

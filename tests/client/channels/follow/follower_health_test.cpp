@@ -45,6 +45,54 @@ TEST_F(FollowerHealthTest, AReleaseWhoseServiceNeverStartsIsRejected) {
     EXPECT_EQ(follower->view().why, "--health: probe exited with code 1");
 }
 
+TEST_F(FollowerHealthTest, AReturnIsFinalAlthoughTheServiceRecoversSlowly) {
+    end_program(0);
+    say(head(3, 1));
+    end_program(0);
+    pass_time(30);
+    end_program(1);
+    EXPECT_EQ(state(), "failed");
+    start(hooks);
+    EXPECT_EQ(current(), "v1");
+    ASSERT_EQ(pass_time(10), "probe");
+    end_program(0);
+    EXPECT_EQ(state(), "healthy");
+}
+
+TEST_F(FollowerHealthTest, ARejectionLastsUntilAHeadAsksForAnotherAttempt) {
+    channel::Head next = head(2, 2);
+    for (int attempts = 0; attempts < 2; ++attempts) {
+        pass_time(30);
+        for (const int code : {1, 0, 0}) end_program(code);
+        ++next.sequence;
+        say(next);
+        EXPECT_EQ(current(), "v1");
+        EXPECT_EQ(state(), "failed");
+        next.wave = channel::Wave{channel::kBuckets, {"a", "z"}, {}, ++next.sequence};
+        say(next);
+        ASSERT_EQ(current(), "v2");
+        end_program(0);
+    }
+}
+
+TEST_F(FollowerTest, ANewHostUsesTheStableReleaseWhileNobodyServesTheDesiredOne) {
+    start();
+    say(head(2, 2));
+    follower->take_package(channel::write_package(release(2).release, release(2).manifest), "the tracker");
+    wish.reset();
+    rest();
+    ASSERT_EQ(wish.value().digest, release(1).release.name().digest);
+    wish.reset();
+    follower->take_package(channel::write_package(release(1).release, release(1).manifest), "the tracker");
+    files.complete(files.table.rbegin()->first);
+    follower->look();
+    follower->written_out();
+    EXPECT_EQ(current(), "v1");
+    EXPECT_EQ(state(), "fetching");
+    serve();
+    EXPECT_EQ(current(), "v2");
+}
+
 TEST_F(FollowerHealthTest, ALaterFailureIsReportedWhileItLastsAndChangesNoFile) {
     end_program(0);
     EXPECT_EQ(pass_time(9), "");

@@ -87,7 +87,7 @@ TEST_F(FollowerTest, AReleaseThatFailsItsCheckIsNeverTheCurrentOne) {
     start(kBoth);
     EXPECT_FALSE(job) << "it is not tried again after a restart";
     say(head(3, 2));
-    EXPECT_TRUE(job) << "a new head is a new try";
+    EXPECT_FALSE(job) << "nor after a renewal";
 }
 
 TEST_F(FollowerTest, WhereTheSwitchFailsTheReleaseBeforeComesBackAndIsTold) {
@@ -120,7 +120,9 @@ TEST_F(FollowerTest, AFirstReleaseThatFailsItsSwitchStays) {
     EXPECT_FALSE(job);
     start(hooks);
     say(head(2, 1));
-    EXPECT_EQ(state(), "switched") << "a renewal does not make it healthy";
+    EXPECT_EQ(state(), "failed") << "a renewal does not make it healthy";
+    follower->change(root_file(channel::test::plain_root()), {}, hooks, Placement::kLink);
+    EXPECT_EQ(state(), "switched");
     end_program(0);
     EXPECT_EQ(state(), "healthy");
 }
