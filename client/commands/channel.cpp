@@ -184,6 +184,9 @@ void run_channel_remove(const ChannelOptions& options) {
         load_newest_channel(options.root.name, options.root.fleet, print_warning).root.root;
     if (ChannelTrackers(root, options.root.fleet, token, print_warning).remove() == 0)
         throw Error(ExitCode::kFailed, root.name, "no tracker has this channel", "see 'shoal channel list'");
+    if (auto daemon = LocalDaemon::find(LocalDaemon::address_of(options.rpc, print_warning),
+                                        options.root.fleet, print_warning))
+        daemon->keep_only(root.name, {});
     if (options.json) return print_json(json{{"name", root.name}});
     fmt::print("removed {} from its trackers; followers keep their releases\n", root.name);
 }

@@ -71,6 +71,7 @@ WaitCalls printing_calls(const std::string& channel, std::int64_t release, bool 
     const auto print_event = [channel, release, json](const RolloutEvent& event) {
         nlohmann::ordered_json out{{"event", event.name}, {"channel", channel}, {"release", release}};
         for (const auto& [name, count] : event.counts) out[name] = count;
+        if (!event.skipped.empty()) out["skipped_hosts"] = event.skipped;
         fmt::print("{}\n", json ? dump_json(out) : event.text);
         std::fflush(stdout);
     };
@@ -84,11 +85,8 @@ void run_rollout(const RolloutCommand& options) {
              stop);
 }
 
-struct RollbackOptions {
+struct RollbackCommand : RollbackOptions {
     PublisherOptions publisher;
-    std::optional<std::int64_t> release;
-    bool wait = false;
-    WaitLimits limits;
     bool json = false;
 };
 
@@ -97,32 +95,26 @@ void print_rollback(const RolledBack& back, bool json) {
         using Json = nlohmann::ordered_json;
         return print_json(Json{{"channel", back.head.channel},
                                {"release", back.head.release},
-                               {"before", back.after ? Json(*back.after) : Json()},
+                               {"before", back.from != 0 ? Json(back.from) : Json()},
                                {"sequence", back.head.sequence},
                                {"already", back.already}});
     }
     fmt::print("{}rolled back: {} to release {} from {}\n", back.already ? "already " : "", back.head.channel,
                back.head.release,
-               back.after ? std::to_string(*back.after) : "a release revoked by a new root");
-    if (back.already)
-        fmt::print("the interrupted rollback had already completed; repeat it to go back further\n");
+               back.from != 0 ? std::to_string(back.from) : "a release revoked by a new root");
+    if (back.already) fmt::print("an earlier job has returned the channel; --release goes back further\n");
 }
 
-void run_rollback(const RollbackOptions& options) {
+void run_rollback(const RollbackCommand& options) {
     const StopSignal stop;
-    static_cast<void>(FailureLimit(options.limits.stop_at));  // fails before anything is changed
     const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
-    const auto done = [&](const RolledBack& back) {
+    WaitCalls calls = printing_calls(publisher.root().name, 0, false, stop);
+    if (options.json) calls.on_event = [](const RolloutEvent&) {};  // the output stays one document
+    const auto print = [&](const RolledBack& back) {
         print_rollback(back, options.json);
         std::fflush(stdout);
-        if (!options.wait) return;
-        WaitCalls calls = printing_calls(back.head.channel, back.head.release, false, stop);
-        if (options.json) calls.on_event = [](const RolloutEvent&) {};  // the output stays one document
-        FleetWait wait(publisher, options.limits, std::move(calls), "rollback");
-        wait.start(back.head.sequence, back.head.newest(), std::nullopt);
-        wait.until_ready();
     };
-    roll_back(publisher, options.release, done, stop, print_warning);
+    roll_back(publisher, options, calls, print, stop);
 }
 
 /// @param wait  null: the command always waits
@@ -134,10 +126,16 @@ void add_wait_options(CLI::App& command, WaitLimits& limits, bool* wait) {
     CLI::Option* const deadline =
         add_duration(command, "--deadline", limits.deadline,
                      "Stop with exit code 8 after this long, and list the missing hosts");
+    CLI::Option* const unavailable =
+        add_value(command, "--max-unavailable", limits.max_unavailable, "HOSTS",
+                  "Do not wait for this many silent hosts; a number, or a percentage such as 1%")
+            ->capture_default_str();
+    command.add_flag("--retry", limits.retry, "Let hosts that have rejected the release try it again");
     if (wait == nullptr) return;
-    command.add_flag("--wait", *wait,
-                     "Wait until the hosts run the release; --stop-at and --deadline imply this");
-    for (CLI::Option* const option : {stop_at, deadline})
+    command.add_flag(
+        "--wait", *wait,
+        "Wait until the hosts run the release; --stop-at, --max-unavailable and --deadline imply this");
+    for (CLI::Option* const option : {stop_at, unavailable, deadline})
         option->each([wait](const std::string&) { *wait = true; });
 }
 
@@ -188,7 +186,7 @@ void setup_publish(CLI::App& app) {
                  "this process does, and waits as with --wait");
     add_wait_options(command, options.limits, &options.wait);
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
-        ->excludes("--seed-for", "--wait", "--stop-at", "--deadline")
+        ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
         ->excludes("--from-list");
     add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
@@ -243,7 +241,7 @@ void setup_rollback(CLI::App& app) {
     add_publisher_options(command, options.publisher);
     add_value(command, "--release", options.release, "NUMBER",
               "Release to return to; default: the last one that the fleet used successfully");
-    add_wait_options(command, options.limits, &options.wait);
+    add_wait_options(command, options, &options.wait);
     command.add_flag("--json", options.json, "Print the result as JSON");
     show_in_help(command, {"--key", "--release", "--wait", "--json"});
     command.footer(

@@ -77,7 +77,8 @@ class Report final : public GetListener {
     /// The result of waiting for a channel's hosts.
     void hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
                         std::int64_t release, const std::string& text,
-                        const std::vector<std::pair<std::string, std::size_t>>& counts);
+                        const std::vector<std::pair<std::string, std::size_t>>& counts,
+                        const std::vector<std::string>& skipped);
     /// A line for people, which --json and --quiet leave out.
     void tell(const std::string& text);
     /// The session ends well.

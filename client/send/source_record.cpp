@@ -37,8 +37,8 @@ SourceRecord::SourceRecord(std::filesystem::path file) : file_(std::move(file)) 
     cache_.unfinished->replace(load_checkpoint(checkpoint_file()));
 }
 
-std::filesystem::path SourceRecord::checkpoint_file() const {
-    return file_.empty() ? "" : file_.string() + ".unfinished";
+std::filesystem::path SourceRecord::checkpoint_of(const std::filesystem::path& record) {
+    return record.empty() ? "" : record.string() + ".unfinished";
 }
 
 void SourceRecord::load() {

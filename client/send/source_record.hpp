@@ -38,7 +38,8 @@ class SourceRecord {
     /// (kFileSystem).
     void save(const std::filesystem::path& source) const;
     /// Where HashCheckpoints stores HashCache::unfinished; empty if the record has no file.
-    [[nodiscard]] std::filesystem::path checkpoint_file() const;
+    [[nodiscard]] std::filesystem::path checkpoint_file() const { return checkpoint_of(file_); }
+    [[nodiscard]] static std::filesystem::path checkpoint_of(const std::filesystem::path& record);
 
     struct Version {
         FileStamp stamp;             ///< that the source had

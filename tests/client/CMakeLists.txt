@@ -148,7 +148,7 @@ shoal_unit_test(command_logic_tests
     output/report_test.cpp
     output/table_test.cpp
     output/top_screen_test.cpp
-    channels/publish/channel_state_test.cpp
+    channels/publish/change_sequences_test.cpp channels/publish/channel_state_test.cpp
     channels/publish/rollout_test.cpp
     remote/add_request_test.cpp
     remote/remote_test.cpp)

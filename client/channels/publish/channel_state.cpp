@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 
 #include "common/base/error.hpp"
 
@@ -12,19 +11,6 @@ namespace {
 /// Reports are not signed, so they can only make a publisher skip numbers, and at most this many. They matter
 /// if the follower or the tracker is too old to recover a signed head.
 constexpr std::int64_t kMaxReportedLead = 1000;
-
-/// Counts the hosts that are not silent by the release that they use successfully. Number 0 has those that
-/// have failed, or whose switch has not ended. A host that has nothing yet says nothing.
-std::map<std::int64_t, std::size_t> count_users(const std::vector<HostStatus>& hosts) {
-    std::map<std::int64_t, std::size_t> users;
-    for (const HostStatus& host : hosts) {
-        const bool failed = host.state == "failed";
-        if (host.is_silent() || (host.current == 0 && !failed)) continue;
-        const bool unconfirmed = host.state == "switched" && host.checked_at == 0;
-        ++users[unconfirmed || (failed && host.current == host.newest) ? 0 : host.current];
-    }
-    return users;
-}
 
 bool still_awaits_reports(const ChannelControl& control) {
     try {
@@ -83,40 +69,6 @@ bool ChannelState::is_superseded() const {
     return std::ranges::any_of(hosts, [&](const HostStatus& host) {
         return !host.is_silent() && host.sequence >= head.sequence && !host.reports_on(head.newest());
     });
-}
-
-std::optional<channel::ReleaseName> ChannelState::release_in_use() const {
-    const auto kept = [&](const auto& member, const auto& value) -> std::optional<channel::ReleaseName> {
-        const auto found = std::ranges::find(history.releases, value, member);
-        return found == history.releases.end() ? std::nullopt : std::optional(*found);
-    };
-    const std::optional<channel::ReleaseName> assigned = current ? current->everybodys() : history.last;
-    const std::int64_t number = assigned ? assigned->number : 0;
-    std::map<std::int64_t, std::size_t> users = count_users(hosts);
-    // The hosts of a wave have left the fleet's release, but have not rejected it.
-    if (current && current->said.head.head.staged()) users.erase(current->said.head.head.release);
-    std::size_t all = 0;
-    for (const auto& [release, count] : users) all += count;
-    if (all == 0 || (assigned && 2 * users[number] > all)) return assigned;
-    // After a rollback, hosts that have not returned yet still run the release that was withdrawn.
-    const bool rolled_back = current && !current->said.head.head.wave && !history.releases.empty() &&
-                             number < history.releases.back().number;
-    const auto has_failed = [&](const HostStatus& host) {
-        return host.state == "failed" && host.newest == number;
-    };
-    if (rolled_back && 2 * static_cast<std::size_t>(std::ranges::count_if(hosts, has_failed)) < all)
-        return assigned;
-    users.erase(0);
-    users.erase(number);
-    const auto most = std::ranges::max_element(
-        users, {}, [](const auto& entry) { return std::pair(entry.second, entry.first); });
-    if (most != users.end()) {
-        const auto name = kept(&channel::ReleaseName::number, most->first);
-        if (name || most->first > number) return name;
-    }
-    const auto& release = current ? current->said.release : std::nullopt;
-    if (!release || !release->release.previous) return std::nullopt;
-    return kept(&channel::ReleaseName::digest, *release->release.previous);
 }
 
 ChannelState read_state(const ChannelControl& control, const StopSignal& stop, const Warn& warn) {

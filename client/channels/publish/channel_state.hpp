@@ -9,7 +9,7 @@
 
 namespace shoal::client {
 
-/// What a command knows about a channel before it signs anything, and the decisions that follow from that.
+/// What a command knows about a channel before it signs anything.
 struct ChannelState {
     std::optional<CurrentHead> current;
     ChannelTrackers::History history;  ///< empty, like `hosts`, if no tracker can be reached
@@ -23,11 +23,6 @@ struct ChannelState {
 
     /// Whether a host has a head that is not older than the current one, and names another release.
     [[nodiscard]] bool is_superseded() const;
-
-    /// Returns the last release that the fleet has used successfully. That is the one that the head assigns
-    /// to all hosts if most of them run it, or if there are no reports. Returns nothing if there is none, or
-    /// if the trackers do not keep it.
-    [[nodiscard]] std::optional<channel::ReleaseName> release_in_use() const;
 
   private:
     [[nodiscard]] channel::UsedNumbers used_numbers() const;

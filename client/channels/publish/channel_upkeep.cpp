@@ -53,7 +53,7 @@ const manifest::Manifest* ChannelUpkeep::last_release() {
 
 /// For a tracker that has lost its database.
 bool ChannelUpkeep::register_again() {
-    const std::string file = publisher_->beside("").string();
+    const std::string file = publisher_->files().channel.string();
     const channel::Root& root = publisher_->root();
     const auto lacks = [&](const std::string& url) {
         return ChannelTracker(url, channel_.fleet).root(root.name).empty();

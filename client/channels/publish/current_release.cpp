@@ -9,6 +9,7 @@
 #include "channel/channel_name.hpp"
 #include "channel/ratchet.hpp"
 #include "channel/release_manifest.hpp"
+#include "client/channels/publish/publisher_files.hpp"
 #include "client/channels/tracker_api/channel_trackers.hpp"
 #include "client/channels/tracker_api/newest_root.hpp"
 #include "client/content/existing_content.hpp"
@@ -109,7 +110,7 @@ const channel::Publication& choose(Heard& heard, channel::Ratchet& ratchet, chan
 channel::Publication latest_release(const std::string& name_or_file, const FleetAccess& fleet,
                                     const std::optional<fs::path>& state_file, const Warn& warn) {
     const ChannelFile file = load_channel(name_or_file, fleet);
-    const fs::path state = state_file.value_or(file.path.string() + ".seen");
+    const fs::path state = state_file.value_or(PublisherFiles{file.path}.seen());
     std::string written = is_there(state) ? read_file(state, kMostStateBytes) : std::string();
     const Seen seen = read_seen(written, state.string());
     channel::SignedRoot root = file.root;

@@ -17,7 +17,7 @@ DirectoryScanner::DirectoryScanner(std::filesystem::path path, const Publisher& 
       job_(job),
       warn_(std::move(warn)),
       create_(release_options(publisher, options)),
-      mounts_(create_, {publisher.beside(".mounts"), true, last_release_, warn_}),
+      mounts_(create_, {publisher.files().mounts(), true, last_release_, warn_}),
       files_(settle, SourceCheck(options.secrets), warn_) {
     create_.exclude.emplace_back(".shoal-snapshot-*");
 }

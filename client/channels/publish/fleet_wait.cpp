@@ -16,6 +16,7 @@ constexpr milliseconds kMinPollInterval{100};
 constexpr milliseconds kMaxPollInterval{1000};
 constexpr std::chrono::seconds kProgressInterval{15};
 constexpr std::chrono::seconds kBackWithin{60};  // after a stop
+constexpr std::string_view kMaxUnavailable = "--max-unavailable";
 
 std::string host_names(const std::vector<HostStatus>& hosts, bool why) {
     constexpr std::size_t kShown = 10;
@@ -28,6 +29,14 @@ std::string host_names(const std::vector<HostStatus>& hosts, bool why) {
     return names;
 }
 
+/// For the channel's history.
+std::string exceptions_of(const WaveProgress& progress) {
+    std::string text = progress.failed.empty() ? "" : "failed: " + host_names(progress.failed, true);
+    if (!progress.skipped.empty())
+        text += (text.empty() ? "skipped: " : "; skipped: ") + host_names(progress.skipped, false);
+    return text;
+}
+
 /// A wave without a host proves nothing.
 bool is_ready(const WaveProgress& progress) {
     return progress.hosts > 0 && progress.missing.empty();
@@ -35,50 +44,61 @@ bool is_ready(const WaveProgress& progress) {
 
 }  // namespace
 
+void WaitLimits::validate() const {
+    static_cast<void>(FailureLimit(stop_at));
+    static_cast<void>(FailureLimit(max_unavailable, kMaxUnavailable));
+}
+
 FleetWait::FleetWait(const ChannelControl& control, const WaitLimits& limits, WaitCalls calls,
                      std::string command)
     : control_(control),
       calls_(std::move(calls)),
       command_(std::move(command)),
       limit_(limits.stop_at),
+      unavailable_(limits.max_unavailable, kMaxUnavailable),
       ends_at_(Clock::now() + limits.deadline) {}
 
-void FleetWait::start(std::int64_t sequence, const channel::ReleaseName& release,
-                      const std::optional<channel::ReleaseName>& previous) {
-    sequence_ = sequence;
-    release_ = release;
-    previous_ = previous;
-    expect(fmt::format("release {}", release.number), {channel::kBuckets, {}, {}});
+void FleetWait::start(std::int64_t sequence, const ChangeStep& step) {
+    change_ = step.change;
+    change_.sequence = sequence;
+    decides_ = step.decides;
+    has_wave_ = step.wave.has_value();
+    wave_ = step.wave.value_or(channel::Wave{});
+    expect(fmt::format("release {}", change_.assigned().number), {channel::kBuckets, {}, {}});
 }
 
 void FleetWait::expect(std::string title, channel::Wave wave) {
     title_ = std::move(title);
-    wave_ = std::move(wave);
-    // Also in the last wave: who continues or rolls back has to know what all hosts had.
-    wave_.others = previous_;
+    wave_.share = wave.share;
+    wave_.labels = std::move(wave.labels);
     wave_began_ = shown_at_ = Clock::now();
 }
 
-std::optional<channel::InfoHash> FleetWait::torrent_of_previous() {
+std::optional<channel::InfoHash> FleetWait::torrent_of_earlier(
+    const std::optional<channel::ReleaseName>& release) {
+    if (!release) return std::nullopt;
+    auto& torrent = torrents_[release->digest];
     try {
-        if (previous_ && !previous_torrent_) previous_torrent_ = control_.torrent_of(*previous_);
+        if (!torrent) torrent = control_.torrent_of(*release);
     } catch (const Error& failure) {
         warn_once(tracker_warning_, failure.what());  // only BEP 46 clients need it
     }
-    return previous_torrent_;
+    return torrent;
 }
 
 void FleetWait::send_head(const std::optional<channel::InfoHash>& torrent) {
-    const auto previous_torrent = torrent_of_previous();
-    send(release_, wave_, wave_.share == channel::kBuckets ? torrent : previous_torrent, ends_at_, false);
+    const auto of_others = torrent_of_earlier(wave_.others);
+    send(has_wave_ ? std::optional(wave_) : std::nullopt,
+         wave_.share == channel::kBuckets ? torrent : of_others, ends_at_);
 }
 
-void FleetWait::send(const channel::ReleaseName& release, const std::optional<channel::Wave>& wave,
-                     const std::optional<channel::InfoHash>& torrent, Clock::time_point until, bool urgent) {
-    const std::string what = fmt::format("release {}", release.number);
+void FleetWait::send(const std::optional<channel::Wave>& wave,
+                     const std::optional<channel::InfoHash>& torrent, Clock::time_point until) {
+    const std::string what = fmt::format("release {}", change_.assigned().number);
     while (true) {
         try {
-            return control_.send_head(++sequence_, release, wave, torrent, urgent);
+            ++change_.sequence;
+            return control_.send_head(change_, wave, torrent);
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
             warn_once(tracker_warning_, failure.what());
@@ -92,7 +112,7 @@ void FleetWait::send(const channel::ReleaseName& release, const std::optional<ch
     }
 }
 
-std::size_t FleetWait::until_ready() {
+void FleetWait::until_ready() {
     auto progress = poll();
     for (; !progress || !is_ready(*progress); progress = poll()) pause(progress);
     const std::size_t ready = progress->healthy.size();
@@ -100,18 +120,48 @@ std::size_t FleetWait::until_ready() {
         calls_.warn(fmt::format("{}: --stop-at tolerates the failure of {}", title_,
                                 host_names(progress->failed, true)));
     if (channel::is_for_nobody(wave_))
-        calls_.on_event({"fetched",
-                         fmt::format("{} is on {}, and waits for 'shoal rollout' without --staged", title_,
-                                     count_of(ready, "host")),
-                         {{"hosts", progress->hosts}}});
+        report({"fetched",
+                fmt::format("{} is on {}, and waits for 'shoal rollout' without --staged", title_,
+                            count_of(ready, "host")),
+                {{"hosts", progress->hosts}}});
     else
-        calls_.on_event({"healthy",
-                         fmt::format("{}: {} of {} healthy", title_, ready, progress->hosts),
-                         {{"hosts", progress->hosts}, {"healthy", ready}}});
-    return progress->failed.size();
+        report({"healthy",
+                fmt::format("{}: {} of {} healthy", title_, ready, progress->hosts),
+                {{"hosts", progress->hosts}, {"healthy", ready}}});
 }
 
-std::size_t FleetWait::soak(milliseconds time) {
+void FleetWait::report(RolloutEvent event) const {
+    event.counts.emplace_back("skipped", result_.skipped.size());
+    for (const HostStatus& host : result_.skipped) event.skipped.push_back(printable(host.name));
+    if (!event.skipped.empty())
+        event.text +=
+            fmt::format("; {} skipped: {}", event.skipped.size(), host_names(result_.skipped, false));
+    calls_.on_event(event);
+}
+
+void FleetWait::finish() {
+    if (!decides_) return;
+    change_.state = channel::Change::State::kFinished;
+    change_.reason = exceptions_of(result_);
+    record();
+}
+
+void FleetWait::leave_to_hosts() {
+    if (change_.state != channel::Change::State::kInProgress) return;
+    change_.state = channel::Change::State::kSent;
+    record();
+}
+
+void FleetWait::record() {
+    try {
+        control_.record(change_);
+    } catch (const Error& failure) {
+        calls_.warn(fmt::format("{}: the change may stay in progress until {} is run again", failure.what(),
+                                command_));
+    }
+}
+
+void FleetWait::soak(milliseconds time) {
     Clock::time_point soaked = Clock::now() + time;
     std::int64_t ended_at = 0;  // seconds since 1970; 0 until then
     while (true) {
@@ -123,7 +173,7 @@ std::size_t FleetWait::soak(milliseconds time) {
             }
             if (ended_at == 0 && Clock::now() >= soaked) ended_at = std::time(nullptr);
             if (ended_at != 0 && time.count() > 0) require_reports_since(*progress, ended_at);
-            if (ended_at != 0 && is_ready(*progress)) return progress->failed.size();
+            if (ended_at != 0 && is_ready(*progress)) return;
         }
         pause(progress);
     }
@@ -138,6 +188,13 @@ void FleetWait::require_no_failure() {
     }
 }
 
+WaveProgress FleetWait::assess(const std::vector<HostStatus>& hosts) const {
+    WaveProgress progress =
+        progress_of(hosts, wave_, control_.root().name, change_.assigned(), change_.sequence, since_);
+    apply_max_unavailable(progress, wave_, unavailable_);
+    return progress;
+}
+
 std::optional<WaveProgress> FleetWait::poll() {
     std::vector<HostStatus> hosts;
     try {
@@ -148,14 +205,18 @@ std::optional<WaveProgress> FleetWait::poll() {
         warn_once(tracker_warning_, failure.what());
         return std::nullopt;
     }
-    WaveProgress progress = progress_of(hosts, wave_, control_.root().name, release_, sequence_, since_);
+    const WaveProgress& progress = result_ = assess(hosts);
+    if (!progress.skipped.empty())
+        warn_once(skip_warning_,
+                  fmt::format("skipping {}: {}", count_of(progress.skipped.size(), "silent host"),
+                              host_names(progress.skipped, false)));
     std::erase_if(hosts, [&](const HostStatus& host) {
-        return host.is_silent() || host.sequence != sequence_ || host.reports_on(release_);
+        return host.is_silent() || host.sequence != change_.sequence || host.reports_on(change_.assigned());
     });
     if (!hosts.empty())
         throw Error(ExitCode::kRefused, title_,
                     fmt::format("hosts have another head with sequence {}, which the trackers have lost: {}",
-                                sequence_, host_names(hosts, false)),
+                                change_.sequence, host_names(hosts, false)),
                     "publish again");
     const bool all_failed = progress.hosts > 0 && progress.failed.size() == progress.hosts;
     if (all_failed || limit_.exceeded(progress.failed.size(), progress.hosts)) stop(progress);
@@ -164,23 +225,23 @@ std::optional<WaveProgress> FleetWait::poll() {
 
 void FleetWait::follow_later_head() {
     const std::int64_t there = control_.current_sequence();
-    if (there <= sequence_) return;
+    if (there <= change_.sequence) return;
     if (const auto current = control_.current()) {
         // A renewal changes nothing for the hosts, and a rollout of a staged release does not stop its
         // download.
         const channel::Head& head = current->said.head.head;
         const bool same_hosts = head.staged() ? head.wave == wave_ : wave_.share == channel::kBuckets;
-        if (head.sequence >= there && head.newest() == release_ &&
+        if (head.sequence >= there && head.newest() == change_.assigned() &&
             (same_hosts || channel::is_for_nobody(wave_))) {
-            if (!same_hosts) previous_.reset();  // that rollout decides about going back
-            sequence_ = head.sequence;
+            if (!same_hosts) decides_ = false;  // that rollout decides about going back
+            change_.sequence = head.sequence;
             return;
         }
     }
     throw Error(
         ExitCode::kRefused, control_.root().name,
         fmt::format("another publisher has changed the channel: the channel is at sequence {}, this {} at {}",
-                    there, command_, sequence_),
+                    there, command_, change_.sequence),
         "see 'shoal channel log'");
 }
 
@@ -214,10 +275,9 @@ void FleetWait::show(const WaveProgress& progress) {
     if (silent.empty())
         host_warning_.clear();
     else
-        warn_once(
-            host_warning_,
-            fmt::format("{}: waiting for {}; 'shoal channel forget' removes a host that is gone for good",
-                        title_, host_names(silent, true)));
+        warn_once(host_warning_, fmt::format("{}: waiting for {}; --max-unavailable allows silent hosts, and "
+                                             "'shoal channel forget' removes a host that is gone for good",
+                                             title_, host_names(silent, true)));
     if (Clock::now() < shown_at_ + kProgressInterval) return;
     shown_at_ = Clock::now();
     if (progress.hosts == 0) return calls_.progress(title_ + ": waiting for a host that follows the channel");
@@ -227,39 +287,51 @@ void FleetWait::show(const WaveProgress& progress) {
 }
 
 void FleetWait::stop(const WaveProgress& bad) {
-    const std::string what = fmt::format("release {}", release_.number);
+    const std::string what = fmt::format("release {}", change_.assigned().number);
     const std::string why = "stopped, because hosts have failed: " + host_names(bad.failed, true);
-    if (!previous_)
-        throw Error(
-            kRolloutStopped, what, why,
-            "there is no earlier release to go back to automatically; publish a corrected one, or run "
-            "'shoal rollback'");
+    if (!decides_)
+        throw Error(kRolloutStopped, what, why,
+                    "the channel stays as it is; repair them, add --retry, or run 'shoal rollback'");
+    change_ = after_failure(change_, wave_, bad.failed);
+    change_.reason = exceptions_of(bad);
+    if (change_.state == channel::Change::State::kFailed) {
+        record();
+        throw Error(kRolloutStopped, what, why,
+                    "there is no earlier release to go back to automatically; publish a corrected one, or "
+                    "name one with 'shoal rollback --release'");
+    }
     // Also after the deadline: a bad release must not stay because no tracker answers.
     try {
-        send(*previous_, std::nullopt, torrent_of_previous(), std::max(ends_at_, Clock::now() + kBackWithin),
-             true);
+        send(std::nullopt, torrent_of_earlier(change_.previous),
+             std::max(ends_at_, Clock::now() + kBackWithin));
     } catch (const Error& failure) {
         if (failure.code() != ExitCode::kRefused) throw;
         throw Error(kRolloutStopped, what, why, fmt::format("the hosts cannot return: {}", failure.what()));
     }
-    calls_.on_event({"stopped",
-                     fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", title_,
-                                 bad.failed.size(), bad.hosts, previous_->number),
-                     {{"failed", bad.failed.size()}, {"hosts", bad.hosts}}});
+    report({"stopped",
+            fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", title_,
+                        bad.failed.size(), bad.hosts, change_.assigned().number),
+            {{"failed", bad.failed.size()}, {"hosts", bad.hosts}}});
+    throw Error(kRolloutStopped, what, why, await_return(bad));
+}
+
+std::string FleetWait::await_return(const WaveProgress& bad) {
     WaveProgress back = bad;
     const Clock::time_point until = Clock::now() + kBackWithin;
     do {
         try {
-            back = progress_of(control_.hosts(), wave_, control_.root().name, *previous_, sequence_, since_);
-        } catch (const Error&) {  // a tracker that went away: the error below names the hosts
+            if (control_.current_sequence() > change_.sequence)
+                return "another publisher has changed the channel since: see 'shoal channel log'";
+            back = assess(control_.hosts());
+        } catch (const Error&) {  // a tracker that went away: the result names the hosts
             back.missing = bad.failed;
             back.failed.clear();
         }
     } while (!back.missing.empty() && Clock::now() < until && !calls_.pause(kMaxPollInterval));
     back.missing.insert(back.missing.end(), back.failed.begin(), back.failed.end());
-    throw Error(kRolloutStopped, what, why,
-                back.missing.empty() ? "all hosts are rolled back"
-                                     : "not rolled back yet: " + host_names(back.missing, true));
+    back.missing.insert(back.missing.end(), back.skipped.begin(), back.skipped.end());
+    return back.missing.empty() ? "all hosts are rolled back"
+                                : "not rolled back yet: " + host_names(back.missing, true);
 }
 
 void FleetWait::warn_once(std::string& last, const std::string& text) const {

@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <ctime>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "client/channels/publish/change_plan.hpp"
 #include "client/channels/publish/publisher.hpp"
 #include "common/base/error.hpp"
 
@@ -20,13 +22,19 @@ inline constexpr auto kRolloutDeadline = static_cast<ExitCode>(8);
 
 struct WaitLimits {
     std::chrono::milliseconds deadline = std::chrono::hours(1);
-    std::string stop_at = "0";  ///< see FailureLimit
+    std::string stop_at = "0";          ///< see FailureLimit
+    std::string max_unavailable = "0";  ///< the same
+    bool retry = false;                 ///< see ChangeRequest
+
+    /// Throws Error (kUsage).
+    void validate() const;
 };
 
 struct RolloutEvent {
     std::string name;  ///< "wave", "healthy", "fetched", "stopped" or "done"
     std::string text;  ///< the same for people
     std::vector<std::pair<std::string, std::size_t>> counts;
+    std::vector<std::string> skipped{};  ///< the names of those hosts
 };
 
 struct WaitCalls {
@@ -48,11 +56,9 @@ class FleetWait {
     /// @param command  its name, for advice
     FleetWait(const ChannelControl& control, const WaitLimits& limits, WaitCalls calls, std::string command);
 
-    /// Expects all hosts to switch to the release.
+    /// Expects all hosts to switch to the step's release.
     /// @param sequence  of the channel's newest head
-    /// @param previous  none: the head stays as it is after a failure
-    void start(std::int64_t sequence, const channel::ReleaseName& release,
-               const std::optional<channel::ReleaseName>& previous);
+    void start(std::int64_t sequence, const ChangeStep& step);
     /// Expects only the hosts of a wave to switch. With a wave for nobody, all hosts only download the
     /// release.
     void expect(std::string title, channel::Wave wave);
@@ -60,14 +66,20 @@ class FleetWait {
     /// @param torrent  of the release
     void send_head(const std::optional<channel::InfoHash>& torrent);
 
-    /// @return the number of hosts that have failed, within the limit
-    std::size_t until_ready();
+    void until_ready();
     /// The hosts must stay ready for this long. A silent host starts the soak again, and it ends only when
     /// every host has confirmed its health after the last second.
-    /// @return as until_ready()
-    std::size_t soak(std::chrono::milliseconds time);
+    void soak(std::chrono::milliseconds time);
     /// Checks once, and does not wait for hosts that are not ready.
     void require_no_failure();
+    /// Records that the change has succeeded, after its last wait.
+    void finish();
+    /// Records that no job waits for a change in progress.
+    void leave_to_hosts();
+    /// The result of the last wait.
+    [[nodiscard]] const WaveProgress& result() const { return result_; }
+    /// Adds the skipped hosts of that result to an event, and reports it.
+    void report(RolloutEvent event) const;
 
     /// Hosts that were last heard before this time are taken to be switched off. It is fixed, so that a host
     /// that dies during the wait still counts.
@@ -82,28 +94,37 @@ class FleetWait {
     /// Shows the progress, and throws at the deadline and for a signal.
     void pause(const std::optional<WaveProgress>& progress);
     void show(const WaveProgress& progress);
-    void send(const channel::ReleaseName& release, const std::optional<channel::Wave>& wave,
-              const std::optional<channel::InfoHash>& torrent, Clock::time_point until, bool urgent);
+    void send(const std::optional<channel::Wave>& wave, const std::optional<channel::InfoHash>& torrent,
+              Clock::time_point until);
+    void record();
+    [[nodiscard]] WaveProgress assess(const std::vector<HostStatus>& hosts) const;
+    /// Returns the advice for the error.
+    [[nodiscard]] std::string await_return(const WaveProgress& bad);
     [[noreturn]] void stop(const WaveProgress& bad);
-    [[nodiscard]] std::optional<channel::InfoHash> torrent_of_previous();
+    [[nodiscard]] std::optional<channel::InfoHash> torrent_of_earlier(
+        const std::optional<channel::ReleaseName>& release);
     void warn_once(std::string& last, const std::string& text) const;
 
     const ChannelControl& control_;
     WaitCalls calls_;
     std::string command_;
     FailureLimit limit_;
+    FailureLimit unavailable_;
     Clock::time_point ends_at_;
     Clock::time_point wave_began_ = Clock::now();
     Clock::time_point shown_at_ = Clock::now();
     std::int64_t since_ = std::time(nullptr) - kSilentHost;
-    std::int64_t sequence_ = 0;
-    channel::ReleaseName release_;
-    std::optional<channel::ReleaseName> previous_;
-    std::optional<channel::InfoHash> previous_torrent_;  ///< read early, while a tracker answers
+    channel::Change change_;  ///< with the sequence of the newest head
+    bool decides_ = false;    ///< see ChangeStep
+    /// Read early, while a tracker answers.
+    std::map<channel::Sha256, std::optional<channel::InfoHash>> torrents_;
+    WaveProgress result_;
     channel::Wave wave_;
+    bool has_wave_ = false;  ///< false: `wave_` only stands for all hosts, and is not signed
     std::string title_;
     std::string tracker_warning_;  ///< the last one
     std::string host_warning_;     ///< the same
+    std::string skip_warning_;     ///< the same
 };
 
 }  // namespace shoal::client

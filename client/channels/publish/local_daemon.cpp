@@ -133,13 +133,36 @@ std::filesystem::path LocalDaemon::folder() const {
 
 std::vector<LocalDaemon::Place> LocalDaemon::places() const {
     const json all = client_->call(
-        "torrent-get", {{"fields", {"id", "name", "downloadDir", "labels", "hashString", "peersConnected"}}});
+        "torrent-get",
+        {{"fields", {"id", "name", "downloadDir", "labels", "hashString", "peersConnected", "shoalSource"}}});
     std::vector<Place> places;
     for (const json& one : all.at("torrents"))
         places.push_back({one.at("id"), one.at("downloadDir").get<std::string>(), one.at("name"),
                           one.at("labels").get<std::vector<std::string>>(), one.at("hashString"),
-                          one.value("peersConnected", 0)});
+                          one.value("peersConnected", 0), one.value("shoalSource", false)});
     return places;
+}
+
+void LocalDaemon::keep_only(const std::string& channel, const std::set<std::string>& kept) {
+    std::vector<Place> served = places();
+    std::erase_if(served, [&](const Place& place) {
+        return place.torrent == torrent_ ||
+               !(place.is_snapshot_of(channel) ||
+                 (place.is_source && std::ranges::count(place.labels, channel) > 0));
+    });
+    std::int64_t last_kept = 0;
+    for (const Place& place : served)
+        if (kept.contains(place.hash)) last_kept = std::max(last_kept, place.torrent);
+    for (Place& place : served) {
+        if (kept.contains(place.hash) || (last_kept != 0 && place.torrent > last_kept)) continue;
+        std::erase(place.labels, channel);
+        if (!place.labels.empty()) {
+            client_->call("torrent-set", {{"ids", {place.torrent}}, {"labels", place.labels}});
+            continue;
+        }
+        remove({place.torrent});
+        if (ContentSnapshot::is_folder(place.folder)) ContentSnapshot::remove(place.folder);
+    }
 }
 
 void LocalDaemon::remove(const std::vector<std::int64_t>& torrents) {

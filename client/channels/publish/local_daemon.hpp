@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,7 @@ class LocalDaemon {
         std::vector<std::string> labels;
         std::string hash;
         int peers = 0;
+        bool is_source = false;  ///< a publisher has added it
 
         [[nodiscard]] bool is_snapshot_of(const std::string& channel) const;
     };
@@ -57,6 +59,12 @@ class LocalDaemon {
     /// Where it serves that content from: a followed channel may have it as a release.
     [[nodiscard]] std::filesystem::path folder() const;
     [[nodiscard]] std::vector<Place> places() const;
+    /// Stops serving the releases of a channel that are not in `kept`, unless another channel has them too.
+    /// It deletes their snapshots, but never a source.
+    /// What was added after the last of the earlier kept releases stays, because another job may be about to
+    /// publish it.
+    /// @param kept  info-hashes; empty: the channel is removed
+    void keep_only(const std::string& channel, const std::set<std::string>& kept);
     /// Their content stays.
     void remove(const std::vector<std::int64_t>& torrents);
     /// Does it serve the content by now? Throws Error where it cannot: say it may not read it.

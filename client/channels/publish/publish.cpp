@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <utility>
@@ -98,69 +99,65 @@ std::optional<Published::Removed> check_removals(const PublishOptions& options,
     return removed;
 }
 
-/// Signs the head again if it is old, ends its staging, or did not reach the trackers. They may find a head
-/// too old that they never had.
-/// @param last_wave  ends the staging; none: the head keeps its wave
-void refresh_head(const Publisher& publisher, CurrentHead& current,
-                  const std::optional<channel::Wave>& last_wave, const std::string& manifest, bool others) {
+/// Signs the head again if it is old, if `step` changes it, or if it did not reach the trackers. They may
+/// find a head too old that they never had.
+void refresh_head(const Publisher& publisher, CurrentHead& current, const ChangeStep* step,
+                  const std::string& manifest, bool others) {
     SaidHead& said = current.said;
     const channel::Head& head = said.head.head;
     const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
-    if (!old && !last_wave && current.at_trackers) return;
-    const std::optional<channel::InfoHash> torrent =
-        last_wave ? said.release->release.info_hash_v1 : head.info_hash;
+    const bool changes = step != nullptr && step->sends;
+    if (!old && !changes && current.at_trackers) return;
+    const auto change = changes ? std::optional(step->change) : std::nullopt;
+    const auto wave = changes ? step->wave : head.wave;
+    const bool ends_staging = head.staged() && wave->share == channel::kBuckets;
     const channel::SignedHead again =
-        publisher.sign(head.sequence + 1, head.newest(), last_wave ? last_wave : head.wave, torrent);
+        publisher.sign(head.sequence + 1, head.newest(), wave,
+                       ends_staging ? said.release->release.info_hash_v1 : head.info_hash);
     if (current.at_trackers)
-        publisher.point(again);
+        publisher.point(again, change);
     else
-        current.at_trackers = publisher.publish({again, *said.release, manifest}, others);
+        current.at_trackers = publisher.publish({again, *said.release, manifest}, others, change);
     said.head = again;
 }
 
-/// @param announced  gets the head that is current afterwards, and the release to return to
+bool waits_for_hosts(const PublishOptions& options, const Announced& announced) {
+    return options.wait || (!announced.by_daemon && !options.seeding.seed_for && !options.watch);
+}
+
+/// @param announced  gets the head that is current afterwards, and its step
 Published make_current(const PublishOptions& options, const Publisher& publisher, ChannelState state,
                        const std::string& last_manifest, ReleaseContent& content, Announced& announced) {
     const std::string& manifest = content.seed().manifest;
     // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
     const bool others = options.seeding.profile.dht;
     auto& current = state.current;
-    const auto in_use = state.release_in_use();
-    // Where an earlier run was killed after it had published: the same command only seeds.
-    if (is_current(current, manifest) && !state.is_superseded()) {
-        const channel::Head& head = current->said.head.head;
-        std::optional<channel::Wave> last_wave;
-        if (head.staged() && !options.staged) {
-            // Staging leaves hosts assigned to a release that they may have rejected. A rollout that has
-            // begun has chosen the release to return to.
-            const bool has_begun = !channel::is_for_nobody(*head.wave);
-            announced.previous = has_begun || in_use == head.newest() ? head.wave->others : in_use;
-            last_wave = channel::Wave{channel::kBuckets, {}, announced.previous};
-        }
-        refresh_head(publisher, *current, last_wave, manifest, others);
+    const bool repeats = is_current(current, manifest) && !state.is_superseded();
+    ChangeStep& step = announced.step =
+        plan_change(state, {channel::Change::Action::kPublish,
+                            repeats ? std::optional(current->said.head.head.release) : std::nullopt,
+                            options.staged, waits_for_hosts(options, announced), options.limits.retry});
+    if (repeats) {
+        const bool switches = current->said.head.head.staged() && !options.staged;
+        refresh_head(publisher, *current, &step, manifest, others);
         const SaidHead& said = announced.said.emplace(std::move(current->said));
-        return result_of(last_wave ? Outcome::kSwitched : Outcome::kThere, said.release->release,
+        return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
     }
     const auto removed = check_removals(options, current, manifest, last_manifest);
     const auto to_fetch = to_fetch_after(current, manifest);
     const channel::SignedRelease made =
-        publisher.sign(next_release(options, publisher, state, in_use, manifest));
-    announced.previous = in_use;
-    std::optional<channel::Wave> wave;
+        publisher.sign(next_release(options, publisher, state, step.change.previous, manifest));
+    step.change.desired = made.name();
     std::optional<channel::InfoHash> torrent = made.release.info_hash_v1;
-    if (options.staged && current && !state.is_superseded()) {
-        // Staging assigns no host another release, not even one that is still downloading its own.
-        announced.previous = current->everybodys();
+    if (step.wave && current && step.wave->others == current->everybodys())
         torrent = current->said.head.head.info_hash;
-    } else if (options.staged) {
-        torrent = announced.previous ? publisher.torrent_of(*announced.previous) : std::nullopt;
-    }
-    if (options.staged) wave = channel::Wave{0, {}, announced.previous};
+    else if (step.wave)
+        torrent = step.wave->others ? publisher.torrent_of(*step.wave->others) : std::nullopt;
     const std::int64_t sequence = state.sequence_for_next_release();
-    announced.said = {publisher.sign(sequence, made.name(), std::move(wave), torrent), made};
+    announced.said = {publisher.sign(sequence, made.name(), step.wave, torrent), made};
     content.require_unchanged();
-    publisher.publish({announced.said->head, made, manifest}, others);
+    publisher.publish({announced.said->head, made, manifest}, others, step.change);
     return result_of(Outcome::kNew, made.release, sequence, to_fetch, removed);
 }
 
@@ -180,7 +177,7 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
     }
     const auto removed = check_removals(options, current, manifest, {});
     const channel::SignedRelease made =
-        publisher.sign(next_release(options, publisher, state, state.release_in_use(), manifest));
+        publisher.sign(next_release(options, publisher, state, stable_release(state), manifest));
     content.require_unchanged();
     publisher.trackers().offer(made, manifest);
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
@@ -192,13 +189,28 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
     const auto on_event = [&job, head](const RolloutEvent& event) {
         // In a job's report, "stopped" is the end of seeding.
         job.report.hosts_reported(job.facts, event.name == "stopped" ? "rolled_back" : event.name,
-                                  head.channel, head.release, event.text, event.counts);
+                                  head.channel, head.release, event.text, event.counts, event.skipped);
     };
     const auto progress = [&job](const std::string& text) { job.report.tell(text); };
     FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
-    wait.start(head.sequence, head.newest(), announced.previous);
+    wait.start(head.sequence, announced.step);
     if (head.staged()) wait.expect(fmt::format("release {}", head.release), {});
     return wait;
+}
+
+void wait_and_finish(FleetWait& wait, const PublishOptions& options) {
+    wait.until_ready();
+    if (!options.staged) wait.finish();  // otherwise the rollout does
+}
+
+void drop_old_releases(const Publisher& publisher, LocalDaemon& daemon, Job& job) {
+    try {
+        const ChannelTrackers trackers = publisher.trackers().without_warnings();
+        daemon.keep_only(publisher.root().name, trackers.kept_torrents(trackers.history()));
+    } catch (const Error& failure) {
+        job.warn()(
+            fmt::format("{}: the daemon serves older releases until the next publication", failure.what()));
+    }
 }
 
 /// Fails before the content is hashed if a tracker would refuse its manifest.
@@ -222,8 +234,7 @@ manifest::CreateOptions release_options(const Publisher& publisher, const Publis
     create.trackers = {publisher.trackers().announce_urls()};
     create.chunk_index = true;
     // Publishing changes these, so content that included them would never be the same twice.
-    for (const char* ending : {".said", ".seen", ".back", ".hashes", ".mounts"})
-        create.ignore.push_back(publisher.beside(ending));
+    std::ranges::move(publisher.files().all(), std::back_inserter(create.ignore));
     return create;
 }
 
@@ -235,13 +246,12 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
     announced.by_daemon = !options.seeding.seed_for && !options.no_daemon &&
                           content.hand_over(publisher.root().name, options.seeding, job.stop);
     ChannelState state = read_state(publisher, job.stop, job.warn());
-    const bool serves_hosts =
-        !announced.by_daemon && !options.seeding.seed_for && !options.watch && !state.hosts.empty();
+    const bool has_hosts = !state.hosts.empty();
     Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
                                                               last_manifest, content, announced)
                                                : offer(options, publisher, state, content);
     result.snapshot = content.source_is_free();
-    result.waits = announced.said && (options.wait || serves_hosts);
+    result.waits = announced.said && waits_for_hosts(options, announced) && (options.wait || has_hosts);
     job.report.published(job.facts, result);
     return announced;
 }
@@ -250,7 +260,7 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishO
                                       const std::string& manifest) {
     auto current = publisher.current();
     if (current && (current->at_trackers || is_current(current, manifest)))
-        refresh_head(publisher, *current, std::nullopt, manifest, options.seeding.profile.dht);
+        refresh_head(publisher, *current, nullptr, manifest, options.seeding.profile.dht);
     return current;
 }
 
@@ -259,12 +269,11 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     if (options.wait && !publisher.signs_heads())
         throw Error(ExitCode::kUsage, "--wait", "this key may only sign releases, so no host will switch",
                     "add --key with a head key, or run 'shoal rollout' afterwards");
-    static_cast<void>(FailureLimit(options.limits.stop_at));  // fails before anything is published
+    options.limits.validate();  // fails before anything is published
     if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
-    const channel::Root& root = publisher.root();
     const manifest::CreateOptions create = release_options(publisher, options);
     job.facts.name = sources::LocalSource(create.content).name();
-    SourceRecord record(publisher.beside(".hashes"));
+    SourceRecord record(publisher.files().hashes());
     PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
     manifest::Walk listed = list_checked(prepare);
     const auto current = publisher.current_without_warnings();
@@ -274,7 +283,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
     };
-    SourceMounts mounts(create, {publisher.beside(".mounts"), false, last_release, job.warn()});
+    SourceMounts mounts(create, {publisher.files().mounts(), false, last_release, job.warn()});
     if (!copy && !listed.single_file) mounts.require_present();
     require_size_accepted(publisher, prepare.create, listed);
     // The hard links of an interrupted run have changed the ctimes of a copy, whose files are never
@@ -308,12 +317,12 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
             job.report.tell(
                 fmt::format("the daemon serves {}: leave it unchanged until the followers have it",
                             printable(create.content.string())));
-        content.published(root.name, static_cast<std::size_t>(root.keep));
-        if (options.wait)
-            wait_for_hosts(publisher, options, announced, job, [&](auto time) {
-                return job.stop.wait_for(time);
-            }).until_ready();
-        return;
+        LocalDaemon daemon = content.leave_with_daemon();
+        drop_old_releases(publisher, daemon, job);
+        if (!options.wait) return;
+        FleetWait wait = wait_for_hosts(publisher, options, announced, job,
+                                        [&](auto time) { return job.stop.wait_for(time); });
+        return wait_and_finish(wait, options);
     }
     const std::optional<SaidHead>& said = announced.said;
     copy.reset();  // the next command need not wait until the snapshot has been served
@@ -324,7 +333,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     FleetWait wait =
         wait_for_hosts(publisher, options, announced, job, [&](auto time) { return !seeding.step(time); });
     const bool timed = options.seeding.seed_for.has_value();
-    if (options.wait || !timed) wait.until_ready();
+    if (options.wait || !timed) wait_and_finish(wait, options);
     if (!timed) return seeding.finish();
     seeding.run();
     if (!options.wait && !job.stop.requested()) wait.require_no_failure();

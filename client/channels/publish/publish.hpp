@@ -41,8 +41,7 @@ manifest::CreateOptions release_options(const Publisher& publisher, const Publis
 struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it
-    /// To which hosts return if the release fails. None also if this call has assigned them nothing new.
-    std::optional<channel::ReleaseName> previous{};
+    ChangeStep step{};
 };
 
 /// Gives watched content to the local daemon if there is one, signs and sends the release, and reports it.

@@ -1,7 +1,12 @@
 #include "client/channels/publish/publisher.hpp"
 
+#include <pwd.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
 #include <fmt/format.h>
 
+#include <array>
 #include <ctime>
 #include <utility>
 
@@ -15,6 +20,20 @@
 #include "common/text/parse_json.hpp"
 
 namespace shoal::client {
+namespace {
+
+std::string user_and_machine() {
+    utsname machine{};
+    ::uname(&machine);
+    passwd entry{};
+    passwd* user = nullptr;
+    std::array<char, 4096> buffer{};
+    ::getpwuid_r(::geteuid(), &entry, buffer.data(), buffer.size(), &user);
+    return fmt::format("{}@{}", user != nullptr ? user->pw_name : std::to_string(::geteuid()),
+                       std::data(machine.nodename));
+}
+
+}  // namespace
 
 Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
     : file_(std::make_unique<const ChannelFile>(load_newest_channel(options.channel, options.fleet, warn))),
@@ -59,8 +78,8 @@ std::optional<LocalDaemon> Publisher::local_daemon() const {
 std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& trackers, const Warn& warn) const {
     constexpr std::size_t kMostSaid = std::size_t{16} << 10;
     std::optional<SaidHead> said;
-    if (is_there(said_path()))
-        said = read_said(read_file(said_path(), kMostSaid), root(), said_path().string());
+    if (is_there(files().said()))
+        said = read_said(read_file(files().said(), kMostSaid), root(), files().said().string());
     try {
         auto newest = trackers.current();
         if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence))
@@ -86,10 +105,11 @@ std::vector<HostStatus> Publisher::hosts() const {
     return read_hosts(trackers_.without_warnings().ask("hosts"), std::time(nullptr));
 }
 
-bool Publisher::publish(const channel::Publication& publication, bool others) const {
+bool Publisher::publish(const channel::Publication& publication, bool others,
+                        const std::optional<channel::Change>& change) const {
     std::optional<Error> away;
     try {
-        trackers_.publish(publication);
+        trackers_.publish(publication, signed_change(change, publication.head.head.sequence));
     } catch (const Error& failure) {
         if (failure.code() != ExitCode::kNoPeer) throw;
         away = failure;
@@ -104,10 +124,11 @@ bool Publisher::publish(const channel::Publication& publication, bool others) co
     return false;
 }
 
-void Publisher::point(const channel::SignedHead& head, bool urgent) const {
+void Publisher::point(const channel::SignedHead& head, const std::optional<channel::Change>& change) const {
     try {
-        trackers_.point(head);
+        trackers_.point(head, signed_change(change, head.head.sequence));
     } catch (const Error& failure) {
+        const bool urgent = change && change->state == channel::Change::State::kUndone;
         if (urgent && failure.code() == ExitCode::kNoPeer) tell_others({head, std::nullopt});
         throw;
     }
@@ -124,12 +145,19 @@ std::vector<std::string> Publisher::items_of(const SaidHead& said) const {
 
 bool Publisher::tell_others(const SaidHead& said) const {
     try {
-        write_file_atomically(said_path(), write_said(said), Overwrite::kYes);
+        write_file_atomically(files().said(), write_said(said), Overwrite::kYes);
     } catch (const Error& failure) {
         warn_(fmt::format("{}: this host cannot publish while the trackers are down", failure.what()));
     }
     auto daemon = local_daemon();
     return daemon && daemon->say(root().name, items_of(said));
+}
+
+std::string Publisher::signed_change(std::optional<channel::Change> change, std::int64_t sequence) const {
+    if (!change) return {};
+    change->sequence = sequence;
+    change->user = user_and_machine();
+    return channel::sign_change(*change, root().name, head_key_.value());
 }
 
 channel::SignedRelease Publisher::sign(const channel::Release& release) const {

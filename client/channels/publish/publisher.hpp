@@ -11,6 +11,7 @@
 #include "channel/head.hpp"
 #include "client/channels/publish/channel_file.hpp"
 #include "client/channels/publish/local_daemon.hpp"
+#include "client/channels/publish/publisher_files.hpp"
 #include "client/channels/tracker_api/channel_trackers.hpp"
 #include "client/channels/tracker_api/rollout_waves.hpp"
 #include "client/channels/tracker_api/said_head.hpp"
@@ -59,11 +60,12 @@ class ChannelControl {
     [[nodiscard]] virtual std::vector<HostStatus> hosts() const = 0;
     [[nodiscard]] virtual std::optional<channel::InfoHash> torrent_of(
         const channel::ReleaseName& release) const = 0;
-    /// Signs and sends a head for a release that the trackers keep.
-    /// @param urgent  if no tracker can be reached, the DHT and peers get the head before the Error is thrown
-    virtual void send_head(std::int64_t sequence, const channel::ReleaseName& release,
-                           const std::optional<channel::Wave>& wave,
-                           const std::optional<channel::InfoHash>& torrent, bool urgent) const = 0;
+    /// Signs and sends a change and its head, for a release that the trackers keep. If no tracker can be
+    /// reached, the DHT and peers still get the head of a change that was undone.
+    virtual void send_head(const channel::Change& change, const std::optional<channel::Wave>& wave,
+                           const std::optional<channel::InfoHash>& torrent) const = 0;
+    /// Signs and sends a later state of the current head's change.
+    virtual void record(const channel::Change& change) const = 0;
 };
 
 /// Who says in a channel which release is the current one: its root, the keys that may, and its trackers.
@@ -77,10 +79,7 @@ class Publisher final : public ChannelControl {
 
     [[nodiscard]] const channel::Root& root() const override { return file_->root.root; }
     [[nodiscard]] const ChannelTrackers& trackers() const { return trackers_; }
-    /// A file of this machine's own beside the channel's: NAME.channel and this ending.
-    [[nodiscard]] std::filesystem::path beside(std::string_view ending) const {
-        return file_->path.string().append(ending);
-    }
+    [[nodiscard]] PublisherFiles files() const { return {file_->path}; }
     /// Connects to the daemon of this host. It warns once about one that cannot be used.
     [[nodiscard]] std::optional<LocalDaemon> local_daemon() const;
     /// False: others say which release is the current one.
@@ -100,17 +99,20 @@ class Publisher final : public ChannelControl {
         const channel::ReleaseName& release) const override {
         return trackers_.package(release).release.release.info_hash_v1;
     }
-    void send_head(std::int64_t sequence, const channel::ReleaseName& release,
-                   const std::optional<channel::Wave>& wave, const std::optional<channel::InfoHash>& torrent,
-                   bool urgent) const override {
-        point(sign(sequence, release, wave, torrent), urgent);
+    void send_head(const channel::Change& change, const std::optional<channel::Wave>& wave,
+                   const std::optional<channel::InfoHash>& torrent) const override {
+        point(sign(change.sequence, change.assigned(), wave, torrent), change);
+    }
+    void record(const channel::Change& change) const override {
+        trackers_.record(signed_change(change, change.sequence));
     }
 
     /// @param others  followers hear of it also where no tracker can be told, and there is no daemon
     /// @return whether a tracker has it
-    bool publish(const channel::Publication& publication, bool others) const;
+    bool publish(const channel::Publication& publication, bool others,
+                 const std::optional<channel::Change>& change = {}) const;
     /// The head alone, of a release that the trackers keep.
-    void point(const channel::SignedHead& head, bool urgent = false) const;
+    void point(const channel::SignedHead& head, const std::optional<channel::Change>& change = {}) const;
     /// For the DHT and for peers: mutable items of BEP 44.
     [[nodiscard]] std::vector<std::string> items_of(const SaidHead& said) const;
 
@@ -124,9 +126,11 @@ class Publisher final : public ChannelControl {
   private:
     [[nodiscard]] std::optional<CurrentHead> read_current(const ChannelTrackers& trackers,
                                                           const Warn& warn) const;
+    /// Adds the user and the sequence. Returns an empty string for no change.
+    [[nodiscard]] std::string signed_change(std::optional<channel::Change> change,
+                                            std::int64_t sequence) const;
     /// Keeps it for current(), and gives it to the daemon of this machine. False where there is none.
     bool tell_others(const SaidHead& said) const;
-    [[nodiscard]] std::filesystem::path said_path() const { return beside(".said"); }
 
     std::unique_ptr<const ChannelFile> file_;  ///< stays where it is: the trackers refer to its root
     std::optional<channel::SecretKey> release_key_;

@@ -87,20 +87,4 @@ LocalDaemon ReleaseContent::leave_with_daemon() {
     return daemon;
 }
 
-void ReleaseContent::published(const std::string& channel, std::size_t keep) {
-    LocalDaemon daemon = leave_with_daemon();
-    if (!ContentSnapshot::is_folder(served_in_)) return;
-    ContentSnapshot::note_served(served_in_);
-    std::vector<LocalDaemon::Place> snapshots;
-    for (LocalDaemon::Place& place : daemon.places())
-        if (place.is_snapshot_of(channel)) snapshots.push_back(std::move(place));
-    std::sort(snapshots.begin(), snapshots.end(), [](const auto& one, const auto& other) {
-        return ContentSnapshot::served_since(one.folder) > ContentSnapshot::served_since(other.folder);
-    });
-    for (std::size_t i = keep; i < snapshots.size(); ++i) {
-        daemon.remove({snapshots[i].torrent});
-        ContentSnapshot::remove(snapshots[i].folder);
-    }
-}
-
 }  // namespace shoal::client

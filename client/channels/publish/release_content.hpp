@@ -14,8 +14,8 @@
 namespace shoal::client {
 
 /// What a publisher has given us to publish, and who serves it: the daemon of this machine, or we. It is a
-/// snapshot where the file system can make one, else the publisher's own files. The daemon serves as many
-/// snapshots of a channel as the channel keeps releases. What was not published goes with this object.
+/// snapshot where the file system can make one, else the publisher's own files.
+/// What was not published goes with this object.
 class ReleaseContent {
   public:
     using FindDaemon = std::function<std::optional<LocalDaemon>()>;
@@ -35,9 +35,6 @@ class ReleaseContent {
     [[nodiscard]] bool source_is_free() const;
     /// Lets the daemon go on serving it after this object ends, and returns that daemon.
     LocalDaemon leave_with_daemon();
-    /// The same, and deletes older snapshots.
-    /// @param keep  releases
-    void published(const std::string& channel, std::size_t keep);
 
   private:
     std::filesystem::path source_;

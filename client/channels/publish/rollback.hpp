@@ -4,23 +4,25 @@
 #include <functional>
 #include <optional>
 
-#include "client/channels/publish/publisher.hpp"
+#include "client/channels/publish/fleet_wait.hpp"
 #include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
 
-struct RolledBack {
-    channel::Head head;
-    std::optional<std::int64_t>
-        after;             ///< the release that was the current one; none: a new root took it away
-    bool already = false;  ///< an earlier call had done it, and was interrupted
+struct RollbackOptions : WaitLimits {
+    std::optional<std::int64_t> release;  ///< none: the last one that the fleet used before the current one
+    bool wait = false;
 };
 
-/// Makes an older release the current one. Throws Error.
-/// @param release  its number; none: the last one that the fleet used before the current one
-/// @param done  is called before the rollback counts as complete, so that a repeated call after a crash does
-/// not go back further. It may wait for the hosts.
-void roll_back(const Publisher& publisher, std::optional<std::int64_t> release,
-               const std::function<void(const RolledBack&)>& done, const StopSignal& stop, const Warn& warn);
+struct RolledBack {
+    channel::Head head;
+    std::int64_t from = 0;  ///< the release that was the current one; 0: a new root took it away
+    bool already = false;   ///< an earlier job has sent this head
+};
+
+/// Makes an older release the current one. Throws Error, also as FleetWait does.
+/// @param on_sent  is called before the wait
+void roll_back(const Publisher& publisher, const RollbackOptions& options, const WaitCalls& calls,
+               const std::function<void(const RolledBack&)>& on_sent, const StopSignal& stop);
 
 }  // namespace shoal::client

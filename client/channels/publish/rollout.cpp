@@ -12,45 +12,19 @@
 namespace shoal::client {
 namespace {
 
-/// Where a rollout begins.
-struct RolloutStart {
-    channel::ReleaseName release;
-    std::optional<channel::ReleaseName> previous;  ///< none: it is the first one
-    std::optional<channel::Wave> reached;          ///< by an earlier command
-};
-
-RolloutStart find_start(const ChannelState& state, const std::string& name, const RolloutOptions& options) {
-    const ChannelTrackers::History& history = state.history;
+void require_releases(const ChannelState& state, const std::string& name) {
     // Who may not sign heads has left the channel's first releases at the trackers.
-    const bool first = !state.current && history.sequence == 0 && !history.releases.empty();
-    if (!state.current && !first)
-        throw Error(
-            ExitCode::kUsage, name, "has no current release",
-            "publish one with 'shoal publish --staged'; if a new root dropped the current release, first "
-            "choose another with 'shoal rollback'");
-    const std::string what = fmt::format("release {}", options.release);
-    const auto kept = std::ranges::find(history.releases, options.release, &channel::ReleaseName::number);
-    if (kept == history.releases.end())
-        throw Error(ExitCode::kUsage, what, "the trackers do not have it",
-                    "'shoal channel status' lists their releases");
-    RolloutStart start{*kept, {}, {}};
-    if (first) return start;
-    const channel::Head& head = state.current->said.head.head;
-    if (start.release == head.newest()) start.reached = head.wave;
-    start.previous = start.reached ? start.reached->others : state.current->everybodys();
-    if (start.release == start.previous)
-        throw Error(ExitCode::kUsage, what, "is already fully rolled out",
-                    "publish the next release with --staged");
-    const bool has_begun = start.reached && !channel::is_for_nobody(*start.reached);
-    if (const auto in_use = state.release_in_use(); !has_begun && !options.staged && in_use != start.release)
-        start.previous = in_use;
-    return start;
+    if (state.current || (state.history.sequence == 0 && !state.history.releases.empty())) return;
+    throw Error(ExitCode::kUsage, name, "has no current release",
+                "publish one with 'shoal publish --staged'; if a new root dropped the current release, first "
+                "choose another with 'shoal rollback'");
 }
 
 /// A rollout that was interrupted goes on: no host that has switched is to go back for it.
 std::size_t first_wave(const std::vector<channel::Wave>& waves, const std::optional<channel::Wave>& reached) {
+    if (!reached) return waves.size() - 1;
     std::size_t first = 0;
-    for (std::size_t i = 1; reached && i < waves.size(); ++i)
+    for (std::size_t i = 1; i < waves.size(); ++i)
         if (reached->share == channel::kBuckets ||
             (waves[i].share <= reached->share && std::ranges::includes(reached->labels, waves[i].labels)))
             first = i;
@@ -92,38 +66,38 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
     const std::vector<channel::Wave> asked =
         options.staged ? std::vector<channel::Wave>(1) : parse_waves(options.waves);
     const ChannelState state = read_state(control, stop, calls.warn);
-    const RolloutStart start = find_start(state, name, options);
-    const auto torrent = control.torrent_of(start.release);
+    require_releases(state, name);
+    const ChangeStep step = plan_change(state, {channel::Change::Action::kRollout, options.release,
+                                                options.staged, true, options.retry, std::time(nullptr)});
+    const auto torrent = control.torrent_of(step.change.assigned());
     require_hosts(state.hosts, asked.back(), name, wait.since());
+    wait.start(step.sends ? state.next_sequence() - 1 : state.current.value().said.head.head.sequence, step);
     if (options.staged) {
-        // Whoever has switched to it already is not to go back for this.
-        const bool sends = !start.reached || channel::is_for_nobody(*start.reached);
-        wait.start(sends ? state.next_sequence() - 1 : state.current.value().said.head.head.sequence,
-                   start.release, start.previous);
-        wait.expect(fmt::format("release {}", options.release), {});
-        if (sends) wait.send_head(torrent);
-        wait.until_ready();
-        return;
+        const std::string title = fmt::format("release {}", options.release);
+        if (step.wave) wait.expect(title, *step.wave);  // no host that has switched is to go back
+        if (step.sends) wait.send_head(torrent);
+        wait.expect(title, {});
+        return wait.until_ready();
     }
     const std::vector<channel::Wave> waves = widen_to_hosts(asked, state.hosts, name);
-    wait.start(state.next_sequence() - 1, start.release, start.previous);
-    std::size_t failed = 0;
-    for (std::size_t i = first_wave(waves, start.reached); i < waves.size(); ++i) {
+    for (std::size_t i = first_wave(waves, step.wave); i < waves.size(); ++i) {
         const std::string title = fmt::format("wave {} of {}", i + 1, waves.size());
         wait.expect(title, waves[i]);
-        wait.send_head(torrent);
+        if (step.sends) wait.send_head(torrent);
         calls.on_event(
             {"wave",
              fmt::format("{}: release {} for {}{}", title, options.release, describe_wave(waves[i]),
                          waves[i] == asked[i] ? "" : ", which is the smallest share with a host"),
              {{"wave", i + 1}, {"of", waves.size()}}});
-        failed = wait.until_ready();
-        if (i + 1 < waves.size() || options.soak.count() > 0) failed = wait.soak(options.soak);
+        wait.until_ready();
+        if (step.decides && (i + 1 < waves.size() || options.soak.count() > 0)) wait.soak(options.soak);
     }
-    calls.on_event({"done",
-                    fmt::format("{} release {} is everywhere{}", name, options.release,
-                                failed == 0 ? "" : " except on " + count_of(failed, "failed host")),
-                    {}});
+    wait.finish();
+    const std::size_t failed = wait.result().failed.size();
+    wait.report({"done",
+                 fmt::format("{} release {} is everywhere{}", name, options.release,
+                             failed == 0 ? "" : " except on " + count_of(failed, "failed host")),
+                 {}});
 }
 
 }  // namespace shoal::client

@@ -19,7 +19,7 @@ SelectionPublisher::SelectionPublisher(const std::filesystem::path& path, const 
       options_(options),
       job_(job),
       warnings_(warnings),
-      record_(upkeep.publisher().beside(".hashes")) {
+      record_(upkeep.publisher().files().hashes()) {
     SeedingOptions seeding = options.seeding;
     seeding.max_rechecks = 0;
     seeder_.emplace(std::move(seeding), static_cast<SeedListener&>(*this));

@@ -6,7 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "channel/change.hpp"
 #include "common/base/error.hpp"
+#include "common/text/base64.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
@@ -41,11 +43,14 @@ ChannelTracker::ChannelTracker(std::string_view announce_url, const FleetAccess&
       takes_token_(token.has_value()) {}
 
 ChannelTracker::Answer ChannelTracker::call(const std::string& method, const std::string& path,
-                                            std::string_view body, std::chrono::milliseconds timeout) const {
+                                            std::string_view body, std::chrono::milliseconds timeout,
+                                            std::string_view change) const {
     fetch::HttpRequest request = api_.request(method, "channels" + path);
     request.body = body;
     request.timeout = timeout;
     request.headers.emplace_back("Content-Type: application/octet-stream");
+    if (!change.empty())
+        request.headers.push_back(fmt::format("{}: {}", channel::kChangeHeader, encode_base64(change)));
     request.advice = "is shoal-tracker running there? The channel's file names the address";
     fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
     // The tracker explains its errors, so this one is the proxy's: it must not count as a refused signature.
@@ -151,6 +156,11 @@ void ChannelTracker::send_heartbeat(const std::string& name, std::string_view js
     if (answer.head.status != 200 && answer.head.status != 405) refuse(answer);
 }
 
+void ChannelTracker::send_change(const std::string& name, std::string_view change) const {
+    const Answer answer = call("POST", "/" + name + "?change", change);
+    if (answer.head.status != 200 && answer.head.status != 201 && answer.head.status != 405) refuse(answer);
+}
+
 void ChannelTracker::require_size_accepted(const std::string& name, std::uint64_t bytes) const {
     constexpr std::uint64_t kAlwaysAccepted = 1U << 20;
     constexpr std::uint64_t kMaxProbeBytes = 17U << 20;  // above every limit except the ceiling
@@ -166,8 +176,9 @@ void ChannelTracker::require_size_accepted(const std::string& name, std::uint64_
         "tracker must also be newer than 0.4.0");
 }
 
-void ChannelTracker::send(const std::string& method, const std::string& path, std::string_view body) const {
-    const Answer answer = call(method, path, body);
+void ChannelTracker::send(const std::string& method, const std::string& path, std::string_view body,
+                          std::string_view change) const {
+    const Answer answer = call(method, path, body, {}, change);
     if (answer.head.status != 200 && answer.head.status != 201) refuse(answer);
 }
 

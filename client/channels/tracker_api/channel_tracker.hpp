@@ -64,23 +64,27 @@ class ChannelTracker {
     /// Throws Error (kUsage) if the tracker refuses a manifest of this size from this caller.
     void require_size_accepted(const std::string& name, std::uint64_t bytes) const;
     void send_root(std::string_view file) const { send("POST", "", file); }
-    void send_publication(const std::string& name, std::string_view bytes) const {
-        send("PUT", "/" + name, bytes);
+    /// @param change  a signed channel::Change, which older trackers ignore; may be empty
+    void send_publication(const std::string& name, std::string_view bytes, std::string_view change) const {
+        send("PUT", "/" + name, bytes, change);
     }
     /// A channel::Package, for a head that comes later.
     void send_package(const std::string& name, std::string_view bytes) const {
         send("PUT", "/" + name + "?release", bytes);
     }
     /// Of a release that the tracker keeps.
-    void send_head(const std::string& name, std::string_view bytes) const {
-        send("PUT", "/" + name + "?head", bytes);
+    void send_head(const std::string& name, std::string_view bytes, std::string_view change) const {
+        send("PUT", "/" + name + "?head", bytes, change);
     }
+    /// A later state of the current head's change. A tracker that is too old for it is not an error.
+    void send_change(const std::string& name, std::string_view change) const;
 
   private:
     using Answer = fetch::HttpAnswer;
     [[nodiscard]] Answer call(const std::string& method, const std::string& path, std::string_view body,
-                              std::chrono::milliseconds timeout = {}) const;
-    void send(const std::string& method, const std::string& path, std::string_view body) const;
+                              std::chrono::milliseconds timeout = {}, std::string_view change = {}) const;
+    void send(const std::string& method, const std::string& path, std::string_view body,
+              std::string_view change = {}) const;
     [[noreturn]] void refuse(const Answer& answer) const;
 
     std::string url_;  ///< of /api/v1/channels

@@ -10,12 +10,29 @@
 
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "common/base/error.hpp"
+#include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::client {
+
+namespace {
+
+std::optional<channel::Change> change_in(const nlohmann::json& status, const channel::Root& root) {
+    const nlohmann::json change = status.value("change", nlohmann::json());
+    if (!change.is_object()) return std::nullopt;
+    return channel::read_change(decode_base64(change.value("signed", "")).value_or(""), root);
+}
+
+std::string announced_hash(const channel::Release& release) {
+    constexpr std::size_t kDigits = 40;  // a v2 hash is truncated in announces (BEP 52)
+    return release.info_hash_v1 ? hex(channel::view(*release.info_hash_v1))
+                                : hex(channel::view(release.info_hash_v2.value())).substr(0, kDigits);
+}
+
+}  // namespace
 
 std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std::int64_t now) {
     return read_tracker_json("the tracker", [&] {
@@ -100,11 +117,15 @@ ChannelTrackers::History ChannelTrackers::history() const {
         history.used.add(status.value("highest_release", std::int64_t{0}),
                          status.value("highest_sequence", sequence));
         history.awaits_reports |= status.value("awaits_reports", false);
+        history.records_changes |= status.contains("change");
+        const auto change = change_in(status, root_);
+        if (change && (!history.change || change->is_later_than(*history.change))) history.change = change;
         std::optional<channel::ReleaseName> last;
         for (const auto& one : status.at("releases")) {
             channel::ReleaseName name{one.value("number", std::int64_t{0})};
             if (!read_hex(one.value("digest", std::string()), name.digest)) continue;
             all.emplace(name.number, name.digest);
+            if (one.contains("info_hash")) history.info_hashes[name.digest] = one.at("info_hash");
             if (one.value("published_at", std::int64_t{0}) != 0) last = name;  // 0: it waits for a rollout
         }
         if (last && sequence > last_sequence) {
@@ -120,11 +141,18 @@ ChannelTrackers::History ChannelTrackers::history() const {
     return history;
 }
 
+std::set<std::string> ChannelTrackers::kept_torrents(const History& history) const {
+    std::set<std::string> hashes;
+    for (const channel::ReleaseName& name : history.releases) {
+        const auto listed = history.info_hashes.find(name.digest);
+        hashes.insert(listed != history.info_hashes.end() ? listed->second
+                                                          : announced_hash(package(name).release.release));
+    }
+    return hashes;
+}
+
 bool ChannelTrackers::has_no_seed(const channel::Release& release) const {
-    constexpr std::size_t kDigits = 40;  // a v2 hash is truncated in announces (BEP 52)
-    const std::string hash = release.info_hash_v1
-                                 ? hex(channel::view(*release.info_hash_v1))
-                                 : hex(channel::view(release.info_hash_v2.value())).substr(0, kDigits);
+    const std::string hash = announced_hash(release);
     return std::all_of(trackers_.begin(), trackers_.end(), [&](const ChannelTracker& tracker) {
         try {
             return tracker.seeds(hash) == 0;
@@ -217,9 +245,9 @@ void ChannelTrackers::report_watcher(std::string_view problem, bool stopped) con
     }
 }
 
-void ChannelTrackers::publish(const channel::Publication& publication) const {
+void ChannelTrackers::publish(const channel::Publication& publication, std::string_view change) const {
     const std::string bytes = channel::write_publication(publication);
-    each([&](const ChannelTracker& tracker) { tracker.send_publication(root_.name, bytes); });
+    each([&](const ChannelTracker& tracker) { tracker.send_publication(root_.name, bytes, change); });
     *last_ = publication;
 }
 
@@ -238,7 +266,11 @@ void ChannelTrackers::offer(const channel::SignedRelease& release, std::string_v
     each([&](const ChannelTracker& tracker) { tracker.send_package(root_.name, bytes); });
 }
 
-void ChannelTrackers::point(const channel::SignedHead& head) const {
+void ChannelTrackers::record(std::string_view change) const {
+    each([&](const ChannelTracker& tracker) { tracker.send_change(root_.name, change); });
+}
+
+void ChannelTrackers::point(const channel::SignedHead& head, std::string_view change) const {
     const std::string digest = hex(channel::view(head.head.digest));
     const ChannelTracker* keeper = nullptr;
     std::vector<const ChannelTracker*> without;
@@ -247,7 +279,7 @@ void ChannelTrackers::point(const channel::SignedHead& head) const {
         if (tracker.ask(root_.name, "status").find("\"digest\":\"" + digest) == std::string::npos)
             return without.push_back(&tracker);
         keeper = &tracker;
-        tracker.send_head(root_.name, channel::write_head(head));
+        tracker.send_head(root_.name, channel::write_head(head), change);
     });
     if (without.empty()) return;
     if (keeper == nullptr)
@@ -257,7 +289,7 @@ void ChannelTrackers::point(const channel::SignedHead& head) const {
                                                      kMaxManifestOfRelease, keeper->url());
     const std::string whole =
         channel::write_publication({head, std::move(package.release), std::move(package.manifest)});
-    for (const ChannelTracker* const tracker : without) tracker->send_publication(root_.name, whole);
+    for (const ChannelTracker* const tracker : without) tracker->send_publication(root_.name, whole, change);
 }
 
 }  // namespace shoal::client

@@ -3,13 +3,16 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "channel/change.hpp"
 #include "channel/expiry.hpp"
 #include "channel/publication.hpp"
 #include "channel/used_numbers.hpp"
@@ -34,7 +37,10 @@ class ChannelTrackers {
         std::optional<channel::ReleaseName> last;    ///< the one that was named last
         std::vector<channel::ReleaseName> releases;  ///< that they keep, by number
         channel::UsedNumbers used{};
-        bool awaits_reports = false;  ///< a tracker has just started, and followers may know later heads
+        bool awaits_reports = false;   ///< a tracker has just started, and followers may know later heads
+        bool records_changes = false;  ///< false: all are too old for that
+        std::optional<channel::Change> change{};               ///< the latest one whose signature is valid
+        std::map<channel::Sha256, std::string> info_hashes{};  ///< of `releases`; older trackers send none
     };
 
     /// @param warn  gets a line for people
@@ -64,6 +70,8 @@ class ChannelTrackers {
     /// (kRefused).
     [[nodiscard]] channel::Package package(const channel::ReleaseName& name) const;
 
+    /// The info-hashes of the releases that they keep, in hex.
+    [[nodiscard]] std::set<std::string> kept_torrents(const History& history) const;
     /// Whether every tracker says that no host has all of the release. False where one cannot tell.
     [[nodiscard]] bool has_no_seed(const channel::Release& release) const;
 
@@ -82,13 +90,15 @@ class ChannelTrackers {
     /// @param problem  empty: none
     void report_watcher(std::string_view problem, bool stopped) const;
 
-    void publish(const channel::Publication& publication) const;
+    /// @param change  see ChannelTracker
+    void publish(const channel::Publication& publication, std::string_view change) const;
     /// See ChannelTracker. A tracker that cannot be reached is left to the publication.
     void require_size_accepted(std::uint64_t bytes) const;
     /// A release that waits for a head.
     void offer(const channel::SignedRelease& release, std::string_view manifest) const;
     /// A head of a release that the trackers keep. One that lacks it gets it from another.
-    void point(const channel::SignedHead& head) const;
+    void point(const channel::SignedHead& head, std::string_view change) const;
+    void record(std::string_view change) const;
 
   private:
     /// Calls `ask` for each; what only concerns one tracker's being away is a warning. So is a tracker of the

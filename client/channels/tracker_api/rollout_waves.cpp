@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <functional>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -148,8 +150,10 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
             labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);
             unused.erase(label);
         }
-        if (host.seen_at < since && !labelled && (release.number == 0 || host.current != release.number))
+        if (host.seen_at < since && !labelled && (release.number == 0 || host.current != release.number)) {
+            progress.skipped.push_back(host);
             continue;
+        }
         ++progress.hosts;
         const bool of_it = host.sequence >= sequence && host.reports_on(release);
         if (of_it && (staged ? has_fetched(host) : host.state == "healthy"))
@@ -184,12 +188,32 @@ void require_reports_since(WaveProgress& progress, std::int64_t at) {
     progress.healthy.erase(unconfirmed, progress.healthy.end());
 }
 
-FailureLimit::FailureLimit(const std::string& text) {
+void apply_max_unavailable(WaveProgress& progress, const channel::Wave& wave, const FailureLimit& limit) {
+    std::vector<HostStatus>& missing = progress.missing;
+    std::vector<HostStatus>& skipped = progress.skipped;
+    const std::size_t all = progress.hosts + skipped.size();
+    const auto has_healthy_host = [&](const std::string& label) {
+        return std::ranges::any_of(progress.healthy, [&](const HostStatus& host) {
+            return std::ranges::count(host.labels, label) > 0;
+        });
+    };
+    const auto silent = static_cast<std::size_t>(std::ranges::count_if(missing, &HostStatus::is_silent));
+    if (silent < progress.hosts && !limit.exceeded(silent, all) &&
+        std::ranges::all_of(wave.labels, has_healthy_host)) {
+        std::ranges::copy_if(missing, std::back_inserter(skipped), &HostStatus::is_silent);
+        std::erase_if(missing, std::mem_fn(&HostStatus::is_silent));
+    }
+    if (2 * skipped.size() > all && limit.exceeded(skipped.size(), all))
+        std::ranges::move(std::exchange(skipped, {}), std::back_inserter(missing));
+    progress.hosts = all - skipped.size();
+}
+
+FailureLimit::FailureLimit(const std::string& text, std::string_view option) {
     const auto percent = percent_of(text);
     const auto number = percent ? percent : number_of(text);
     if (!number)
-        throw Error(ExitCode::kUsage, "--stop-at " + text, "is neither a share nor a number of hosts",
-                    "write it like 1% or 3");
+        throw Error(ExitCode::kUsage, fmt::format("{} {}", option, text),
+                    "is neither a share nor a number of hosts", "write it like 1% or 3");
     most_ = *number;
     share_ = percent.has_value();
 }

@@ -54,11 +54,12 @@ struct WaveProgress {
     std::vector<HostStatus> healthy;
     std::vector<HostStatus> failed;
     std::vector<HostStatus> missing;  ///< not finished or silent; also a label that no host has
+    std::vector<HostStatus> skipped;  ///< silent, and not counted in `hosts`
 };
 
 /// @param share     everybody where the head has no wave
 /// @param sequence  of the wave's head: what a host said before it heard of that does not count
-/// @param since     hosts that were last heard before then are left out, unless they have a label of the wave
+/// @param since     hosts that were last heard before then are skipped, unless they have a label of the wave
 ///                  or use its release
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
                          std::string_view channel, const channel::ReleaseName& release, std::int64_t sequence,
@@ -68,16 +69,21 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
 /// ones: they may have died too recently to be silent. Older followers report too rarely for this.
 void require_reports_since(WaveProgress& progress, std::int64_t at);
 
-/// "1%" of the hosts of a wave, or "3" of them: the most that may fail.
+/// "1%" of the hosts of a wave, or "3" of them: the most that may fail, or be unavailable.
 class FailureLimit {
   public:
     /// Throws Error (kUsage).
-    explicit FailureLimit(const std::string& text);
+    explicit FailureLimit(const std::string& text, std::string_view option = "--stop-at");
     [[nodiscard]] bool exceeded(std::size_t failed, std::size_t hosts) const;
 
   private:
     double most_ = 0;
     bool share_ = false;
 };
+
+/// Skips the silent hosts among the missing ones, if `limit` allows them all. Skips no host at all if they
+/// would be the majority, unless `limit` allows that. The last hosts of a wave or of one of its labels are
+/// always waited for.
+void apply_max_unavailable(WaveProgress& progress, const channel::Wave& wave, const FailureLimit& limit);
 
 }  // namespace shoal::client

@@ -163,7 +163,7 @@ class DisturbedWithADaemon(DisturbedCase):
                 self.hand_over(content)
                 self.assertEqual(self.latest()["release"], number)
         served = json.loads(self.shoal("list", "--json"))
-        self.assertEqual([one["state"] for one in served], ["seeding"] * (len(moments) + 1), "each once")
+        self.assertEqual([one["state"] for one in served], ["seeding"] * 3, "each kept release once")
 
 
 class DisturbedRollout(FollowingCase):

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "client/channels/publish/change_plan.hpp"
+
 namespace shoal::client {
 namespace {
 
@@ -11,6 +13,8 @@ class ChannelStateTest : public testing::Test {
     ChannelStateTest() {
         state_.current = CurrentHead{{{{"cam", 2, 2, named(2).digest}}, std::nullopt}};
         state_.history = {2, named(2), {named(1), named(2)}, {2, 2}};
+        state_.history.change = {channel::Change::Action::kPublish, channel::Change::State::kSent, named(2),
+                                 named(1)};
     }
 
     static channel::ReleaseName named(std::uint8_t number) { return {number, {number}}; }
@@ -24,20 +28,20 @@ class ChannelStateTest : public testing::Test {
 };
 
 TEST_F(ChannelStateTest, WithoutReportsTheHeadsReleaseIsInUse) {
-    EXPECT_EQ(state_.release_in_use(), named(2));
+    EXPECT_EQ(stable_release(state_), named(2));
     add_host("silent", 1);
-    EXPECT_EQ(state_.release_in_use(), named(2));
+    EXPECT_EQ(stable_release(state_), named(2));
 }
 
 TEST_F(ChannelStateTest, AReleaseIsInUseOnceMostHostsRunIt) {
     add_host("fetching", 0);
     add_host("fetching", 1);
     add_host("healthy", 2);
-    EXPECT_EQ(state_.release_in_use(), named(1));
+    EXPECT_EQ(stable_release(state_), named(1));
     add_host("healthy", 2);
-    EXPECT_EQ(state_.release_in_use(), named(2));
+    EXPECT_EQ(stable_release(state_), named(2));
     add_host("failed", 1);
-    EXPECT_EQ(state_.release_in_use(), named(1));
+    EXPECT_EQ(stable_release(state_), named(1));
 }
 
 TEST_F(ChannelStateTest, AReleaseThatFailsItsHealthCheckLeadsToItsSignedPredecessor) {
@@ -47,31 +51,33 @@ TEST_F(ChannelStateTest, AReleaseThatFailsItsHealthCheckLeadsToItsSignedPredeces
     state_.current->said.head.head.digest = release.name().digest;
     state_.current->said.release = release;
     add_host("failed", 2);
-    EXPECT_EQ(state_.release_in_use(), named(1));
+    EXPECT_EQ(stable_release(state_), named(1));
 }
 
 TEST_F(ChannelStateTest, AHostThatOnlyRepeatsItsHealthCheckUsesItsRelease) {
     add_host("fetching", 1);
     add_host("healthy", 2);
     HostStatus& host = add_host("switched", 2);
-    EXPECT_EQ(state_.release_in_use(), named(1));
+    EXPECT_EQ(stable_release(state_), named(1));
     host.checked_at = 1;
-    EXPECT_EQ(state_.release_in_use(), named(2));
+    EXPECT_EQ(stable_release(state_), named(2));
 }
 
 TEST_F(ChannelStateTest, AWithdrawnReleaseIsNoWayBackUnlessTheRollbackHasFailed) {
     state_.current->said.head.head = {"cam", 3, 1, named(1).digest};
+    state_.history.change = {channel::Change::Action::kRollback, channel::Change::State::kSent, named(1),
+                             named(2)};
     HostStatus& host = add_host("behind", 2);
-    EXPECT_EQ(state_.release_in_use(), named(1));
+    EXPECT_EQ(stable_release(state_), named(1));
     host.state = "failed";
     host.newest = 1;
-    EXPECT_EQ(state_.release_in_use(), named(2));
+    EXPECT_EQ(stable_release(state_), named(2));
 }
 
 TEST_F(ChannelStateTest, HostsAreNeverReturnedToAReleaseOlderThanOneThatTheTrackersLack) {
     add_host("behind", 4, 4, 4);
     EXPECT_TRUE(state_.is_superseded());
-    EXPECT_EQ(state_.release_in_use(), std::nullopt);
+    EXPECT_EQ(stable_release(state_), std::nullopt);
     EXPECT_EQ(state_.next_release(), 5);
     EXPECT_EQ(state_.next_sequence(), 5);
 }
@@ -119,8 +125,9 @@ struct StartingTracker : ChannelControl {
     [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
         return {};
     }
-    void send_head(std::int64_t, const channel::ReleaseName&, const std::optional<channel::Wave>&,
-                   const std::optional<channel::InfoHash>&, bool) const override {
+    void record(const channel::Change&) const override { ADD_FAILURE(); }
+    void send_head(const channel::Change&, const std::optional<channel::Wave>&,
+                   const std::optional<channel::InfoHash>&) const override {
         ADD_FAILURE();
     }
 

@@ -51,7 +51,7 @@ class ReleaseContentTest : public testing::Test {
 
 TEST_F(ReleaseContentTest, StaysWithTheDaemonOnceItIsPublished) {
     ASSERT_TRUE(hand_over());
-    content_->published("cam", 3);
+    content_->leave_with_daemon();
     content_.reset();
     EXPECT_EQ(torrents_.size(), 1u);
     EXPECT_THAT(rpc_->calls, testing::Contains("torrent-reannounce"));

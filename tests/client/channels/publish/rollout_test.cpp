@@ -22,6 +22,7 @@ class RolloutTest : public testing::Test, public ChannelControl {
     RolloutTest() {
         root_.name = "cam";
         head_.release = 2;
+        head_.expires = INT64_MAX;
         head_.digest = release_name(2).digest;
         head_.wave = channel::Wave{0, {}, release_name(1)};
         options_.release = 2;
@@ -45,7 +46,8 @@ class RolloutTest : public testing::Test, public ChannelControl {
         return CurrentHead{{{head_}, std::nullopt}};
     }
     [[nodiscard]] ChannelTrackers::History history() const override {
-        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}};
+        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}, {}, false,
+                true,           change_};
     }
     [[nodiscard]] std::int64_t current_sequence() const override { return head_.sequence + foreign_heads_; }
     [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
@@ -70,16 +72,20 @@ class RolloutTest : public testing::Test, public ChannelControl {
         }
         return all;
     }
-    void send_head(std::int64_t sequence, const channel::ReleaseName& release,
-                   const std::optional<channel::Wave>& wave, const std::optional<channel::InfoHash>&,
-                   bool urgent) const override {
-        head_ = {"cam", sequence + renewals_, release.number, release.digest, 0, wave};
+    void record(const channel::Change& change) const override { change_ = change; }
+    void send_head(const channel::Change& change, const std::optional<channel::Wave>& wave,
+                   const std::optional<channel::InfoHash>&) const override {
+        const channel::ReleaseName release = change.assigned();
+        const bool urgent = change.state == channel::Change::State::kUndone;
+        change_ = change;
+        head_ = {"cam", change.sequence + renewals_, release.number, release.digest, head_.expires, wave};
         const char* const hosts = !head_.staged() ? "all" : wave->labels.empty() ? "none" : "canary";
         sent_.push_back(std::to_string(release.number) + " to " + hosts + (urgent ? ", urgent" : ""));
     }
 
     channel::Root root_;
     mutable channel::Head head_;
+    mutable std::optional<channel::Change> change_;
     mutable std::vector<std::string> sent_;
     std::map<std::string, std::string> states_;  ///< on release 2, of the hosts that are not healthy
     std::optional<channel::Sha256> digest_;      ///< that the hosts report instead of the head's
@@ -102,6 +108,33 @@ TEST_F(RolloutTest, GoesBackBeforeTheNextWaveIfAHostFails) {
     states_["canary"] = "failed";
     EXPECT_EQ(roll(), kRolloutStopped);
     EXPECT_THAT(sent_, ElementsAre("2 to canary", "1 to all, urgent"));
+}
+
+TEST_F(RolloutTest, AFinishedRolloutIsNeitherSentNorUndoneAgain) {
+    ASSERT_EQ(roll(), ExitCode::kDone);
+    sent_.clear();
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    states_["other"] = "failed";
+    EXPECT_EQ(roll(), kRolloutStopped);
+    EXPECT_THAT(sent_, IsEmpty());
+    EXPECT_EQ(change_.value().state, channel::Change::State::kFinished);
+}
+
+TEST_F(RolloutTest, SkipsAndNamesAsManySilentHostsAsAllowed) {
+    states_["other"] = "silent";
+    options_.deadline = {};
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    options_.max_unavailable = "50%";
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_EQ(change_.value().reason, "skipped: other");
+}
+
+TEST_F(RolloutTest, NeverSkipsTheOnlyCanary) {
+    states_["canary"] = "silent";
+    options_.deadline = {};
+    options_.max_unavailable = "100%";
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    EXPECT_THAT(sent_, ElementsAre("2 to canary"));
 }
 
 TEST_F(RolloutTest, ToleratesAsManyFailuresAsAllowed) {

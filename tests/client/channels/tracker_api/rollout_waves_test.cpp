@@ -133,7 +133,7 @@ TEST(Waves, ASoakNeedsAHealthCheckFromAfterItsEnd) {
     HostStatus host{"1", "a", {}, "healthy", "", 7, 20, 1000, 7, 15};
     for (const auto& [checked_at, missing] : {std::pair(0, 0U), std::pair(989, 1U), std::pair(990, 0U)}) {
         host.checked_at = checked_at;
-        WaveProgress progress{1, {host}, {}, {}};
+        WaveProgress progress{1, {host}, {}, {}, {}};
         require_reports_since(progress, 990);
         EXPECT_EQ(progress.missing.size(), missing) << checked_at;
     }
@@ -162,6 +162,18 @@ TEST(Waves, RefusesWhatIsNoListOfHosts) {
     for (const char* const answer : {"{}", "[]", "<html>", R"({"hosts":["a"]})", R"({"hosts":[{"host":1}]})",
                                      R"({"now":"today","hosts":[]})", R"({"hosts":[{"labels":{}}]})"})
         EXPECT_THROW(read_hosts(answer, 1000), Error) << answer;
+}
+
+TEST(MaxUnavailable, MostOfTheFleetIsSkippedOnlyIfThatIsAllowed) {
+    const auto skipped = [](std::size_t healthy, const char* limit) {
+        WaveProgress progress{healthy, std::vector<HostStatus>(healthy), {}, {}, std::vector<HostStatus>(3)};
+        apply_max_unavailable(progress, {}, FailureLimit(limit));
+        EXPECT_EQ(progress.missing.size() + progress.skipped.size(), 3U);
+        return progress.skipped.size();
+    };
+    EXPECT_EQ(skipped(3, "0"), 3U);
+    EXPECT_EQ(skipped(1, "2"), 0U);
+    EXPECT_EQ(skipped(1, "75%"), 3U);
 }
 
 }  // namespace
