@@ -3,9 +3,7 @@
 #   tests/fault/run.sh [SCENARIO...]      for example: tests/fault/run.sh get_new daemon_add
 #   tests/fault/run.sh --list             their names
 #   tests/fault/run.sh --power-loss       the power goes: what was not synced is lost too (as root)
-# With --minutes: random faults in a swarm of ten programs, as root; the same seed plans the same faults.
-#   tests/fault/run.sh --minutes 60 --seed 1
-# With --network-threads N, both kinds use content that is divided into stripes.
+# With --network-threads N, the scenarios use content that is divided into stripes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 root=$(cd ../.. && pwd)
@@ -15,14 +13,4 @@ export SHOAL_BIN=${SHOAL_BIN:-$root/build/release/bin} PYTHONPATH=$root/tests/su
     echo "$0: libcrash_point.so is not built: cmake --preset release && cmake --build --preset release" >&2
     exit 1
 }
-case " $* " in
-*" --minutes "*)
-    # An older one would let every read pass, and the faults would be counted all the same.
-    grep -q CRASH_FAIL_READS "$SHOAL_BIN/libcrash_point.so" || {
-        echo "$0: libcrash_point.so is too old: cmake --build --preset release" >&2
-        exit 1
-    }
-    exec python3 random_faults.py "$@"
-    ;;
-*) exec python3 crash_points.py "$@" ;;
-esac
+exec python3 crash_points.py "$@"

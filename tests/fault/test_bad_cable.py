@@ -1,24 +1,25 @@
-"""The cable that the random faults put in loses some packets, and TCP gets all through it."""
+"""The fleet test's bad cables lose packets, which TCP repairs, or damage them, which it does not notice."""
 
 import pathlib
 import random
 import socket
 import tempfile
 import threading
-import types
 import unittest
 
+from fleet_run.bad_cable import bad_cable
 from shoal_testing import namespaces
 from shoal_testing.network import Network
-from swarm_faults.faults import BadCable
 
 
 class Cable(unittest.TestCase):
     def setUp(self):
         self.network = self.enterContext(Network(2, prefix="shoalcable"))
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-cable-"))
-        node = types.SimpleNamespace(host=self.network.hosts[1])
-        self.fault = BadCable(types.SimpleNamespace(network=self.network, logs=pathlib.Path(folder), nodes={"it": node}), "it")
+        self.log = pathlib.Path(folder) / "cable.log"
+
+    def cable(self, kind):
+        return bad_cable(self.network, self.network.hosts[1].cards[0], self.log, kind)
 
     def carry(self, content):
         """What arrives of it."""
@@ -43,9 +44,14 @@ class Cable(unittest.TestCase):
         content = random.Random(1).randbytes(1 << 20)
         self.assertEqual(self.carry(content), content)
         before = self.sent_again
-        self.fault.start()
-        self.fault.process.wait_for("carries")
-        self.assertEqual(self.carry(content), content)
+        with self.cable("lose"):
+            self.assertEqual(self.carry(content), content)
         self.assertGreater(self.sent_again, before)
-        self.fault.heal()
         self.assertEqual(self.carry(content), content)
+
+    def test_damage_passes_the_checksum(self):
+        content = random.Random(1).randbytes(4 << 20)
+        with self.cable("damage"):
+            arrived = self.carry(content)
+        self.assertEqual(len(arrived), len(content))
+        self.assertTrue(arrived != content)

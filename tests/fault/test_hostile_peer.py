@@ -1,4 +1,4 @@
-"""The peer that sends garbage gets as far as the extensions of a real seed: else the random faults would pass without trying them."""
+"""The peer that sends garbage gets as far as the extensions of a real seed: else the fleet test would pass without trying them."""
 
 import contextlib
 import io
@@ -11,7 +11,7 @@ import unittest
 from shoal_testing.clients import make_torrent
 from shoal_testing.processes import Background, wait_until
 from shoal_testing.tools import program
-from swarm_faults.hostile_peer import Peer
+from fleet_run.hostile_peer import Peer
 
 
 class GarbagePeer(unittest.TestCase):

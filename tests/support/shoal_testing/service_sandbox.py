@@ -28,12 +28,12 @@ def user_of(kind):
     return DYNAMIC_USER if kind == "unit" else int(re.search(r"runAsUser: (\d+)", (PACKAGING / "kubernetes/shoal.yaml").read_text())[1])
 
 
-def prefix(kind, home, *settings, boot=None):
+def prefix(kind, home, *settings, boot=None, host=None):
     """Gives the directory `home` to the user, and returns the words to put before a command that may write there.
 
-    `settings` are further lines of the unit, and `boot` is a file to show as the boot's identifier.
+    `settings` are further lines of the unit, and `boot` is a file to show as the boot's identifier. The paths are those of `host`.
     """
-    subprocess.run(["chown", "-R", "--from=0", f"{user_of(kind)}:{user_of(kind)}", home], check=True)
+    (host or subprocess).run(["chown", "-R", "--from=0", f"{user_of(kind)}:{user_of(kind)}", home], check=True)
     return (sys.executable, "-I", __file__, *(f"--set={line}" for line in settings), *([f"--boot={boot}"] if boot else []), kind, home)
 
 

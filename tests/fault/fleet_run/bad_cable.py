@@ -1,11 +1,13 @@
 """A cable that loses, delays, doubles and reorders packets: what the kernel's netem does, for where there is none.
 
-A program in the switch's namespace, `bad_cable.py ONE OTHER SEED`, carries every packet between two of its ports. Both
-must get whole packets, see whole_packets()."""
+It can also damage packets in a way that TCP's checksum misses. A program in the switch's namespace, `bad_cable.py ONE OTHER lose|damage`,
+carries every packet between two of its ports. Both must get whole packets, see whole_packets()."""
 
+import contextlib
 import ctypes
 import fcntl
 import heapq
+import os
 import random
 import select
 import socket
@@ -13,11 +15,37 @@ import struct
 import sys
 import time
 
+from shoal_testing import namespaces
+from shoal_testing.network import Host
+from shoal_testing.processes import Background, run
+from shoal_testing.tools import tool
+
 LOST, DOUBLED, LATE = 0.02, 0.01, 0.1  # of all packets
+DAMAGED = 0.005  # of the large packets
 DELAY, MORE_DELAY = 0.01, 0.05  # seconds at most, and for those that come late
 
 _SIOCETHTOOL = 0x8946
 _OFFLOADS = (0x17, 0x1f, 0x24)  # ETHTOOL_STXCSUM, ETHTOOL_STSO, ETHTOOL_SGSO
+
+
+@contextlib.contextmanager
+def bad_cable(network, card, log, kind):
+    """Replaces the cable of a card within the block."""
+    def switch(*lines):
+        for line in lines:
+            run([tool("ip"), "-n", network.switch, "link", *line.split()], check=True)
+
+    inner, outer = f"{card.port}in", f"{card.port}out"
+    switch(f"add {inner} up type veth peer name {outer}", f"set {outer} up")
+    for namespace, port in ((card.namespace, card.name), (network.switch, outer)):
+        with namespaces.inside(namespace):
+            whole_packets(port)
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
+    with Background([sys.executable, "-B", __file__, card.port, inner, kind], log, Host(network.switch, 0), env=environment) as carrier:
+        carrier.wait_for("carries")
+        switch(f"set {card.port} nomaster", f"set {outer} master {card.bridge}")
+        yield
+    switch(f"del {inner}", f"set {card.port} master {card.bridge}")
 
 
 def whole_packets(port):
@@ -46,8 +74,8 @@ def _fates(source):
 
 
 def main():
-    one, other, seed = sys.argv[1:]
-    source = random.Random(int(seed))
+    one, other, kind = sys.argv[1:]
+    source = random.Random(one)
     ends = [_open(one), _open(other)]
     print("carries", flush=True)
     under_way, serial = [], 0
@@ -57,7 +85,9 @@ def main():
             packet, (_, _, direction, *_) = end.recvfrom(1 << 16)
             if direction == socket.PACKET_OUTGOING:
                 continue  # one of ours
-            for delay in _fates(source):
+            if kind == "damage" and len(packet) > 1400 and source.random() < DAMAGED:
+                packet = packet[:-4] + packet[-2:] + packet[-4:-2]  # the checksum is a sum of 16-bit words, in any order
+            for delay in _fates(source) if kind == "lose" else [0]:
                 serial += 1
                 heapq.heappush(under_way, (time.monotonic() + delay, serial, ends[end is ends[0]], packet))
         while under_way and under_way[0][0] <= time.monotonic():

@@ -1,0 +1,206 @@
+"""The faults of machines, disks and links. Each is a generator that breaks something, yields, and repairs it.
+
+It yields a pattern for the error messages that it explains.
+"""
+
+import contextlib
+import errno
+import functools
+import os
+import signal
+import sys
+import time
+import uuid
+
+from shoal_testing.network import host_qdisc, switch_qdisc
+from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.sshd import DISK
+from shoal_testing.tools import tool
+
+from . import checker
+from .bad_cable import bad_cable
+from .checker import NO_LOSS, RECOVERY, require
+from .machine import DATABASE
+from .script import action, skip_unless
+
+ANY_ERROR, NO_ERROR = "", "(?!)"
+_NO_DATABASE = b"not a database " * 4096
+_LOCK = "import signal, sqlite3, sys; held = sqlite3.connect(sys.argv[1], timeout=60).execute('BEGIN EXCLUSIVE'); print('locked'); signal.pause()"
+
+
+def fault(generator):
+    """Makes an action whose first argument names a machine. A machine has one such fault at a time."""
+    @action
+    @functools.wraps(generator)
+    def begin(self, name, *words):
+        machine = self.testbed.responding(name)
+        skip_unless(machine not in self.active and machine.server)
+        progress = generator(self, machine, *words)
+        machine.suffered.append(next(progress))
+        self.active[machine] = progress
+    return begin
+
+
+class Faults:
+    def __init__(self, testbed, channel, administration):
+        self.testbed, self._channel, self._administration = testbed, channel, administration
+        self.active = {}
+
+    @action
+    def heal(self):
+        while self.active:
+            next(self.active.popitem()[1], None)
+
+    @fault
+    def stop(self, machine, how="TERM"):
+        """Stops the daemon or the tracker. With "timeout", the signal comes twice, as that program sends it to a process and its group."""
+        if how == "timeout":
+            pid = machine.server_pid()
+            os.kill(pid, signal.SIGTERM)
+            time.sleep(0)
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGTERM)
+            machine.server.wait()
+        code = machine.stop_server(signal.SIGKILL if how == "KILL" else signal.SIGTERM)
+        require(code == 0 or how == "KILL" or machine.suffered, RECOVERY, f"the server of {machine.name} has stopped with code {code}")
+        yield ANY_ERROR
+        machine.start_server()
+
+    @fault
+    def freeze(self, machine):
+        machine.responds = False
+        machine.signal_all(signal.SIGSTOP)
+        yield ANY_ERROR
+        machine.signal_all(signal.SIGCONT)
+        machine.responds = True
+
+    @fault
+    def cut_power(self, machine):
+        with self._without_power(machine):
+            yield ANY_ERROR
+
+    @contextlib.contextmanager
+    def _without_power(self, machine):
+        with self._unplugged(machine):
+            machine.responds, machine.lost_files, machine.rebooted = False, True, True
+            wait_until(lambda: machine.signal_all(signal.SIGKILL) or not machine.host.processes(), "the machine's programs have ended")
+            machine.disk.stop_writing()
+            machine.stop_server()
+            yield
+            machine.disk.mount_again()
+            machine.control("boot").write_text(f"{uuid.uuid4()}\n")
+        machine.start_server()
+        machine.responds = True
+
+    @fault
+    def stop_service(self, machine):
+        """The service that uses the releases fails its health check."""
+        machine.control("service-stopped").touch()
+        yield NO_ERROR
+        machine.control("service-stopped").unlink()
+
+    @fault
+    def shift_clock(self, machine, seconds):
+        machine.control("clock").write_text(seconds)
+        yield "clock"
+        machine.control("clock").write_text("0")
+
+    @fault
+    def limit_descriptors(self, machine):
+        """The server can open three more."""
+        pid = machine.server_pid()
+        owner = os.stat(f"/proc/{pid}")
+
+        def prlimit(*options):  # in a container, root may lack the capability to change another user's limits
+            return run([tool("prlimit"), f"--pid={pid}", *options], user=owner.st_uid, group=owner.st_gid, check=True).stdout
+
+        before = int(prlimit("--nofile", "--output=SOFT", "--noheadings"))
+        prlimit(f"--nofile={checker.usage(pid)[0] + 3}:")
+        yield ANY_ERROR
+        prlimit(f"--nofile={before}:")
+
+    @fault
+    def fill_disk(self, machine):
+        filler = machine.path(DISK) / "filler"
+        run([tool("fallocate"), "--length", "4G", filler])  # it takes what there is, and fails
+        yield "No space left|disk is full|cannot be written|free"
+        filler.unlink(missing_ok=True)
+
+    @fault
+    def make_read_only(self, machine):
+        """Only a reboot ends that."""
+        machine.lost_files = machine.rebooted = True
+        machine.disk.make_read_only()
+        yield ANY_ERROR
+        with self._without_power(machine):
+            pass
+
+    @fault
+    def fail_disk(self, machine, calls):
+        """Every third "read", or every third "write" or sync, fails."""
+        machine.control("next").write_text(f"{errno.EIO} 3")
+        machine.control("next").rename(machine.control(calls))
+        yield "Input/output error|disk I/O error|cannot be written"
+        machine.control(calls).unlink()
+
+    @fault
+    def unplug(self, machine):
+        with self._unplugged(machine):
+            yield ANY_ERROR
+
+    @contextlib.contextmanager
+    def _unplugged(self, machine):
+        for card in machine.host.link.cards:
+            self.testbed.network.unplug(card)
+        yield
+        for card in machine.host.link.cards:
+            self.testbed.network.plug(card)
+
+    @fault
+    def block(self, machine, other):
+        """Its packets to the other machine's first card are lost, but not those in the opposite direction."""
+        route = ["blackhole", self.testbed.machines[other].host.address]
+        run([tool("ip"), "route", "add", *route], machine.host, check=True)
+        yield ANY_ERROR
+        run([tool("ip"), "route", "delete", *route], machine.host, check=True)
+
+    @fault
+    def slow_link(self, machine, divisor):
+        def shape(by):
+            self.testbed.network.shape_all([(card, host_qdisc(card.rate // by), switch_qdisc(card.rate // by)) for card in machine.host.link.cards])
+
+        shape(int(divisor))
+        yield NO_ERROR
+        shape(1)
+
+    @fault
+    def lose_packets(self, machine):
+        with bad_cable(self.testbed.network, machine.host.link.cards[-1], self.testbed.new_log("cable"), "lose"):
+            yield NO_ERROR
+
+    @fault
+    def damage_packets(self, machine):
+        with bad_cable(self.testbed.network, machine.host.link.cards[-1], self.testbed.new_log("cable"), "damage"):
+            yield ANY_ERROR  # ssh and the upstream's connection do not survive that
+
+    @fault
+    def lock_database(self, tracker):
+        with Background([sys.executable, "-uc", _LOCK, DATABASE], self.testbed.new_log("lock"), tracker.host) as holder:
+            holder.wait_for("locked")
+            yield "database"
+
+    @fault
+    def damage_database(self, tracker, how):
+        """The tracker goes on in memory, until the operator starts it with a new database."""
+        self._administration.require_quiet()
+        self._channel.tracker_is_intact = False
+        database = tracker.path(DATABASE)
+        if how == "truncate":
+            os.truncate(database, database.stat().st_size // 2)
+        else:
+            database.unlink()
+        if how == "replace":
+            database.write_bytes(_NO_DATABASE)
+        yield ANY_ERROR
+        require(how != "replace" or database.read_bytes() == _NO_DATABASE, NO_LOSS, "the tracker has changed the file that replaced its database")
+        self._administration.replace_database(None)

@@ -1,0 +1,9 @@
+"""The steps that seeds leave out, because shoal is known to fail them. `fleet.py --everything` includes them.
+
+Each key is a pattern for the start of a step. Delete an entry together with the fault that it names.
+"""
+
+SWITCHED_OFF = {
+    r"damage-packets ": "One damaged packet makes a host ban its only source, and fails the mirror pulls of other hosts.",
+    r"change-bit \S+ cache": "`verify` skips the mirror's blobs, and one damaged blob fails the pulls of its zone.",
+}

@@ -1,0 +1,81 @@
+"""One short seed of fleet.py, and scripts for orders of steps that seeds rarely reach."""
+
+import pathlib
+import shutil
+import tempfile
+import unittest
+
+from fleet_run.checker import Violation
+from fleet_run.episode import Episode
+from fleet_run.generator import generate
+from fleet_run.script import Script
+
+
+class FleetCase(unittest.TestCase):
+    def play(self, script):
+        """A failure keeps its logs."""
+        logs = pathlib.Path(tempfile.mkdtemp(prefix="shoal-fleet-logs-"))
+        episode = Episode(script, logs)
+        try:
+            episode.play()
+        except Violation as violation:
+            self.fail(f"{violation}\n\n{episode.played}\nThe logs are in {logs}.")
+        shutil.rmtree(logs)
+        return episode
+
+    def play_in_turn(self, *steps):
+        """The fleet settles after each argument, whose steps have semicolons between them."""
+        script = Script.parse("\nsettle\n".join(["fleet\npublish v1 ci", *steps]).replace(";", "\n"))
+        self.assertEqual(self.play(script).counts.total(), len(script.steps), "a step was skipped")
+
+
+class Seeds(FleetCase):
+    def test_a_short_seed(self):
+        self.assertGreater(self.play(generate(1, rounds=3)).counts["settle"], 3)
+
+
+class LostTracker(FleetCase):
+    def test_a_host_without_a_head_does_not_confirm_it(self):
+        self.play_in_turn("expire", "add-host node3; add-host node4", "lose-tracker; publish v2 ci")
+
+    def test_numbers_that_one_recovery_has_skipped_count_in_the_next(self):
+        self.play_in_turn("renew ci", "renew ci", "back-up; lose-tracker; publish v2 ci", "publish v3-all-check ci", "restore; publish v4 ci")
+
+    def test_a_rollout_goes_back(self):
+        self.play_in_turn("stage v2-all-check", "lose-tracker; rollout label=node1,100% ci")
+
+    def test_a_new_host_gets_the_release_in_use(self):
+        self.play_in_turn("stage v2", "lose-tracker; add-host node3")
+
+    def test_a_rejected_release_is_no_way_back(self):
+        self.play_in_turn("publish v2-all-check operator nowait", "lose-tracker; stage v3", "rollback ci nowait")
+
+
+class WayBack(FleetCase):
+    def test_staging_does_not_hide_that_hosts_have_rejected_a_release(self):
+        self.play_in_turn("publish v2-node1-check operator nowait", "stage v3", "rollback ci nowait", "expect v1")
+
+    def test_one_quick_host_does_not_make_a_release_the_previous_one(self):
+        self.play_in_turn("publish v2-node2-health operator nowait; wait; publish v3-all-check ci", "expect v1")
+
+    def test_a_repeated_rollback_goes_no_further(self):
+        self.play_in_turn("publish v2 ci", "publish v3 ci", "stop node2; rollback ci deadline; wait; heal; rollback ci", "expect v2",
+                          "rollback ci", "expect v1")
+
+
+class UnfinishedJobs(FleetCase):
+    UNSERVED = "stop node1; stop node2; publish {} ci deadline; wait; heal"
+
+    def test_a_repeated_job_returns_as_the_first_would_have(self):
+        self.play_in_turn(self.UNSERVED.format("v2-node1-check"), "publish v2-node1-check ci", "expect v1")
+
+    def test_hosts_get_the_stable_release_and_the_next_job_goes_on(self):
+        self.play_in_turn(self.UNSERVED.format("v2"), "add-host node3; delete node1 releases large", "canary v3 50%,100%")
+
+
+class Hosts(FleetCase):
+    def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):
+        self.play_in_turn("make-read-only node2; canary v2 label=node1,100% ci tolerant; wait", "expect v2")
+
+    def test_clones_with_one_name_count_separately(self):
+        self.play_in_turn("add-host node3 node1 same-name; add-host node4 node2 same-name", "publish v2-node3-check ci", "expect v1")
