@@ -253,6 +253,7 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
         fetching.fed_at = now;
     fetching.stalled =
         torrent.state == TorrentState::kStopped || std::abs(now - fetching.fed_at) >= kPatience;
+    fetching.unserved = fetching.downloads && std::abs(now - fetching.fed_at) >= kStallTime;
     constexpr std::int64_t kRateSettles = 8;  // seconds
     constexpr std::uint64_t kSoon = 30;       // seconds
     fetching.far_from_done = now - torrent.started_at >= kRateSettles && torrent.rate_down > 0 &&
@@ -263,7 +264,6 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
     fetching.explain_at = now + kStallTime;
     std::string why;
     const SlowView slow = moved ? SlowView{} : calls_.engine().slow(fetching.torrent);
-    fetching.unserved = !moved && torrent.state == TorrentState::kDownloading;
     const std::int64_t number = fetching.name.number;
     if (!moved && torrent.state == TorrentState::kStopped) {
         why = fmt::format("release {} is paused: 'shoal resume {}' continues it", number, torrent.number);

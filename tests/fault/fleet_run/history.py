@@ -13,6 +13,7 @@ class History:
         self.expected = None  # the content that all hosts are to reach, if the last job has left no doubt
         self.confirmed = None  # the content that all hosts were last seen to run
         self.before = set()  # the fleet ran one of these before `confirmed`; empty if that is unknown
+        self.maybe_finished = set()  # contents whose job may have succeeded, so that a failure need not be undone
         self._requested = set()  # since `confirmed`
         self._permitted = set()  # pairs of a content and a host that a job has told to run it; None stands for all hosts
         self._withdrawn = {}  # for a content, the one to which the fleet has returned from it
@@ -43,7 +44,7 @@ class History:
         elif self.before:
             self.before |= self._requested - {name}
         self.before = {one for one in self.before if not rejects("all", one)}
-        self.confirmed, self._requested = name, set()
+        self.confirmed, self._requested, self.maybe_finished = name, set(), set()
 
     def forget(self):
         """The releases to which the fleet can return are no longer known."""
@@ -52,7 +53,8 @@ class History:
     def failed(self, name, target):
         """Hosts have failed in a job for `name`, which reports a return to `target`, or None."""
         if target is None:
-            require(self.confirmed in (None, name), NO_LOSS, f"{name} has failed, but the fleet does not return to {self.confirmed}")
+            require(self.confirmed in (None, name) or name in self.maybe_finished, NO_LOSS,
+                    f"{name} has failed, but the fleet does not return to {self.confirmed}")
             return
         self._check_return(target, ({self.confirmed} | self._requested) - {name} if self.confirmed else None)
 
@@ -71,6 +73,7 @@ class History:
         if name != target:
             self._withdrawn[name] = target
         self._withdrawn.pop(target, None)
+        self.maybe_finished.add(target)
 
     def is_withdrawn(self, name):
         return name in self._withdrawn

@@ -149,10 +149,14 @@ class Releases:
         self._check_failure(job, name, mode)
         if job.code == 0:
             self._check_success(job, name, mode, ran)
+        if job.code == 0 or job.concurrent or (job.cancelled and any(name in names for names in ran.values())):
+            history.maybe_finished.add(name)
         if job.concurrent:
             return
         if job.code == 0:
             history.expected = name
+            if mode == "wait" and "may stay in progress" not in job.output:
+                history.confirm(name)
         elif job.code == STOPPED:
             target = history.releases.get(_last_number(r"all hosts return to release (\d+)", job.output))
             history.failed(name, target)
