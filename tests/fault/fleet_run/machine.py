@@ -6,6 +6,7 @@ import signal
 import uuid
 
 from shoal_testing import namespaces, service_sandbox
+from shoal_testing.processes import run
 from shoal_testing.programs import Daemon, Tracker
 from shoal_testing.sshd import DISK, TMPDIR
 from shoal_testing.tools import tool
@@ -48,6 +49,7 @@ class Machine:
             self.control(control).write_text(text)
         self.control("switches").chmod(0o666)
         self._switches_read = 0
+        run([tool("mount"), "-n", "--bind", f"{CONTROLS}/boot", "/proc/sys/kernel/random/boot_id"], host, check=True)
 
     def control(self, name):
         return self.path(CONTROLS) / name
