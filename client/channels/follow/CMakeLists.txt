@@ -16,7 +16,7 @@ add_library(shoal_follow STATIC
   package_swarm.cpp
   release_fetch.cpp
   release_folders.cpp
-  release_marker.cpp
+  release_hooks.cpp release_marker.cpp
   release_readers.cpp
   release_request.cpp
   space_shortage.cpp

@@ -28,6 +28,11 @@ struct FollowRecord {
     bool told_failed = false;   ///< --on-switch or --health has failed, and the release has stayed
     std::int64_t given_up = 0;  ///< sequence of the head whose release has failed here; 0: none
     std::string failure;        ///< why
+
+    void end_rejection() {
+        given_up = 0;
+        failure.clear();
+    }
 };
 
 /// JSON. Reading throws Error (kFailed) for what is not such a record.

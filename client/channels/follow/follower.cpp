@@ -24,13 +24,13 @@ constexpr std::size_t kAll = SIZE_MAX;   // complete releases stay
 
 Follower::Follower(FollowRecord record, FollowHooks hooks, std::string host, FollowerCalls& calls)
     : record_(std::move(record)),
-      hooks_(std::move(hooks)),
       host_(std::move(host)),
       calls_(calls),
       trust_(record_),
       kept_(trust_.root(), record_, calls_.engine(),
             {[this] { save(); }, [this](const fs::path& folder) { calls_.delete_later(folder); }}),
-      fetch_(trust_.root().name, *this, calls_, record_, kept_, [this] { save(); }) {}
+      fetch_(trust_.root().name, *this, calls_, record_, kept_, [this] { save(); }),
+      hooks_(trust_.root().name, std::move(hooks), *this, calls_, record_) {}
 
 void Follower::changed() {
     unsaved_ = true;
@@ -53,9 +53,9 @@ void Follower::guarded(const std::function<void()>& what) {
     } catch (const std::exception& failure) {
         if (std::exchange(trouble_, failure.what()) != failure.what())
             log::error("a channel cannot be updated", {{"channel", name()}, {"why", trouble_}});
-        stop_hook();
+        hooks_.stop();
         fetch_.stop();
-        state_ = Idle{};
+        obtaining_ = false;
         begun_.reset();
         again_at_ = calls_.engine().now() + kAgain;
         const TroubleReason reason = reason_of(failure);
@@ -78,7 +78,7 @@ void Follower::make_room(const std::string& why, std::uint64_t missing) {
         if (staged == nullptr) return;
         trouble_ = why;
         fetch_.stop();
-        state_ = Idle{};
+        obtaining_ = false;
         kept_.discard(*staged);
         constexpr int kMaxDoublings = 6;
         again_at_ = now + (kAgain << std::min(discarded_++, kMaxDoublings));
@@ -119,8 +119,9 @@ void Follower::go_on() {
 
 void Follower::step() {
     for (bool ended = true; ended;) {
+        if (hooks_.is_busy()) hooks_.stop();
         fetch_.stop();
-        state_ = Idle{};
+        obtaining_ = false;
         // Others still fetch what we have: what this machine alone needs done can wait.
         again_at_ = calls_.engine().now() + kTidyEvery;
         trouble_.clear();
@@ -132,7 +133,7 @@ void Follower::step() {
         const LocalRelease* const release = goal ? record_.releases.find(*goal) : nullptr;
         const bool damaged =
             release != nullptr && !release->adopted && kept_.was_changed(*release) && may_repair(*release);
-        ended = perform(next_action(assignment(), {kept_.current(), damaged}, !hooks_.check.empty()));
+        ended = perform(next_action(assignment(), {kept_.current(), damaged}, !hooks().check.empty()));
     }
 }
 
@@ -142,12 +143,11 @@ bool Follower::perform(const FollowAction& action) {
     if (action.kind == kNothing) return false;
     if (action.kind == kSwitch) return switch_to(*release);
     if (action.kind == kCheck) {
-        state_ = Checking{action.release};
-        run_hook("check", *release);
+        hooks_.begin_check(*release);
         return false;
     }
     if (action.kind == kRepair) reopen(*release);
-    state_ = Obtaining{};
+    obtaining_ = true;
     fetch_.begin(action.release);
     if (!poll_download()) return false;
     begun_.reset();
@@ -157,15 +157,14 @@ bool Follower::perform(const FollowAction& action) {
 
 void Follower::move_to_head() {
     begun_.reset();
-    stop_hook();
+    hooks_.stop();
     overtaken_ = true;
     step();
     if (!fetch_.asks()) drop_overtaken();
 }
 
 bool Follower::is_advancing(const ReleaseName& release) const {
-    if (!std::holds_alternative<Obtaining>(state_)) return !std::holds_alternative<Idle>(state_);
-    return fetch_.is_advancing(release);
+    return obtaining_ ? fetch_.is_advancing(release) : hooks_.is_busy();
 }
 
 bool Follower::is_behind() const {
@@ -198,15 +197,12 @@ void Follower::inspect() {
         kept_.switch_to(*last);
         calls_.changed(*this);
     }
-    if (!std::holds_alternative<Idle>(state_)) return handle_stalled_download();
-    if (used != nullptr && kept_.was_changed(*used)) {
-        if (may_repair(*used)) {
-            if (perform({FollowAction::Kind::kRepair, used->name})) step();
-            return;
-        }
-    } else if (used != nullptr && kept_.current_was_changed(*used) && may_repair(*used)) {
-        log::warning("'current' differs from its release: restoring it", {{"channel", name()}});
-        if (perform({FollowAction::Kind::kSwitch, used->name})) step();
+    if (obtaining_) return handle_stalled_download();
+    const bool damaged = used != nullptr && kept_.was_changed(*used);
+    if (used != nullptr && (damaged || kept_.current_was_changed(*used)) && may_repair(*used)) {
+        if (!damaged) log::warning("'current' differs from its release: restoring it", {{"channel", name()}});
+        if (perform({damaged ? FollowAction::Kind::kRepair : FollowAction::Kind::kSwitch, used->name}))
+            step();
         return;
     }
     tidy(static_cast<std::size_t>(root().keep));
@@ -226,8 +222,8 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source, std::
         trust_.write_to(record_);
         const bool rejects =
             replaced && Assignment{record_, root(), &replaced->head, host_}.still_rejects(head()->head);
-        record_.given_up = rejects ? sequence() : 0;
-        if (!rejects) record_.failure.clear();
+        record_.given_up = sequence();
+        if (!rejects) record_.end_rejection();
         previous_rejected_ &= rejects;
         unserved_ = false;
         last_trouble_.clear();
@@ -236,13 +232,12 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source, std::
                                {"release", std::to_string(head()->head.release)},
                                {"sequence", std::to_string(sequence())}});
         begun_.reset();
-        const bool repairs = record_.told == before && std::holds_alternative<Obtaining>(state_);
+        const bool repairs = record_.told == before && obtaining_;
         if (answer.continues && before && !repairs && is_advancing(*before)) {
             if (before != assignment().due()) begun_ = before;
             return;
         }
-        const bool runs = std::holds_alternative<Checking>(state_) || std::holds_alternative<Telling>(state_);
-        if (runs && assignment().goal() == before)
+        if (hooks_.is_busy() && assignment().goal() == before)
             return;  // a program that looks at the right release goes on
         move_to_head();
     });
@@ -267,16 +262,14 @@ void Follower::change(std::string_view root, std::vector<std::string> labels, Fo
         kept_.place();
         record_.told_ended = false;  // who uses it may have to look elsewhere
     }
-    record_.given_up = 0;
-    record_.failure.clear();
+    record_.end_rejection();
     kept_.forget_vanishing();
     repairs_ = {};
-    if (hooks.health != hooks_.health) health_ = {};
     space_.end();
     begun_.reset();
-    hooks_ = std::move(hooks);
+    hooks_.set_options(std::move(hooks));
     save();
-    stop_hook();
+    hooks_.stop();
     go_on();
 }
 
@@ -343,17 +336,6 @@ void Follower::written_out(const std::exception_ptr& failure) {
     });
 }
 
-void Follower::run_hook(std::string_view event, const LocalRelease& release) {
-    stop_hook();
-    if (event == "health") health_.start(calls_.engine().now());
-    calls_.run(*this, hook_job(hooks_, event, name(), release, record_.folder));
-}
-
-void Follower::stop_hook() {
-    calls_.stop_hook(*this);
-    health_.cancel();
-}
-
 bool Follower::switch_to(LocalRelease& release) {
     if (unsaved_) save();  // a replay of an older head must be known as one after a crash too
     kept_.switch_to(release);
@@ -361,15 +343,11 @@ bool Follower::switch_to(LocalRelease& release) {
     record_.releases.use(release);
     record_.told = release.name;
     record_.told_ended = record_.told_failed = false;
-    health_ = {};
-    if (hooks_.on_switch.empty() && hooks_.health.empty()) {
+    if (!hooks_.begin_switch(release)) {
         told(release);
         return true;
     }
     changed();
-    Telling& telling = state_.emplace<Telling>(Telling{release.name});
-    if (hooks_.on_switch.empty()) telling.health_until = calls_.engine().now() + hooks_.seconds;
-    run_hook(telling.health_until ? "health" : "switch", release);
     return false;
 }
 
@@ -377,50 +355,42 @@ void Follower::told(LocalRelease& release) {
     record_.told_ended = true;
     release.healthy = true;
     // Where nobody has to be told it does no harm to do it once more.
-    hooks_.on_switch.empty() ? changed() : save();
+    hooks().on_switch.empty() ? changed() : save();
 }
 
 void Follower::hook_ended(const HookResult& result) {
     guarded([&] {
-        const std::string why = refusal_of(result);
-        const bool is_health = health_.runs();
-        const bool is_news = is_health && health_.end(why, calls_.engine().now());
-        if (is_news) calls_.changed(*this);
-        if (auto* const telling = std::get_if<Telling>(&state_))
-            return switch_hook_ended(*telling, is_health ? "--health" : "--on-switch", why);
-        if (is_health && why.empty() && assignment().gave_up() && record_.told == assignment().due() &&
-            record_.failure.starts_with("--health")) {
-            // It had nowhere to go back to, and its service has recovered.
-            record_.given_up = 0;
-            record_.failure.clear();
-            record_.told_failed = false;
-            told(*record_.releases.find(*record_.told));
-        }
-        if (is_news && !why.empty()) log::warning("health check failed", {{"channel", name()}, {"why", why}});
-        const auto* const checking = std::get_if<Checking>(&state_);
-        if (checking == nullptr) return;
-        if (!why.empty()) give_up(checking->name, "--check: " + why);
-        if (!why.empty() || switch_to(*record_.releases.find(checking->name))) step();
+        using Of = ReleaseHooks::Result::Of;
+        const auto ended = hooks_.ended(result);
+        LocalRelease* const release = ended ? record_.releases.find(ended->release) : nullptr;
+        if (release == nullptr) return;
+        const bool passed = ended->failure.empty();
+        if (ended->of == Of::kPeriodicHealth) return passed ? health_passed(*release) : void();
+        if (ended->of == Of::kSwitch)
+            passed ? told(*release) : switch_failed(*release, ended->failure);
+        else if (!passed)
+            give_up(release->name, ended->failure);
+        else if (!switch_to(*release))
+            return;
+        step();
     });
 }
 
-void Follower::switch_hook_ended(Telling& telling, std::string_view option, const std::string& why) {
-    LocalRelease& release = *record_.releases.find(telling.name);
-    const std::int64_t now = calls_.engine().now();
-    if (why.empty() && !telling.health_until && !hooks_.health.empty()) {
-        telling.health_until = now + hooks_.seconds;
-        return run_hook("health", release);
-    }
-    if (why.empty()) {
-        told(release);
-        return step();
-    }
-    if (telling.health_until && now < *telling.health_until) return;  // the service may still be starting
+void Follower::health_passed(LocalRelease& release) {
+    if (!assignment().gave_up() || release.name != assignment().due() ||
+        !record_.failure.starts_with("--health"))
+        return;
+    record_.end_rejection();
+    record_.told_failed = false;
+    told(release);
+}
+
+void Follower::switch_failed(LocalRelease& release, const std::string& why) {
     record_.told_ended = record_.told_failed = true;
     // On the way back there is nothing behind it to go back to.
     if (!assignment().gave_up()) {
         const bool was_healthy = std::exchange(release.healthy, assignment().is_return());
-        give_up(release.name, std::string(option) + ": " + why);
+        give_up(release.name, why);
         // A superseded release must not stay in use during the next download either.
         const LocalRelease* const last = record_.releases.last_healthy(release.name, root().publish_keys);
         if (!assignment().gave_up() && !was_healthy && last != nullptr) begun_ = last->name;
@@ -428,7 +398,6 @@ void Follower::switch_hook_ended(Telling& telling, std::string_view option, cons
         log::error("on-switch hook failed during rollback", {{"channel", name()}, {"why", why}});
         save();
     }
-    step();
 }
 
 void Follower::give_up(const ReleaseName& release, const std::string& why) {
@@ -447,34 +416,21 @@ void Follower::give_up(const ReleaseName& release, const std::string& why) {
                {{"channel", name()}, {"release", std::to_string(release.number)}, {"why", why}});
 }
 
-void Follower::check_health(std::int64_t now) {
-    if (hooks_.health.empty() || !record_.told || std::holds_alternative<Checking>(state_)) return;
-    const auto* const telling = std::get_if<Telling>(&state_);
-    // Each tick repeats it while the service starts.
-    const bool due = telling != nullptr ? telling->health_until && !health_.runs()
-                                        : record_.told_ended && health_.is_due(now, hooks_.health_interval);
-    if (const LocalRelease* const release = due ? record_.releases.find(*record_.told) : nullptr)
-        run_hook("health", *release);
-}
-
 void Follower::tick() {
     look();
     const std::int64_t now = calls_.engine().now();
-    guarded([&] { check_health(now); });
-    const auto calm = [this] {
-        return std::holds_alternative<Idle>(state_) || std::holds_alternative<Obtaining>(state_);
-    };
+    guarded([&] { hooks_.tick(now); });
     // Before the next request, which puts the inspection off.
     const bool asks_again = fetch_.asks_again(now);
-    if (calm() && (asks_again || now >= again_at_)) {
+    if (!hooks_.is_busy() && (asks_again || now >= again_at_)) {
         again_at_ = now + kTidyEvery;
         if (!trouble_.empty() || kept_.was_replaced()) return go_on();
         guarded([this] { inspect(); });
     }
     if (fetch_.asks_again(now)) guarded([this] { step(); });
-    if (calm() && trouble_.empty() && !kept_.was_replaced()) guarded([&] { keep_reserve(now); });
+    if (!hooks_.is_busy() && trouble_.empty() && !kept_.was_replaced()) guarded([&] { keep_reserve(now); });
     // While a program runs it can wait: a full disk must not end that. After trouble go_on() does it.
-    if (unsaved_ && calm() && trouble_.empty()) guarded([this] { save(); });
+    if (unsaved_ && !hooks_.is_busy() && trouble_.empty()) guarded([this] { save(); });
 }
 
 void Follower::reopen(const LocalRelease& release) {
@@ -490,14 +446,14 @@ void Follower::set_host(std::string host) {
     host_ = std::move(host);
     calls_.changed(*this);
     if (assignment().due() == before) return;
-    record_.given_up = 0;
+    record_.end_rejection();
     guarded([this] { move_to_head(); });
 }
 
 void Follower::leave() {
-    stop_hook();
+    hooks_.stop();
     fetch_.stop();
-    state_ = Idle{};
+    obtaining_ = false;
     begun_.reset();
     trust_.forget_head();
     guarded([this] {
@@ -509,15 +465,15 @@ void Follower::leave() {
 FollowView Follower::view() const {
     const LocalRelease* const used = kept_.current();
     const std::int64_t now = calls_.engine().now();
-    FollowView view = view_of(assignment(), hooks_, used, now);
+    FollowView view = view_of(assignment(), hooks(), used, now);
     view.refused = trust_.refused();
     view.head_refusal = trust_.standstill();
-    if (const auto passed_at = health_.passed_at())
+    if (const auto passed_at = hooks_.health().passed_at())
         view.checked_ago = std::max<std::int64_t>(0, now - *passed_at);
     explain(view, {.error = trouble_.empty() ? fetch_.trouble() : trouble_,
                    .error_lasts = trouble_.empty() ? fetch_.keeps_failing() : trouble_lasts_,
                    .no_space = space_.failure(),
-                   .health_failure = health_.failure(),
+                   .health_failure = hooks_.health().failure(),
                    .vanished = kept_.has_vanished(),
                    .obstructed = obstructed_ && used == nullptr,
                    .keeps_changing = used != nullptr && repairs_.holds_back(used->name)});

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "channel/release.hpp"
@@ -18,8 +17,8 @@
 #include "client/channels/follow/follower_calls.hpp"
 #include "client/channels/follow/kept_releases.hpp"
 #include "client/channels/follow/release_fetch.hpp"
+#include "client/channels/follow/release_hooks.hpp"
 #include "client/channels/follow/repair_limit.hpp"
-#include "client/channels/follow/service_health.hpp"
 #include "client/channels/follow/space_shortage.hpp"
 #include "client/channels/follow/trusted_head.hpp"
 #include "client/daemon/api/channels.hpp"
@@ -53,7 +52,7 @@ class Follower {
     [[nodiscard]] const std::string& name() const { return root().name; }
     [[nodiscard]] const channel::Root& root() const { return trust_.root(); }
     [[nodiscard]] const FollowRecord& record() const { return record_; }
-    [[nodiscard]] const FollowHooks& hooks() const { return hooks_; }
+    [[nodiscard]] const FollowHooks& hooks() const { return hooks_.options(); }
     [[nodiscard]] FollowView view() const;
     /// What limits the download; empty: nothing, or there is no download.
     [[nodiscard]] std::string bottleneck() const;
@@ -100,16 +99,6 @@ class Follower {
     void leave();
 
   private:
-    struct Idle {};
-    struct Obtaining {};
-    struct Checking {
-        channel::ReleaseName name;
-    };
-    struct Telling {
-        channel::ReleaseName name;
-        std::optional<std::int64_t> health_until{};  ///< none: --on-switch is still running
-    };
-
     /// What a step throws holds this channel up, is told, and is tried again later.
     void guarded(const std::function<void()>& step);
     /// To be saved before anybody acts on it, and within a second in any case.
@@ -143,13 +132,12 @@ class Follower {
 
     /// The torrent of the begun or else the newest release, while that is incomplete.
     [[nodiscard]] std::optional<TorrentNumber> download() const;
-    void run_hook(std::string_view event, const LocalRelease& release);
-    void stop_hook();
     /// Points `current` to it. After a crash in between too.
     /// @return whether no program has to be waited for
     bool switch_to(LocalRelease& release);
-    /// Takes the result of --on-switch, or of --health after it.
-    void switch_hook_ended(Telling& telling, std::string_view option, const std::string& why);
+    void switch_failed(LocalRelease& release, const std::string& why);
+    /// Ends the rejection of a release that had to stay, once its service has recovered.
+    void health_passed(LocalRelease& release);
     void told(LocalRelease& release);
     void give_up(const channel::ReleaseName& release, const std::string& why);
     /// Somebody has changed its files, or nobody has verified them yet.
@@ -157,20 +145,17 @@ class Follower {
     /// While the download gets no data or no space, repairs the current release, or turns to the stable or
     /// the staged one.
     void handle_stalled_download();
-    /// Runs --health if it is due.
-    void check_health(std::int64_t now);
 
     FollowRecord record_;
-    FollowHooks hooks_;
     std::string host_;
     FollowerCalls& calls_;
     TrustedHead trust_;
     KeptReleases kept_;
     ReleaseFetch fetch_;
     RepairLimit repairs_;
-    ServiceHealth health_;
+    ReleaseHooks hooks_;
     SpaceShortage space_;
-    std::variant<Idle, Obtaining, Checking, Telling> state_;
+    bool obtaining_ = false;
     std::optional<channel::ReleaseName> begun_;  ///< superseded, but switched to before the head's release
     bool previous_rejected_ = false;             ///< see Assignment
     bool unserved_ = false;                      ///< the same
