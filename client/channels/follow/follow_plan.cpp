@@ -43,9 +43,13 @@ std::optional<channel::ReleaseName> Assignment::substitute(const LocalRelease* c
 bool Assignment::is_return() const {
     const auto assigned = due();
     if (!assigned || begun || (head->staged() && assigned == head->newest())) return false;
+    const LocalRelease* const release = record.releases.find(*assigned);
+    if (release == nullptr || release->healthy) return release != nullptr;
+    // A release that has never worked here fails for a reason of its own, and an older one was not withdrawn.
+    const LocalRelease* const last = record.releases.last_healthy(*assigned, root.publish_keys);
+    if (release->has_failed && last != nullptr && last->name.number < assigned->number) return false;
     return std::ranges::any_of(record.releases.all(), [&](const LocalRelease& one) {
-        return one.name == assigned ? one.healthy
-                                    : one.name.number > assigned->number && one.name != head->newest();
+        return one.name.number > assigned->number && one.name != head->newest();
     });
 }
 

@@ -55,6 +55,7 @@ json release_json(const LocalRelease& release) {
              {"root", encode_base64(release.root)}, {"single_file", release.single_file},
              {"complete", release.complete},        {"healthy", release.healthy},
              {"used_at", release.used_at},          {"adopted", release.adopted}};
+    if (release.has_failed) out["has_failed"] = true;
     if (release.signed_bytes.empty()) return out;
     out["signed"] = encode_base64(release.signed_bytes);
     out["signature"] = encode_base64(release.signature);
@@ -72,6 +73,7 @@ LocalRelease release_from(const json& from) {
     release.complete = from.at("complete").get<bool>();
     release.healthy = from.at("healthy").get<bool>();
     release.adopted = from.value("adopted", false);  // older ones lack it
+    release.has_failed = from.value("has_failed", false);
     release.used_at = from.at("used_at").get<std::int64_t>();
     if (from.contains("signed")) {
         release.signed_bytes = bytes_of(from, "signed");

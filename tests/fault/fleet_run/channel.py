@@ -111,7 +111,7 @@ class Channel:
             return "the fleet has withdrawn that"
         if accepts(history.expected) and current != history.expected and is_available(history.expected):
             return f"not {history.expected}"
-        if accepts(history.confirmed) and (current is None or content.rejects(machine.name, current)):
+        if accepts(history.confirmed) and (current is None or (content.rejects(machine.name, current) and not history.has_returned)):
             return f"not {history.confirmed} or a later release"
         if row["state"] == "healthy":
             return None if current == head and not content.rejects(machine.name, head) else f"is called healthy with {head}"

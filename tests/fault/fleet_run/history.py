@@ -19,6 +19,7 @@ class History:
         self._withdrawn = {}  # for a content, the one to which the fleet has returned from it
         self._attempts = {}  # by content, the hosts that have rejected it since a job last asked for it
         self._running = {}  # by host
+        self.has_returned = False  # since `confirmed`; a host may then be left with a release that it rejects
 
     def number(self, number, name, highest_before=0):
         known = self.releases.get(number)
@@ -34,6 +35,7 @@ class History:
         self._attempts.pop(name, None)
 
     def request_rollback(self):
+        self.has_returned = True
         self.expected = None
         self._withdrawn.clear()
         self._attempts.clear()
@@ -45,6 +47,7 @@ class History:
             self.before |= self._requested - {name}
         self.before = {one for one in self.before if not rejects("all", one)}
         self.confirmed, self._requested, self.maybe_finished = name, set(), set()
+        self.has_returned = False
 
     def forget(self):
         """The releases to which the fleet can return are no longer known."""
@@ -74,6 +77,7 @@ class History:
             self._withdrawn[name] = target
         self._withdrawn.pop(target, None)
         self.maybe_finished.add(target)
+        self.has_returned = True
 
     def is_withdrawn(self, name):
         return name in self._withdrawn

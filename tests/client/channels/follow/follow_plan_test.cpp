@@ -67,6 +67,19 @@ TEST_F(FollowPlanTest, AHostThatHasAHealthyReleaseKeepsThatAfterARejection) {
     EXPECT_EQ(action(), FollowAction{});
 }
 
+TEST_F(FollowPlanTest, AReturnIsLeftOnlyForAnOlderReleaseAndIfItHasNeverWorkedHere) {
+    download(1);
+    use(1);
+    download(2);
+    EXPECT_FALSE(assignment_.is_return());
+    download(3);
+    EXPECT_TRUE(assignment_.is_return());
+    record_.releases.find(named(2))->has_failed = true;
+    EXPECT_FALSE(assignment_.is_return());
+    use(3);
+    EXPECT_TRUE(assignment_.is_return());
+}
+
 TEST_F(FollowPlanTest, RejectingTheFleetsReleaseIsNoFailureOfTheStagedOne) {
     head_.wave = channel::Wave{0, {}, named(1)};
     download(1);
