@@ -208,8 +208,12 @@ ChangeStep plan_change(const ChannelState& state, const ChangeRequest& request) 
         return begin_change(state, request, {});
     const ReleaseName desired = named_release(state, request);
     const bool is_head = state.current && current_head(state).newest() == desired;
-    if (is_head && !(request.action == Change::Action::kRollback && current_head(state).staged()))
-        return continue_change(state, request);
+    // A rollback must not take over the automatic return of another command.
+    const auto may_continue = [&](const Change& last) {
+        return request.action != Change::Action::kRollback || last.action == request.action ||
+               has_ended(last);
+    };
+    if (is_head && may_continue(last_change(state))) return continue_change(state, request);
     if (request.action == Change::Action::kRollout && state.current && desired == state.current->everybodys())
         throw Error(ExitCode::kUsage, fmt::format("release {}", desired.number),
                     "is already fully rolled out", "publish the next release with --staged");

@@ -155,6 +155,7 @@ void LocalDaemon::keep_only(const std::string& channel, const std::set<std::stri
         if (kept.contains(place.hash)) last_kept = std::max(last_kept, place.torrent);
     for (Place& place : served) {
         if (kept.contains(place.hash) || (last_kept != 0 && place.torrent > last_kept)) continue;
+        if (place.peers > 0 && !kept.empty()) continue;  // a slow host finishes the release that it has begun
         std::erase(place.labels, channel);
         if (!place.labels.empty()) {
             client_->call("torrent-set", {{"ids", {place.torrent}}, {"labels", place.labels}});
