@@ -124,6 +124,10 @@ class Operations:
         self.assertEqual(self.roll_back(), self.first)
         self.wait_for_release("first", self.first)
 
+    def test_a_current_publisher_asks_for_another_attempt(self):
+        self.shoal("rollout", CHANNEL, self.first, "--key", "camera.key", "--retry", programs=CURRENT_BIN)
+        self.wait_for_release("second", self.publish_release("second"))
+
     def test_a_staged_release_is_rolled_out_in_waves(self):
         switched, previous = self.log_switches(), "first"
         for name, order in (("second", ["old", "new"]), ("third", ["new", "old"])):

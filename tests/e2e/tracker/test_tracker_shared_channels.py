@@ -47,6 +47,8 @@ class SharedChannels(FollowingCase):
         for number in (1, 2):
             self.release(number)
         self.shoal("rollback", "camera/latest", "--key", "camera.key")
+        for tracker in (self.tracker, self.other):
+            wait_until(lambda: {("action", "rollback"), ("state", "sent")} <= (self.told(tracker).get("change") or {}).items(), "the change")
         expected = self.wait_for(self.other, 3)
         self.assertEqual([2, 1], [release["number"] for release in expected["releases"]])
         with self.another() as fresh:
