@@ -13,9 +13,10 @@ bool is_out(const Torrent& torrent) {
     return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
 }
 
-/// Returns whether the torrent may still have to write content.
+/// Returns whether the torrent may still have to write content. During a delivery, its activity may not yet
+/// show that it is complete.
 bool may_download(const Torrent& torrent) {
-    return !torrent.complete() && torrent.has_metadata && !torrent.is_source();
+    return !torrent.complete() && torrent.has_metadata && !torrent.is_source() && !torrent.is<Delivering>();
 }
 
 }  // namespace

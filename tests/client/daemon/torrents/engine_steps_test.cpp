@@ -302,6 +302,16 @@ TEST_F(EngineSteps, TellTheSwarmWhichFilesWereChosenAlsoWhereTheDeliveryFails) {
     EXPECT_EQ(engine_->view(number).trouble, TroubleKind::kLocal);
 }
 
+TEST_F(EngineSteps, StartDuringADeliveryWithoutTakingItsLinkForTheUsers) {
+    const TorrentNumber number = add();
+    deliver(1);
+    say(1, client::TorrentActivity::State::kDownloading);
+    engine_->stop(number);
+    EXPECT_NO_THROW(engine_->start(number));
+    engine_->handle(client::ContentMoved{1, downloads_});
+    expect_content();
+}
+
 TEST_F(EngineSteps, VerifyOnceTheSwarmHasLooked) {
     const TorrentNumber number = add();
     engine_->verify(number);
