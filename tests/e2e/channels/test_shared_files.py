@@ -145,8 +145,7 @@ class SharedFiles(ClipCase):
         self.shoal("verify", "2", "--rpc", self.host.rpc)
         wait_until(lambda: self.torrents(self.host)[1]["left"] > 1.5 * CLIP, "the check finds the damage")
         self.shoal("limit", "--up", "unlimited")
-        self.wait_for_error("Permission denied", self.host)
-        self.shoal("resume", "2", "--rpc", self.host.rpc)
+        self.host.daemon.wait_for("torrent stopped id=2 .*Permission denied")  # the follower soon tries again
         self.arrived(self.host, 2)
         self.assertEqual(describe(self.host.to / "1"), before)
 
