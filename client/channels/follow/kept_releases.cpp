@@ -278,6 +278,7 @@ std::string KeptReleases::package(const channel::Sha256& digest) const {
     const LocalRelease* const release = record_.releases.with_digest(digest);
     const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
     if (!torrent || release->signed_bytes.empty()) return {};
+    if (content_was_changed(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
     try {
         const auto signed_release =
             channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release");
