@@ -125,5 +125,5 @@ class Channel:
         name = self.history.expected
         if name and self.has_valid_head and all(machine.current() == name and not content.rejects(machine.name, name) for machine in hosts):
             self.history.confirm(name)
-        before = self.history.before
+        before = self.history.must_be_kept()
         require(not before or any(map(self.holders, before)), NO_LOSS, f"no host has the release before {self.history.confirmed}: {sorted(before)}")

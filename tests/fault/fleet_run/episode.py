@@ -1,6 +1,7 @@
 """Plays one script on a new fleet."""
 
 import collections
+import datetime
 import pathlib
 import signal
 import tempfile
@@ -76,7 +77,7 @@ class Episode:
 
     def _log(self, line):
         with open(self._logs / "steps.log", "a", encoding="utf-8") as log:
-            print(f"{time.strftime('%T', time.gmtime())}.{int(time.time() % 1 * 1000):03} {line}", file=log)
+            print(f"{datetime.datetime.now(datetime.UTC):%T.%f} {line}", file=log)
 
     def _servers(self):
         return [machine for machine in self.testbed.machines.values() if machine.server]

@@ -50,10 +50,10 @@ class FileChanges:
                 machine.damaged.add(machine.disk.change_bit(path))
 
     @action
-    def change_source(self, how):
-        """Changes a "bit" of what the origin has hashed. What it seeds can also suffer "write", "truncate" or "delete"."""
+    def change_source(self, how, which):
+        """Applies "bit", "write", "truncate" or "delete" to the source that the origin has last "seeded", or else pushed."""
         origin = self._testbed.responding("origin")
-        sources = [source for source in self._transfers.hashed_sources if how == "bit" or not source.endswith("/model")]
+        sources = [source for source in self._transfers.hashed_sources if (which == "seeded") != source.endswith("/model")]
         skip_unless(sources and not self._sources)
         path = origin.path(sources[-1]) / content.WEIGHTS
         data = self._sources[path] = path.read_bytes()

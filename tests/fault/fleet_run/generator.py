@@ -131,8 +131,10 @@ class _Generator:
         if self._chance(0.55):
             return [f"delete {host} {area} {self._pick('large', 'directories')}"]
         if area in ("got", "downloads") and self._chance(0.5):
-            return [f"change-source {self._pick('bit', 'write', 'truncate', 'delete')}"]
-        return ["wait 8", "change-source bit" if area == "pushed" and self._chance(0.5) else f"change-bit {host} {area}"]
+            return [f"change-source {self._pick('bit', 'write', 'truncate', 'delete')} seeded"]
+        if area == "pushed" and self._chance(0.5):
+            return ["wait 8", "change-source bit " + ("pushed" if self.configuration.threads > 1 else "pushed-small")]
+        return ["wait 8", f"change-bit {host} {area}"]
 
     def _outsider(self, _step, hosts):
         host = self._pick(*hosts)

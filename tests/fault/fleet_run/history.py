@@ -19,6 +19,7 @@ class History:
         self._withdrawn = {}  # for a content, the one to which the fleet has returned from it
         self._attempts = {}  # by content, the hosts that have rejected it since a job last asked for it
         self._running = {}  # by host
+        self._undone = False  # a change, since `confirmed` first ran; a rollback may then stay there
         self.has_returned = False  # since `confirmed`; a host may then be left with a release that it rejects
 
     def number(self, number, name, highest_before=0):
@@ -41,6 +42,7 @@ class History:
         self._attempts.clear()
 
     def confirm(self, name):
+        self._undone = name == self.confirmed and (self._undone or bool(self._requested - {name}))
         if name != self.confirmed:
             self.before = ({self.confirmed} | self._requested) - {name} if self.confirmed and name in self._requested else set()
         elif self.before:
@@ -48,6 +50,10 @@ class History:
         self.before = {one for one in self.before if not rejects("all", one)}
         self.confirmed, self._requested, self.maybe_finished = name, set(), set()
         self.has_returned = False
+
+    def must_be_kept(self):
+        """Some host must have one of these, unless later releases may have taken their place."""
+        return self.before if all(rejects("all", name) for name in self._requested) else set()
 
     def forget(self):
         """The releases to which the fleet can return are no longer known."""
@@ -66,7 +72,8 @@ class History:
         if target is None:
             require(not self.before, NO_LOSS, f"rollback finds no release, although the fleet ran {sorted(self.before)}")
             return
-        self._check_return(target, self.before | self._requested | ({self.confirmed} if self._requested else set()) if self.before else None)
+        self._check_return(target, self.before | self._requested | ({self.confirmed} if self._requested or self._undone else set())
+                           if self.before else None)
 
     def _check_return(self, target, candidates):
         require(not rejects("all", target), WITHDRAWN, f"the fleet returns to {target}, which every host rejects")
