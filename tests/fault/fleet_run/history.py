@@ -19,7 +19,7 @@ class History:
         self._withdrawn = {}  # for a content, the one to which the fleet has returned from it
         self._attempts = {}  # by content, the hosts that have rejected it since a job last asked for it
         self._running = {}  # by host
-        self._undone = False  # a change, since `confirmed` first ran; a rollback may then stay there
+        self._may_stay = False  # a release was staged or undone since `confirmed` first ran, so a rollback may stay there
         self.has_returned = False  # since `confirmed`; a host may then be left with a release that it rejects
 
     def number(self, number, name, highest_before=0):
@@ -35,6 +35,11 @@ class History:
         self._withdrawn.pop(name, None)
         self._attempts.pop(name, None)
 
+    def stage(self, name):
+        self._may_stay |= name != self.confirmed
+        if self.expected != self.confirmed:
+            self.expected = None
+
     def request_rollback(self):
         self.has_returned = True
         self.expected = None
@@ -42,7 +47,7 @@ class History:
         self._attempts.clear()
 
     def confirm(self, name):
-        self._undone = name == self.confirmed and (self._undone or bool(self._requested - {name}))
+        self._may_stay = name == self.confirmed and (self._may_stay or bool(self._requested - {name}))
         if name != self.confirmed:
             self.before = ({self.confirmed} | self._requested) - {name} if self.confirmed and name in self._requested else set()
         elif self.before:
@@ -72,7 +77,7 @@ class History:
         if target is None:
             require(not self.before, NO_LOSS, f"rollback finds no release, although the fleet ran {sorted(self.before)}")
             return
-        self._check_return(target, self.before | self._requested | ({self.confirmed} if self._requested or self._undone else set())
+        self._check_return(target, self.before | self._requested | ({self.confirmed} if self._requested or self._may_stay else set())
                            if self.before else None)
 
     def _check_return(self, target, candidates):

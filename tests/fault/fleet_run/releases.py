@@ -75,8 +75,7 @@ class Releases:
 
     def _stage(self, name, who, mode, job):
         place = yield from self._begin(who)
-        if self._history.expected != self._history.confirmed:
-            self._history.expected = None
+        self._history.stage(name)
         self._staged, _ = yield from self._publish_content(job, place, name, "--staged", *_MODES[mode])
         self._check_failure(job, name, mode)
 
