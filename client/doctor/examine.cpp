@@ -14,6 +14,7 @@
 #include "client/doctor/network_checks.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/metainfo/torrent_source.hpp"
+#include "client/swarm/host_zone.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::doctor {
@@ -125,6 +126,12 @@ std::vector<Check> examine(const DoctorOptions& options) {
     std::vector<Check> checks = check_ports(options);
     for (Check& check : check_cards(client::network_cards(profile, interface_addresses()), profile))
         checks.push_back(std::move(check));
+    if (const client::ZoneName zone = client::find_zone(profile); !zone.name.empty())
+        checks.push_back(
+            {"zone", Check::State::kOk,
+             zone.name +
+                 (zone.named ? "" : ", unless a daemon's --zone or the tracker's --site names another"),
+             ""});
     const std::filesystem::path directory = directory_to_check(options);
     checks.push_back(check_space(directory, subject.bytes));
     checks.push_back(check_disk_speed(directory));

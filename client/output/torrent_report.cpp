@@ -47,6 +47,7 @@ void show_daemon(const json& state) {
     line("up", fmt::format("{}, {} total", rate(count("rate_up")), size_of(state, "uploaded")));
     if (const std::vector<CardUse> cards = state.value("networks", json::array()); !cards.empty())
         line("network", describe(cards));
+    if (const std::string zone = state.value("zone", ""); !zone.empty()) line("zone", zone);
     line("content", fmt::format("{} ({} free)", state.at("download_folder").get<std::string>(),
                                 size_of(state, "free_bytes")));
     line("state", state.at("state_folder"));

@@ -40,17 +40,12 @@ FanOutOptions fan_out_options(const SessionProfile& profile, const NetworkProfil
     return options;
 }
 
-std::shared_ptr<OwnZone> own_zone_of(const SessionProfile& profile) {
-    ZoneName zone = find_zone(profile);
-    return zone.name.empty() ? nullptr : std::make_shared<OwnZone>(std::move(zone));
-}
-
 }  // namespace
 
 Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::atomic<bool>>& refused)
     : profile_(profile),
       network_(network_profile(profile.network)),
-      zone_(own_zone_of(profile)),
+      zone_(std::make_shared<OwnZone>(find_zone(profile))),
       members_(profile.membership ? std::make_shared<MemberKeys>(profile.membership) : nullptr),
       fan_out_(fan_out_options(profile, network_, zone_)),
       stripes_(start_stripe_sessions()),
@@ -87,7 +82,14 @@ bool Sessions::update_membership() {
 }
 
 bool Sessions::update_cards() {
-    if (!cards_->refresh(Clock::now())) return false;
+    const Clock::time_point now = Clock::now();
+    const bool changed = cards_->refresh(now);
+    if (changed || now >= next_zone_update_) {
+        zone_->update(find_zone(profile_));
+        // Routes are added after their address.
+        next_zone_update_ = changed ? now + std::chrono::seconds(5) : Clock::time_point::max();
+    }
+    if (!changed) return false;
     if (!profile_.socket_for_each_address) return true;
     constexpr auto kInterfaces = lt::settings_pack::listen_interfaces;
     lt::settings_pack settings;
@@ -157,7 +159,7 @@ TorrentStatus Sessions::status(const lt::torrent_handle& torrent) const {
 }
 
 ZoneTraffic Sessions::zone_traffic() const {
-    return zone_ ? ZoneTraffic{zone_->name(), zone_->received, zone_->sent} : ZoneTraffic();
+    return {zone_->name(), zone_->received, zone_->sent};
 }
 
 void Sessions::announce_locally(const lt::torrent_handle& torrent) const {

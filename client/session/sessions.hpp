@@ -44,7 +44,7 @@ class Sessions {
     [[nodiscard]] std::vector<CardUse> card_use() const { return card_traffic_->totals(); }
     [[nodiscard]] ZoneTraffic zone_traffic() const;
     /// See zone_tag.hpp; empty without a zone.
-    [[nodiscard]] std::string zone_tag() const { return zone_ ? zone_->tag() : ""; }
+    [[nodiscard]] std::string zone_tag() const { return zone_->tag(); }
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
@@ -90,7 +90,8 @@ class Sessions {
     const NetworkProfile& network_;
     std::shared_ptr<HostCards> cards_ = std::make_shared<HostCards>(profile_);
     std::shared_ptr<CardTraffic> card_traffic_ = std::make_shared<CardTraffic>(cards_);
-    std::shared_ptr<OwnZone> zone_;  ///< may be null
+    std::shared_ptr<OwnZone> zone_;
+    Clock::time_point next_zone_update_ = Clock::now() + std::chrono::seconds(5);
     std::shared_ptr<MemberKeys> members_;
     std::vector<std::shared_ptr<MemberTls>> member_tls_;  ///< one for each session, or none
     std::weak_ptr<UtpRefusal> utp_refusal_;

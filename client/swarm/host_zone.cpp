@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <optional>
 #include <tuple>
 
 #include "common/text/text.hpp"
@@ -14,6 +15,18 @@ std::string_view variable_or_empty(const char* name) {
     return value == nullptr ? "" : value;
 }
 
+std::optional<KernelRoute> shared_network(const Card& card, const std::vector<KernelRoute>& routes) {
+    const unsigned max_bits = card.address.is_v6() ? 125 : 29;  // a narrower one joins a host and its switch
+    if (card.prefix_bits <= max_bits) return KernelRoute{card.device(), card.subnet(), card.prefix_bits};
+    std::optional<KernelRoute> narrowest;
+    for (const KernelRoute& route : routes)
+        if (route.interface == card.device() && route.prefix_bits <= max_bits &&
+            route.destination.contains(card.address) &&
+            (!narrowest || route.prefix_bits > narrowest->prefix_bits))
+            narrowest = route;
+    return narrowest;
+}
+
 }  // namespace
 
 std::string slurm_zone(std::string_view address, std::string_view pattern) {
@@ -21,20 +34,31 @@ std::string slurm_zone(std::string_view address, std::string_view pattern) {
     const auto names = split_at(address, '.');
     const auto kinds = split_at(pattern, '.');
     std::string zone;
-    for (std::size_t level = 0; level + 1 < std::min(names.size(), kinds.size()); ++level)
-        if (!names[level].empty()) zone.append(zone.empty() ? "" : ".").append(names[level]);
+    for (std::size_t level = 0; level + 1 < std::min(names.size(), kinds.size()); ++level) {
+        // In a ring or a torus, the node's own position follows a colon.
+        const bool has_position = kinds[level].find(':') != std::string_view::npos;
+        const auto name = has_position ? names[level].substr(0, names[level].find(':')) : names[level];
+        if (!name.empty()) zone.append(zone.empty() ? "" : ".").append(name);
+    }
     // The end names the nearest switch.
     return zone.substr(zone.size() - std::min(zone.size(), kMaxZoneLength));
 }
 
-std::string subnet_zone(const std::vector<Card>& cards) {
+std::string subnet_zone(const std::vector<Card>& cards, const std::vector<KernelRoute>& routes) {
     // Hosts with the same cards must choose alike, in whatever order their kernels list them.
-    const auto rank = [](const Card& card) {
-        return std::tuple(!card.selected, -card.mbit, card.address.is_v6(), is_public(card.address),
-                          card.address);
+    const auto rank = [&](const Card& card) {
+        const auto network = shared_network(card, routes);
+        const bool has_gateway = std::ranges::any_of(routes, [&](const KernelRoute& route) {
+            return route.prefix_bits == 0 && route.interface == card.device();
+        });
+        return std::tuple(!card.selected, !network, !card.has_carrier, !card.physical,
+                          network && network->prefix_bits == 0, -card.mbit, card.address.is_v6(),
+                          is_public(card.address), !has_gateway, card.address);
     };
     const auto best = std::ranges::min_element(cards, {}, rank);
-    return best == cards.end() || !best->selected ? "" : best->subnet().to_string();
+    const auto network =
+        best == cards.end() || !best->selected ? std::nullopt : shared_network(*best, routes);
+    return network ? network->destination.to_string() : "";
 }
 
 ZoneName find_zone(const SessionProfile& profile) {
@@ -44,7 +68,7 @@ ZoneName find_zone(const SessionProfile& profile) {
     if (zone.name.empty())
         zone.name = slurm_zone(variable_or_empty("SLURM_TOPOLOGY_ADDR"),
                                variable_or_empty("SLURM_TOPOLOGY_ADDR_PATTERN"));
-    if (zone.name.empty()) zone = {subnet_zone(cards), false};
+    if (zone.name.empty()) zone = {subnet_zone(cards, kernel_routes()), false};
     for (const Card& card : cards) zone.subnets.push_back(card.subnet());
     return zone;
 }

@@ -6,10 +6,11 @@
 #include <vector>
 
 #include "client/swarm/network_cards.hpp"
+#include "common/net/kernel_routes.hpp"
 
 namespace shoal::client {
 
-/// The zone in which a host finds itself when it starts.
+/// The zone in which a host finds itself.
 struct ZoneName {
     std::string name;                  ///< empty: it has none, and treats all peers alike
     bool named = false;                ///< it is not only the host's subnet
@@ -21,8 +22,10 @@ struct ZoneName {
 /// @param pattern  as in SLURM_TOPOLOGY_ADDR_PATTERN: "switch.switch.node"
 std::string slurm_zone(std::string_view address, std::string_view pattern);
 
-/// Returns the subnet of the fastest card that peers may use, or nothing without one.
-std::string subnet_zone(const std::vector<Card>& cards);
+/// Returns the subnet of the fastest card that peers may use and that can reach other hosts, or nothing
+/// without one. If an address has no room for other hosts, the narrowest wider route that contains it is its
+/// subnet.
+std::string subnet_zone(const std::vector<Card>& cards, const std::vector<KernelRoute>& routes);
 
 /// The profile's zone, or else Slurm's, or else the subnet. The `internet` profile has only the first.
 ZoneName find_zone(const SessionProfile& profile);

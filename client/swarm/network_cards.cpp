@@ -20,26 +20,17 @@ std::int64_t number_in(const std::filesystem::path& file) {
     return number;
 }
 
-/// An address with a label, such as "eth0:1", belongs to the interface before the colon.
-std::filesystem::path directory_of(const InterfaceAddress& own, const std::filesystem::path& interfaces) {
-    return interfaces / own.interface.substr(0, own.interface.find(':'));
-}
-
 /// Returns 0 for an interface without a card below it, such as a veth.
-std::int64_t physical_speed(const std::filesystem::path& interface) {
-    std::error_code error;
-    if (exists(interface / "device", error) || exists(interface / "bonding", error)) {
+/// @param assumed  for a card that reports no speed
+std::int64_t physical_speed(const std::filesystem::path& interface, std::int64_t assumed) {
+    std::int64_t fastest = 0;
+    for (const std::filesystem::path& card : cards_below(interface)) {
         std::string state;
-        std::ifstream(interface / "operstate") >> state;
-        const std::int64_t speed = number_in(interface / "speed");
-        return state == "down" ? 0 : speed > 0 ? speed : kAssumedMbit;
+        std::ifstream(card / "operstate") >> state;
+        const std::int64_t speed = number_in(card / "speed");
+        if (state != "down") fastest = std::max(fastest, speed > 0 ? speed : assumed);
     }
-    // A VLAN or a bridge links to the interfaces below it.
-    std::int64_t speed = 0;
-    for (const auto& entry : std::filesystem::directory_iterator(interface, error))
-        if (entry.path().filename().string().starts_with("lower_"))
-            speed = std::max(speed, physical_speed(entry.path()));
-    return speed;
+    return fastest;
 }
 
 /// A container's card is a veth, a macvlan or an ipvlan, whose other end is in another namespace. The speed
@@ -67,12 +58,12 @@ std::vector<Card> network_cards(const SessionProfile& profile, const std::vector
                                 const std::filesystem::path& interfaces) {
     std::vector<Card> cards;
     for (const InterfaceAddress& own : addresses) {
-        if (own.address.is_loopback() || is_link_local(own.address) || is_container_bridge(own.interface))
-            continue;
+        if (own.address.is_loopback() || is_link_local(own.address) || own.is_container_bridge) continue;
         Card card{own, 0, carries_peers(own, profile)};
-        const std::filesystem::path directory = directory_of(own, interfaces);
-        if (own.has_carrier) card.mbit = physical_speed(directory);
-        if (own.has_carrier && card.mbit == 0) card.mbit = container_speed(directory);
+        const std::filesystem::path directory = interfaces / own.device();
+        card.physical = !cards_below(directory).empty();
+        if (own.has_carrier)
+            card.mbit = card.physical ? physical_speed(directory, 0) : container_speed(directory);
         cards.push_back(std::move(card));
     }
     return cards;
@@ -98,7 +89,7 @@ std::int64_t link_speed(const SessionProfile& profile, const std::vector<Interfa
     std::int64_t of_all = 0;  // for peers behind a router, or an address that is not on a card
     std::int64_t in_use = 0;
     for (const InterfaceAddress& own : addresses) {
-        const std::int64_t speed = physical_speed(directory_of(own, interfaces));
+        const std::int64_t speed = physical_speed(interfaces / own.device(), kAssumedMbit);
         of_all = std::max(of_all, speed);
         if (carries_peers(own, profile)) in_use = std::max(in_use, speed);
     }

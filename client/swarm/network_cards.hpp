@@ -8,16 +8,14 @@
 #include "client/swarm/session_profile.hpp"
 #include "common/net/interface_addresses.hpp"
 
-/// This machine's network cards, and their speeds in Mbit/s. A card that reports no speed, as in most clouds,
-/// counts as 10 Gbit/s.
+/// This machine's network cards, and their speeds in Mbit/s.
 namespace shoal::client {
-
-inline constexpr const char* kSystemInterfaces = "/sys/class/net";
 
 /// An address at which other machines may reach this one. A card with two addresses appears twice.
 struct Card : InterfaceAddress {
-    std::int64_t mbit = 0;  ///< 0: it has no speed of its own, like a tunnel or `lo`, or its link is down
+    std::int64_t mbit = 0;  ///< 0: it reports none, like a tunnel, Wi-Fi and most clouds, or its link is down
     bool selected = true;   ///< --listen and --peers-from let peers use it
+    bool physical = false;  ///< it is a card, or a VLAN or bridge above one
 };
 
 /// Whether --listen includes this address of the machine.
@@ -36,7 +34,7 @@ const Card* card_towards(const std::vector<Card>& cards, const IpAddress& remote
 bool has_several_interfaces(const std::vector<Card>& cards);
 
 /// Returns the speed of the fastest physical card that the profile lets peers use, or 10 Gbit/s on a machine
-/// without any.
+/// without any. A card that reports no speed counts as 10 Gbit/s too.
 std::int64_t link_speed(const SessionProfile& profile, const std::vector<InterfaceAddress>& addresses,
                         const std::filesystem::path& interfaces = kSystemInterfaces);
 

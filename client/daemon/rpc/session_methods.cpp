@@ -153,6 +153,7 @@ json session_stats(Engine& engine, const json&) {
             {"torrentCount", stats.torrents},
             {"uploadSpeed", stats.rate_up},
             {"shoal-networks", stats.cards},
+            {"shoal-zone", stats.zone.zone},
             {"cumulative-stats", totals_json(stats.cumulative)},
             {"current-stats", totals_json(stats.current)}};
 }

@@ -17,7 +17,7 @@ Rank rank_of(const IpAddress& address, const std::vector<InterfaceAddress>& inte
     if (std::ranges::count(hints.proven, address) > 0) return Rank::kProven;
     const auto own = std::ranges::find(interfaces, address, &InterfaceAddress::address);
     if (own == interfaces.end()) return Rank::kOther;
-    if (is_container_bridge(own->interface)) return Rank::kContainerBridge;
+    if (own->is_container_bridge) return Rank::kContainerBridge;
     const auto in_subnet = [subnet = own->subnet()](const IpAddress& remote) {
         return subnet.contains(remote);
     };

@@ -110,7 +110,7 @@ std::vector<LocalDiscovery::Link> LocalDiscovery::wanted_links() const {
     const bool has_private = std::ranges::any_of(addresses, [&](const InterfaceAddress& own) {
         const bool listens = listening_.contains(own.address) || listening_.contains(IpAddress::v4({}));
         return listens && own.has_carrier && !is_public(own.address) && !own.address.is_loopback() &&
-               !is_link_local(own.address) && !is_container_bridge(own.interface);
+               !is_link_local(own.address) && !own.is_container_bridge;
     });
     std::vector<Link> wanted;
     for (const InterfaceAddress& own : addresses) {

@@ -17,25 +17,31 @@ namespace shoal::client {
 /// This host's zone, and what has crossed its border. All sessions share it. For any thread.
 class OwnZone {
   public:
-    explicit OwnZone(ZoneName zone)
-        : tag_(zone_tag::of_zone(zone.name, zone.named)),
-          named_(zone.named),
-          subnets_(std::move(zone.subnets)),
-          name_(std::move(zone.name)) {}
+    explicit OwnZone(ZoneName zone) : zone_(std::move(zone)) {}
 
-    /// See zone_tag.hpp.
-    [[nodiscard]] const std::string& tag() const { return tag_; }
+    /// See zone_tag.hpp; empty without a zone.
+    [[nodiscard]] std::string tag() const {
+        const Lock lock(mutex_);
+        return zone_.name.empty() ? "" : zone_tag::of_zone(zone_.name, zone_.named);
+    }
+    /// Empty while the host has no zone.
     [[nodiscard]] std::string name() const {
         const Lock lock(mutex_);
-        return name_;
+        return zone_.named || site_.empty() ? zone_.name : site_;
     }
     [[nodiscard]] bool is_probably_local(const IpAddress& address) const {
-        return any_contains(subnets_, address);
+        const Lock lock(mutex_);
+        return any_contains(zone_.subnets, address);
+    }
+    /// Follows the machine's cards, for new connections. A host that loses its links keeps its zone.
+    void update(ZoneName zone) {
+        const Lock lock(mutex_);
+        if (!zone.name.empty() && !zone_.named) zone_ = std::move(zone);
     }
     /// A tracker's site replaces the subnet, for new connections.
     void use_site(std::string_view site) {
         const Lock lock(mutex_);
-        if (!named_ && !site.empty()) name_ = site.substr(0, kMaxZoneLength);
+        if (!site.empty()) site_ = site.substr(0, kMaxZoneLength);
     }
 
     std::atomic<std::uint64_t> received = 0;  ///< bytes of content from other zones
@@ -43,11 +49,9 @@ class OwnZone {
     std::atomic<bool> has_other_hosts = false;  ///< some torrent has had a peer in this zone
 
   private:
-    const std::string tag_;
-    const bool named_;
-    const std::vector<IpNetwork> subnets_;
     mutable Mutex mutex_;
-    std::string name_ SHOAL_GUARDED_BY(mutex_);
+    ZoneName zone_ SHOAL_GUARDED_BY(mutex_);
+    std::string site_ SHOAL_GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::client

@@ -19,8 +19,7 @@ bool HostCards::refresh(Clock::time_point now) {
     std::vector<InterfaceAddress> addresses = interface_addresses();
     // Each container that starts or stops would otherwise be a change.
     std::erase_if(addresses, [](const InterfaceAddress& own) { return is_link_local(own.address); });
-    for (InterfaceAddress& own : addresses)
-        own.has_carrier = own.has_carrier || is_container_bridge(own.interface);
+    for (InterfaceAddress& own : addresses) own.has_carrier = own.has_carrier || own.is_container_bridge;
     if (addresses == current()->addresses) return false;
     // Reading a speed may wait for the card's firmware, so it is done only after a change.
     std::vector<Card> cards = network_cards(profile_, addresses);

@@ -31,9 +31,7 @@ void PathTable::use(const Endpoint& known, const Endpoint& fast) {
 }
 
 void PathTable::confirm(const Endpoint& fast) {
-    Path& path = path_to(fast);
-    path.confirmed = true;
-    path.failures = 0;
+    path_to(fast).confirmed = true;
 }
 
 void PathTable::fail(const Endpoint& fast, Clock::time_point now) {
@@ -42,6 +40,8 @@ void PathTable::fail(const Endpoint& fast, Clock::time_point now) {
     if (now < path.next_try) return;
     // A peer with three cards may be known by two of them.
     std::erase_if(faster_, [&](const auto& entry) { return entry.second == fast; });
+    // A lossy path completes its handshakes, so only a long time without a failure shows that it works.
+    if (path.confirmed && now - path.next_try >= std::chrono::minutes(5)) path.failures = 0;
     const int failures = std::min(path.failures + 1, kMaxDoublings);
     path = {std::nullopt, false, failures, now + std::chrono::seconds(1 << failures)};
 }

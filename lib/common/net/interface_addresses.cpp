@@ -7,6 +7,8 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <fstream>
+#include <string_view>
 
 #include "common/net/socket_address.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -43,6 +45,7 @@ std::vector<InterfaceAddress> interface_addresses() {
                          (one->ifa_flags & IFF_RUNNING) != 0});
     }
     ::freeifaddrs(list);
+    mark_container_bridges(found, kSystemInterfaces);
     return found;
 }
 
@@ -69,12 +72,43 @@ bool is_public(const IpAddress& address) {
         kNotRouted, [&](const char* network) { return IpNetwork::parse(network)->contains(address); });
 }
 
-bool is_container_bridge(std::string_view interface) {
-    constexpr std::array<std::string_view, 12> kPrefixes{"br-",    "cali",         "cilium", "cni",
-                                                         "docker", "flannel",      "kube-",  "lxcbr",
-                                                         "lxdbr",  "nodelocaldns", "podman", "virbr"};
-    return std::ranges::any_of(kPrefixes,
-                               [&](std::string_view prefix) { return interface.starts_with(prefix); });
+std::vector<std::filesystem::path> cards_below(const std::filesystem::path& interface) {
+    std::error_code error;
+    if (exists(interface / "device", error) || exists(interface / "bonding", error)) return {interface};
+    std::ifstream properties(interface / "uevent");
+    for (std::string property; properties >> property;)
+        if (property == "DEVTYPE=vxlan" || property == "DEVTYPE=geneve") return {};
+    // A VLAN or a bridge links to the interfaces below it.
+    std::vector<std::filesystem::path> cards;
+    for (std::filesystem::directory_iterator entry(interface, error), end; !error && entry != end;
+         entry.increment(error)) {
+        if (!entry->path().filename().string().starts_with("lower_")) continue;
+        for (std::filesystem::path& card : cards_below(entry->path())) cards.push_back(std::move(card));
+    }
+    return cards;
+}
+
+void mark_container_bridges(std::vector<InterfaceAddress>& addresses,
+                            const std::filesystem::path& interfaces) {
+    // These are veths, dummies and tunnels, which only their names distinguish from a container's own card.
+    constexpr std::array<std::string_view, 6> kPlugins{"cali",  "cilium",       "flannel",
+                                                       "kube-", "nodelocaldns", "vxlan.calico"};
+    std::vector<InterfaceAddress*> bridges;
+    bool has_other = false;
+    for (InterfaceAddress& own : addresses) {
+        std::error_code error;
+        const std::filesystem::path directory = interfaces / own.device();
+        if (std::ranges::any_of(kPlugins,
+                                [&](std::string_view name) { return own.interface.starts_with(name); }))
+            own.is_container_bridge = true;
+        else if (own.address.is_loopback() || is_link_local(own.address))
+            continue;
+        else if (exists(directory / "bridge", error) && cards_below(directory).empty())
+            bridges.push_back(&own);
+        else
+            has_other = true;
+    }
+    for (InterfaceAddress* const own : bridges) own->is_container_bridge = has_other;
 }
 
 }  // namespace shoal

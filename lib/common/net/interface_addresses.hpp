@@ -1,8 +1,8 @@
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/net/ip_address.hpp"
@@ -10,13 +10,19 @@
 
 namespace shoal {
 
+inline constexpr const char* kSystemInterfaces = "/sys/class/net";
+
 struct InterfaceAddress {
     std::string interface;  ///< "eth0"
     IpAddress address;
     unsigned prefix_bits = 0;
     bool has_carrier = true;
+    /// It leads only to containers or virtual machines, and every host may have the same address there.
+    bool is_container_bridge = false;
 
     [[nodiscard]] IpNetwork subnet() const;
+    /// An address with a label, such as "eth0:1", belongs to the interface before the colon.
+    [[nodiscard]] std::string device() const { return interface.substr(0, interface.find(':')); }
     bool operator==(const InterfaceAddress&) const = default;
 };
 
@@ -29,7 +35,13 @@ std::optional<IpAddress> source_address_for(const IpAddress& remote);
 bool is_link_local(const IpAddress& address);
 /// Whether the address can be routed on the Internet (RFC 6890).
 bool is_public(const IpAddress& address);
-/// Every host may have the same address on such an interface.
-bool is_container_bridge(std::string_view interface);
+/// Returns the physical cards and bonds that carry an interface, which may be one itself. A tunnel has none.
+/// @param interface  a directory in kSystemInterfaces, like those that are returned
+std::vector<std::filesystem::path> cards_below(const std::filesystem::path& interface);
+
+/// Sets InterfaceAddress::is_container_bridge for each bridge without a card below it, unless the machine has
+/// only such addresses, and for the interfaces of Kubernetes' network plugins.
+void mark_container_bridges(std::vector<InterfaceAddress>& addresses,
+                            const std::filesystem::path& interfaces);
 
 }  // namespace shoal

@@ -18,8 +18,9 @@ std::string ranked(const std::vector<InterfaceAddress>& interfaces, const Addres
 
 TEST(Addresses, PrefersTheSshAddressThenACommonSubnet) {
     const std::vector<InterfaceAddress> interfaces{
-        {"lo", ip("127.0.0.1"), 8},  {"docker0", ip("172.17.0.1"), 16}, {"eth0", ip("fe80::1"), 64},
-        {"eth0", ip("fd00::5"), 64}, {"eth0", ip("10.0.0.5"), 24},      {"ib0", ip("10.1.0.5"), 24}};
+        {"lo", ip("127.0.0.1"), 8},   {"docker0", ip("172.17.0.1"), 16, true, true},
+        {"eth0", ip("fe80::1"), 64},  {"eth0", ip("fd00::5"), 64},
+        {"eth0", ip("10.0.0.5"), 24}, {"ib0", ip("10.1.0.5"), 24}};
     EXPECT_EQ(ranked(interfaces, {}), "10.0.0.5 10.1.0.5 fd00::5 ");
     EXPECT_EQ(ranked(interfaces, {{}, {ip("172.17.0.1"), ip("10.1.0.9")}, {}}), "10.1.0.5 10.0.0.5 fd00::5 ");
     EXPECT_EQ(ranked(interfaces, {{ip("fd00::5")}, {ip("10.1.0.9")}, {}}), "fd00::5 10.1.0.5 10.0.0.5 ");
@@ -28,7 +29,8 @@ TEST(Addresses, PrefersTheSshAddressThenACommonSubnet) {
 }
 
 TEST(Addresses, UsesABridgeOrLoopbackOnlyIfThereIsNothingElse) {
-    EXPECT_EQ(ranked({{"lo", ip("127.0.0.1"), 8}, {"br-lan", ip("10.0.0.5"), 24}}, {}), "10.0.0.5 ");
+    EXPECT_EQ(ranked({{"lo", ip("127.0.0.1"), 8}, {"br-lan", ip("10.0.0.5"), 24, true, true}}, {}),
+              "10.0.0.5 ");
     EXPECT_EQ(ranked({{"lo", ip("127.0.0.1"), 8}}, {}), "127.0.0.1 ");
 }
 

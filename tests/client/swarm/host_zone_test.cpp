@@ -16,16 +16,50 @@ TEST(HostZone, IsTheSwitchesOfSlurmsTopology) {
     EXPECT_EQ(slurm_zone("leaf7.gpu1.example.org", "switch.node"), "leaf7");
     EXPECT_EQ(slurm_zone("gpu1.example.org", "node"), "");
     EXPECT_EQ(slurm_zone("", ""), "");
+    EXPECT_EQ(slurm_zone("ring2:5.gpu1", "ring:position.node"), "ring2");
+    EXPECT_EQ(slurm_zone("pod:1:0:3.gpu1", "torus:x:y:z.node"), "pod");
     EXPECT_EQ(slurm_zone(std::string(100, 's') + ".leaf7.gpu1", "switch.switch.node").size(), kMaxZoneLength);
 }
 
 TEST(HostZone, IsTheSubnetOfTheFastestCardThatPeersMayUse) {
     const Card management = zone_card("10.1.0.7", 16, 1000);
-    EXPECT_EQ(subnet_zone({management, zone_card("fd00::7", 64, 1000)}), "10.1.0.0/16");
-    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000)}), "10.99.3.0/24");
-    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000, false)}), "10.1.0.0/16");
-    EXPECT_EQ(subnet_zone({zone_card("10.1.0.7", 16, 1000, false)}), "");
-    EXPECT_EQ(subnet_zone({}), "");
+    EXPECT_EQ(subnet_zone({management, zone_card("fd00::7", 64, 1000)}, {}), "10.1.0.0/16");
+    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000)}, {}), "10.99.3.0/24");
+    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000, false)}, {}), "10.1.0.0/16");
+    EXPECT_EQ(subnet_zone({zone_card("10.1.0.7", 16, 1000, false)}, {}), "");
+    EXPECT_EQ(subnet_zone({}, {}), "");
+}
+
+KernelRoute zone_route(const char* interface, const std::string& address, unsigned bits) {
+    return {interface, *IpNetwork::parse(address + "/" + std::to_string(bits)), bits};
+}
+
+TEST(HostZone, OfAnAddressWithoutASubnetIsItsNarrowestRoute) {
+    const Card cloud = zone_card("10.128.0.7", 32, 0);
+    const KernelRoute gateway = zone_route("eth", "0.0.0.0", 0);
+    EXPECT_EQ(subnet_zone({cloud}, {gateway, zone_route("eth", "10.128.0.0", 20),
+                                    zone_route("eth", "10.128.0.1", 32)}),
+              "10.128.0.0/20");
+    EXPECT_EQ(subnet_zone({cloud}, {gateway, zone_route("wg0", "10.128.0.0", 20)}), "0.0.0.0/0");
+}
+
+TEST(HostZone, IgnoresAnUnroutedFabricAnOverlayAndALinkThatIsDown) {
+    const Card lan{{"eth", *IpAddress::parse("10.1.0.7"), 24}, 0, true, true};
+    const Card fabric{{"rdma0", *IpAddress::parse("10.0.7.0"), 31}, 400'000, true, true};
+    const Card overlay{{"vxlan0", *IpAddress::parse("10.0.8.1"), 24}, 25'000};
+    const Card unplugged{{"eth1", *IpAddress::parse("10.0.9.1"), 24, false}, 0, true, true};
+    EXPECT_EQ(subnet_zone({fabric, overlay, unplugged, lan}, {zone_route("rdma0", "10.0.7.0", 31)}),
+              "10.1.0.0/24");
+}
+
+TEST(KernelRoutes, AreReadFromBothTables) {
+    const auto routes = parse_routes(
+        "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT\n"
+        "ens4\t0000800A\t0100800A\t0003\t0\t0\t100\t00F0FFFF\t0\t0\t0\n",
+        "fd000001000000000000000000000000 40 0 00 0 00000100 00000001 00000000 00000001   eth0\n");
+    ASSERT_EQ(routes.size(), 2U);
+    EXPECT_EQ(routes[0].interface + " " + routes[0].destination.to_string(), "ens4 10.128.0.0/20");
+    EXPECT_EQ(routes[1].interface + " " + routes[1].destination.to_string(), "eth0 fd00:1::/64");
 }
 
 TEST(HostZone, InTheInternetProfileIsOnlyAGivenName) {

@@ -19,7 +19,8 @@ class NetworkCards : public testing::Test {
         for (const auto& [file, value] : files) std::ofstream(interfaces / name / file) << value << '\n';
         addresses.push_back({name, IpAddress::parse(address).value(), 24});
     }
-    [[nodiscard]] std::vector<std::string> described() const {
+    [[nodiscard]] std::vector<std::string> described() {
+        mark_container_bridges(addresses, interfaces.path());
         std::vector<std::string> all;
         for (const Card& card : network_cards({}, addresses, interfaces.path()))
             all.push_back(describe(CardUse{card.interface, card.subnet().to_string(), card.mbit}));
@@ -32,7 +33,7 @@ class NetworkCards : public testing::Test {
 
 TEST_F(NetworkCards, HaveASpeedOnlyIfItMeansSomething) {
     add("lo", "127.0.0.1", {});
-    add("docker0", "172.17.0.1", {{"speed", 10'000}});
+    add("docker0", "172.17.0.1", {{"bridge", 0}, {"speed", 10'000}});
     add("eno1", "10.1.0.1", {{"device", 0}, {"speed", 100}});
     add("ens5", "10.2.0.1", {{"device", 0}, {"speed", -1}});
     add("net1", "10.3.0.1", {{"type", 1}, {"ifindex", 2}, {"iflink", 9}, {"speed", 2500}});
@@ -40,10 +41,22 @@ TEST_F(NetworkCards, HaveASpeedOnlyIfItMeansSomething) {
     add("wg0", "10.5.0.1", {{"type", 65534}, {"ifindex", 4}, {"iflink", 0}, {"speed", 10'000}});
     add("ib0", "10.6.0.1", {{"device", 0}, {"speed", 400'000}});
     addresses.back().has_carrier = false;
+    EXPECT_THAT(described(), testing::ElementsAre("eno1 (10.1.0.0/24, 100 Mbit/s)", "ens5 (10.2.0.0/24)",
+                                                  "net1 (10.3.0.0/24, 2.5 Gbit/s)", "tap0 (10.4.0.0/24)",
+                                                  "wg0 (10.5.0.0/24)", "ib0 (10.6.0.0/24)"));
+}
+
+TEST_F(NetworkCards, ABridgeCountsIfACardIsBelowItWhateverItsName) {
+    add("eth0", "10.1.0.1", {{"device", 0}, {"speed", 1000}});
+    add("br-storage", "10.2.0.1", {{"bridge", 0}});
+    add("pods", "10.3.0.1", {{"bridge", 0}});
+    add("overlay", "10.4.0.1", {});
+    std::ofstream(interfaces / "overlay/uevent") << "DEVTYPE=vxlan\n";
+    for (const char* link : {"br-storage/lower_eth0", "overlay/lower_eth0"})
+        std::filesystem::create_symlink("../eth0", interfaces / link);
     EXPECT_THAT(described(),
-                testing::ElementsAre("eno1 (10.1.0.0/24, 100 Mbit/s)", "ens5 (10.2.0.0/24, 10 Gbit/s)",
-                                     "net1 (10.3.0.0/24, 2.5 Gbit/s)", "tap0 (10.4.0.0/24)",
-                                     "wg0 (10.5.0.0/24)", "ib0 (10.6.0.0/24)"));
+                testing::ElementsAre("eth0 (10.1.0.0/24, 1 Gbit/s)", "br-storage (10.2.0.0/24, 1 Gbit/s)",
+                                     "overlay (10.4.0.0/24)"));
 }
 
 TEST(CardUseText, NamesTheCardsThatCarriedAPercent) {
