@@ -58,8 +58,8 @@ void SourceRecord::load() {
     }
 }
 
-void SourceRecord::save(const std::filesystem::path& source) const {
-    if (worth_saving()) write(source);
+void SourceRecord::save(const std::filesystem::path& source, std::uint64_t max_unsaved) const {
+    if (bytes_ > max_unsaved) write(source);
     if (std::error_code ignored; cache_.unfinished->groups().empty())
         std::filesystem::remove(checkpoint_file(), ignored);
 }

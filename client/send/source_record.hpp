@@ -32,11 +32,12 @@ class SourceRecord {
         files_.clear();
         bytes_ = bytes;
     }
-    /// Content of at most one default piece is hashed faster than its record is stored.
-    [[nodiscard]] bool worth_saving() const { return bytes_ > manifest::kDefaultPieceSize; }
-    /// Stores the record if it is worth_saving(), and deletes the checkpoint that it supersedes. Throws Error
-    /// (kFileSystem).
-    void save(const std::filesystem::path& source) const;
+    /// Stores the record, and deletes the checkpoint that it supersedes. Throws Error (kFileSystem).
+    /// @param max_unsaved  content up to this size needs no record; one piece is hashed faster than that is
+    /// stored
+    void save(const std::filesystem::path& source,
+              std::uint64_t max_unsaved = manifest::kDefaultPieceSize) const;
+    [[nodiscard]] bool is_empty() const { return bytes_ == 0; }
     /// Where HashCheckpoints stores HashCache::unfinished; empty if the record has no file.
     [[nodiscard]] std::filesystem::path checkpoint_file() const { return checkpoint_of(file_); }
     [[nodiscard]] static std::filesystem::path checkpoint_of(const std::filesystem::path& record);

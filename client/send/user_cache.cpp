@@ -47,10 +47,10 @@ UserCache::UserCache(const fs::path& source, const char* suffix)
     : source_(source), file_(hashes_file(source, suffix)), record_(file_) {}
 
 void UserCache::save() const {
-    if (file_.empty() || !record_.worth_saving()) return;
+    if (file_.empty() || record_.is_empty()) return;
     try {
         make_private_directory(file_.parent_path());
-        record_.save(source_);
+        record_.save(source_, 0);  // only the record tells damage to a source from an edit
         const auto oldest = fs::last_write_time(file_) - std::chrono::days(30);
         for (const fs::directory_entry& entry : fs::directory_iterator(file_.parent_path()))
             if (entry.last_write_time() < oldest) fs::remove(entry);
