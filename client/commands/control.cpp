@@ -1,5 +1,6 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/output/audit_report.hpp"
 #include "client/output/print.hpp"
 #include "common/cli/command_doc.hpp"
 #include "common/text/printable.hpp"
@@ -57,6 +58,15 @@ CLI::App& add_change(CLI::App& app, const std::string& name, const std::string& 
     return command;
 }
 
+struct VerifyOptions : TorrentOptions {
+    bool wait = false;
+};
+
+void run_verify(const VerifyOptions& options) {
+    if (!options.wait) return act_on_torrents(options, remote::verification());
+    report_audit(audit(daemons_of(options.rpc), options.torrents), options.json);
+}
+
 struct RemoveOptions : TorrentOptions {
     bool delete_content = false;
 };
@@ -92,8 +102,12 @@ void setup_resume(CLI::App& app) {
 }
 
 void setup_verify(CLI::App& app) {
-    add_change(app, "verify", "Recheck the content of torrents against their hashes", remote::verification())
-        .footer("Examples:\n  shoal verify 3 7\n  shoal verify model.bin");
+    auto [command, options] =
+        add_command(app, "verify", "Recheck the content of torrents against their hashes", run_verify);
+    add_torrent_arguments(command, options.torrents, true);
+    command.add_flag("--wait", options.wait, "Wait for the result, and exit with 6 if something is damaged");
+    add_rpc_options(command, options.rpc, options.json);
+    command.footer("Examples:\n  shoal verify 3 7\n  shoal verify all --wait");
 }
 
 void setup_remove(CLI::App& app) {

@@ -55,6 +55,9 @@ void add_goal_options(CLI::App& command, DaemonCommandOptions& options) {
     add_duration(command, "--seed-for", options.seed_for, "Stop a torrent this long after it completes");
     add_duration(command, "--seed-idle", options.seed_idle,
                  "Stop a complete torrent after this long without a request");
+    add_duration(
+        command, "--verify-every", options.verify_every,
+        "Read all stored content at this interval, at idle priority, and repair it; 0 disables that");
     add_duration(command, "--dormant-after", options.dormant_after,
                  "Unload a complete torrent from memory after this long without peers; it is loaded again "
                  "when a peer connects. With 0 or --profile internet, none is unloaded");

@@ -277,6 +277,7 @@ daemon::DaemonOptions daemon_options(const DaemonCommandOptions& options) {
     all.error_hook = options.on_error;
     check_hook_timeout(options);
     all.hook_time_limit = options.hook_timeout;
+    all.verify_every = std::chrono::ceil<std::chrono::seconds>(options.verify_every);
     return all;
 }
 

@@ -22,6 +22,7 @@ struct DaemonCommandOptions {
     std::string on_done;
     std::string on_error;
     std::chrono::milliseconds hook_timeout = std::chrono::seconds(60);
+    std::chrono::milliseconds verify_every{0};
     std::optional<double> seed_ratio;
     std::optional<std::chrono::milliseconds> seed_for;
     std::optional<std::chrono::milliseconds> seed_idle;

@@ -4,6 +4,7 @@
 
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
+#include "client/output/audit_report.hpp"
 #include "client/output/fleet_report.hpp"
 #include "client/output/print.hpp"
 
@@ -22,6 +23,7 @@ struct FleetOptions {
     TorrentListOptions list;
     remote::RateLimits limits;
     bool delete_content = false;
+    bool wait = false;
     const CLI::App* command = nullptr;
 };
 
@@ -60,6 +62,9 @@ remote::FleetReplies run_fleet_action(const FleetOptions& options) {
 
 void run_fleet(const FleetOptions& options) {
     refuse_strangers(*options.command, options);
+    if (options.wait)
+        return report_audit(audit(chosen_hosts(options.hosts), options.torrents, options.hosts.parallel),
+                            options.json);
     const remote::FleetReplies fleet = run_fleet_action(options);
     const auto answered = [](const auto& reply) { return reply.answer.has_value(); };
     if (options.json) {
@@ -134,9 +139,9 @@ std::vector<ActionHelp> fleet_actions() {
          "Recheck the content of torrents on every host",
          "TORRENT",
          torrent,
+         {"--wait"},
          {},
-         {},
-         "shoal fleet verify model.bin --rpc @hosts.txt"},
+         "shoal fleet verify model.bin --wait --rpc @hosts.txt"},
         {"limit",
          "Set rate limits of torrents, or of each whole daemon",
          "[TORRENT]",
@@ -176,6 +181,8 @@ void setup_fleet(CLI::App& app) {
     }
     command.add_flag("--delete-content", options.delete_content, "Also delete the content")
         ->group("For remove");
+    command.add_flag("--wait", options.wait, "Wait for the results, and exit with 6 if something is damaged")
+        ->group("For verify");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);
     command.footer(

@@ -1,9 +1,11 @@
 add_library(shoal_daemon STATIC
   api/trouble_reason.cpp
+  audits.cpp
   control_server.cpp
   loop_queue.cpp
   metrics_page.cpp
   rpc/arguments.cpp
+  rpc/audit_methods.cpp
   rpc/channel_methods.cpp
   rpc/content_status.cpp
   rpc/gate.cpp

@@ -56,12 +56,13 @@ bool is_rpc_path(std::string_view path) {
 }  // namespace
 
 ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Engine& engine,
-                             Channels& channels, MirrorControl* mirror, SourceReader read_source,
-                             std::function<std::string()> metrics)
+                             Channels& channels, MirrorControl* mirror, AuditControl& audits,
+                             SourceReader read_source, std::function<std::string()> metrics)
     : loop_(loop),
       engine_(engine),
       channels_(channels),
       mirror_(mirror),
+      audits_(audits),
       read_source_(std::move(read_source)),
       metrics_(std::move(metrics)),
       unix_socket_(options.unix_socket),
@@ -176,7 +177,7 @@ void ControlServer::answer(const http::Request& request, http::Response& respons
 void ControlServer::answer_rpc(const http::Request& request, http::Response& response) {
     RpcCall call(request.body);
     call.read_sources(read_source_);
-    if (!loop_.run([&] { call.run(engine_, channels_, mirror_); })) {
+    if (!loop_.run([&] { call.run(engine_, channels_, mirror_, &audits_); })) {
         response.status = 503;
         response.body = "503: the daemon is stopping\n";
         return;

@@ -40,7 +40,8 @@ class ControlServer {
     /// Binds at once. Throws Error (kFailed). `read_source` and `metrics` outlive it; the latter runs on the
     /// loop.
     ControlServer(const ControlOptions& options, LoopQueue& loop, Engine& engine, Channels& channels,
-                  MirrorControl* mirror, SourceReader read_source, std::function<std::string()> metrics);
+                  MirrorControl* mirror, AuditControl& audits, SourceReader read_source,
+                  std::function<std::string()> metrics);
     ControlServer(const ControlServer&) = delete;
     ControlServer& operator=(const ControlServer&) = delete;
     ~ControlServer();
@@ -70,6 +71,7 @@ class ControlServer {
     Engine& engine_;
     Channels& channels_;
     MirrorControl* mirror_;  ///< may be null
+    AuditControl& audits_;
     SourceReader read_source_;
     std::function<std::string()> metrics_;
     std::filesystem::path unix_socket_;

@@ -15,6 +15,7 @@
 #include <variant>
 
 #include "client/channels/follow/channel_followers.hpp"
+#include "client/daemon/audits.hpp"
 #include "client/daemon/loop_queue.hpp"
 #include "client/daemon/metrics_page.hpp"
 #include "client/daemon/watch_folder.hpp"
@@ -132,13 +133,14 @@ class Daemon::Parts {
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
           channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share, options_.fleet),
           mirror_(open_mirror()),
-          control_(options_.control, loop_, engine_, channels_, mirror_.get(),
+          control_(options_.control, loop_, engine_, channels_, mirror_.get(), audits_,
                    std::bind_front(read_source, options_.fleet), [this] { return metrics(); }) {
         if (!options_.watch_folder.empty()) watch_.emplace(options_.watch_folder);
         counters_.started_at = system_seconds();
         wake_.add(loop_.file_descriptor());
         wake_.add(engine_.file_descriptor());
         wake_.add(hooks_.file_descriptor());
+        wake_.add(audits_.file_descriptor());
         wake_.add(reload_signal_.file_descriptor());
         if (watch_) wake_.add(watch_->file_descriptor());
         for (const int fd : channels_.file_descriptors()) wake_.add(fd);
@@ -179,6 +181,13 @@ class Daemon::Parts {
             [this](const http::Request& request) { return control_.is_direct(request); });
     }
 
+    std::vector<AuditItem> audit_items(const std::vector<TorrentNumber>& torrents, bool blobs) {
+        std::vector<AuditItem> items =
+            mirror_ && blobs ? mirror_->cache().audit_items() : std::vector<AuditItem>();
+        for (const TorrentNumber number : torrents) items.push_back(engine_.audit_item(number));
+        return items;
+    }
+
     void stop_serving() {
         loop_.close();
         control_.stop();
@@ -197,10 +206,12 @@ class Daemon::Parts {
              swarm_->wait(std::max(left, std::chrono::milliseconds(0)), wake.file_descriptor())) {
             if (const auto* const item = std::get_if<client::ItemReceived>(&event))
                 channels_.take_item(*item);
+            if (std::holds_alternative<client::PieceRejected>(event)) ++counters_.damaged_received;
             engine_.handle(event);
             if (mirror_) mirror_->cache().handle(event);
         }
         loop_.drain([this] { engine_.flush_state(); });
+        audits_.work();
         more_to_join_ = engine_.join_next();
         if (reload_signal_.take()) reload();
         if (watch_) report(watch_->take_noticed(take_));
@@ -222,6 +233,8 @@ class Daemon::Parts {
 
     void tick() {
         engine_.tick();
+        if (audits_.is_due(system_seconds(), options_.verify_every))
+            audits_.start_scheduled(engine_.torrents());
         counters_.state_failures = engine_.state_failures();
         control_.heartbeat(engine_.state_trouble());
         notifier_.send("WATCHDOG=1");
@@ -282,6 +295,7 @@ class Daemon::Parts {
             options_.control.rules = fresh.control.rules;
             options_.watch_replace = fresh.watch_replace;
             options_.metrics_torrents = fresh.metrics_torrents;
+            options_.verify_every = fresh.verify_every;
             options_.done_hook = fresh.done_hook;
             options_.error_hook = fresh.error_hook;
             options_.hook_time_limit = fresh.hook_time_limit;
@@ -329,6 +343,8 @@ class Daemon::Parts {
 
     std::string metrics() {
         DaemonCounters counters = counters_;
+        counters.damaged_stored =
+            engine_.damaged_pieces() + (mirror_ ? mirror_->cache().damaged_pieces() : 0);
         client::DiskCounts disk = swarm_->disk_counts();
         counters.piece_hash = std::move(disk.piece_hash);
         counters.disk_write = std::move(disk.write);
@@ -354,6 +370,7 @@ class Daemon::Parts {
     ChannelFollowers channels_;
     DaemonCounters counters_;
     std::unique_ptr<mirror::Mirror> mirror_;  ///< may be null
+    Audits audits_{std::bind_front(&Parts::audit_items, this), std::hash<std::string>()(host_name())};
     ControlServer control_;
     int ticks_ = 0;
     bool more_to_join_ = false;

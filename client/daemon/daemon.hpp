@@ -30,7 +30,8 @@ struct DaemonOptions {
     std::string done_hook;               ///< program and arguments; empty: none
     std::string error_hook;
     std::chrono::milliseconds hook_time_limit = std::chrono::seconds(60);
-    std::size_t metrics_torrents = 25;  ///< with samples of their own in /metrics
+    std::chrono::seconds verify_every{0};  ///< 0: never
+    std::size_t metrics_torrents = 25;     ///< with samples of their own in /metrics
     /// Once it is true, run() returns without telling the service manager that the service ends.
     std::function<bool()> must_restart = [] { return false; };
 };

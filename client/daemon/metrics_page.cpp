@@ -140,6 +140,10 @@ void write_counters(const DaemonCounters& counters, Page& page) {
                    *counters.free_bytes);
     page.counter("shoal_state_save_failures_total", "Failed writes to the state directory.",
                  counters.state_failures);
+    page.metric("shoal_damaged_pieces_total", "counter",
+                "Pieces that did not match their hash: received from a peer, or stored on this host.");
+    page.sample({{"where", "received"}}, counters.damaged_received);
+    page.sample({{"where", "stored"}}, counters.damaged_stored);
     page.metric("shoal_watch_files_total", "counter", "Files processed from the watch directory, by result.");
     page.sample({{"result", "added"}}, counters.watch_added);
     page.sample({{"result", "refused"}}, counters.watch_refused);

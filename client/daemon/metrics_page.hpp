@@ -18,6 +18,8 @@ struct DaemonCounters {
     std::uint64_t watch_added = 0;
     std::uint64_t watch_refused = 0;
     std::uint64_t state_failures = 0;
+    std::uint64_t damaged_received = 0;  ///< pieces
+    std::uint64_t damaged_stored = 0;
     std::int64_t started_at = 0;  ///< seconds since 1970
     metrics::Histogram::Counts piece_hash;
     metrics::Histogram::Counts disk_write;

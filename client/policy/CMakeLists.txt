@@ -17,6 +17,7 @@ add_library(shoal_policy STATIC
   zones/election.cpp
   zones/import_grants.cpp
   zones/piece_imports.cpp
+  zones/supplier_rates.cpp
   zones/zone_member.cpp
   zones/zone_turns.cpp)
 target_link_libraries(shoal_policy PRIVATE shoal_warnings)

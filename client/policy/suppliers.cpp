@@ -189,6 +189,13 @@ void Suppliers::verified(PieceIndex piece) {
     wanted_.verified(piece);
     patience_.got_piece();
     part_from_silent();
+    // On a fast link, two ticks are most of a transfer. A host with few neighbours cannot spare one.
+    if (++pieces_since_comparison_ < kSilentPieces / kSlowInARow ||
+        peers_.size() < std::size_t{3} * kEqualSlots)
+        return;
+    const std::size_t before = serving_.size();
+    part_from_slow(1);
+    if (serving_.size() < before) look_for_more();
 }
 
 void Suppliers::part_from_silent() {
@@ -255,14 +262,15 @@ void Suppliers::forget_asked(Peer& peer) {
     peer.asked.clear();
 }
 
-void Suppliers::part_from_slow() {
+void Suppliers::part_from_slow(int rests) {
     std::uint32_t best = 0;
     for (const PeerId supplier : serving_) best = std::max(best, peers_.at(supplier).blocks);
     if (best < kComparedBlocks) return;
+    pieces_since_comparison_ = 0;
     for (std::size_t n = serving_.size(); n-- > 0;) {
         Peer& peer = peers_.at(serving_[n]);
         peer.slow = kMuchSlower * std::exchange(peer.blocks, 0) < best ? peer.slow + 1 : 0;
-        if (peer.slow >= kSlowInARow) decline(serving_[n], peer, kSlowRest);
+        if (peer.slow >= kSlowInARow) decline(serving_[n], peer, rests);
     }
 }
 
@@ -270,7 +278,7 @@ void Suppliers::tick() {
     patience_.tick();
     // Searching all pieces of all neighbours takes long. A host that nobody serves has time to make sure.
     if (wanted_.tick() || serving_.empty()) forget_useful();
-    part_from_slow();
+    part_from_slow(kSlowRest);
     for (auto& [id, peer] : peers_) {
         peer.rests = std::max(peer.rests - 1, 0);
         if (peer.asked.empty() || !patience_.out_of_time(peer.heard)) continue;

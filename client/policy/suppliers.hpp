@@ -110,7 +110,8 @@ class Suppliers {
     void forget_useful();
     void look_for_more();
     void beg();
-    void part_from_slow();
+    /// @param rests  ticks for which a slow one is not asked again
+    void part_from_slow(int rests);
     void part_from_silent();
 
     std::function<bool(PeerId, PieceIndex)> has_;
@@ -118,6 +119,7 @@ class Suppliers {
     std::unordered_map<PeerId, Peer> peers_;
     std::vector<PeerId> serving_;
     bool behind_ = false;
+    std::uint32_t pieces_since_comparison_ = 0;
     std::uint32_t heard_ = 0;  ///< HAVEs since it begged
     Patience patience_;
     std::vector<Answer> answers_;

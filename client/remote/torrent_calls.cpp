@@ -111,6 +111,7 @@ json daemon_state(Rpc& client) {
             {"rate_up", stats.at("uploadSpeed")},
             {"downloaded", total.at("downloadedBytes")},
             {"uploaded", total.at("uploadedBytes")},
+            {"zone", stats.value("shoal-zone", "")},
             {"networks", stats.value("shoal-networks", json::array())},
             {"seconds_up", stats.at("current-stats").at("secondsActive")}};
 }
@@ -173,6 +174,12 @@ Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const T
     }
     Rows rows = find_torrents(client, torrents);
     change_torrents(client, rows, change);
+    if (change.method == verification().method && std::ranges::count(torrents, "all") > 0) {
+        try {
+            client.call("content-verify", {{"ids", json::array()}, {"blobs", true}});
+        } catch (const Refusal&) {  // it is older, or is checking them already
+        }
+    }
     return rows;
 }
 

@@ -147,8 +147,9 @@ void Seeder::handle(const Event& event) {
     const std::string name = failure->path.empty() ? served.seed.facts.name : failure->path;
     // One change fails many reads, and some of them are reported only after the recheck.
     if (failure->content_changed) {
-        const std::string change =
-            served.rechecks > 0 ? watch.changed(watch.files(), false) : name + " " + failure->why;
+        const std::string change = served.rechecks > 0 && !failure->damaged_piece
+                                       ? watch.changed(watch.files(), false)
+                                       : name + " " + failure->why;
         return change.empty() ? swarm_->retry(failure->torrent) : suspect(failure->torrent, change);
     }
     listener_.on_failed(withdraw(failure->torrent), failure->error_number != 0

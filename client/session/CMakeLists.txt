@@ -7,6 +7,7 @@ add_library(shoal_session_private STATIC
   internals/last_announces.cpp
   internals/payload_totals.cpp
   internals/pending_handshakes.cpp
+  internals/peer_list.cpp
   internals/ssl_torrents.cpp
   internals/tls_batches.cpp
   internals/tls_connection.cpp)
@@ -16,6 +17,7 @@ target_link_libraries(shoal_session_private
 target_compile_options(shoal_session_private PRIVATE -fno-access-control)
 
 add_library(shoal_session_plugins STATIC
+  abuse/damage_log.cpp
   abuse/damage_watch.cpp
   abuse/place_keeper.cpp
   discovery/local_discovery.cpp
@@ -36,7 +38,6 @@ add_library(shoal_session_plugins STATIC
   fanout/zone_peer.cpp
   internals/connection_state.cpp
   internals/handshake.cpp
-  internals/peer_list.cpp
   internals/send_hold.cpp
   internals/torrent_sockets.cpp
   internals/udp_sockets.cpp

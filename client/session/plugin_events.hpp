@@ -9,8 +9,7 @@
 namespace shoal::client {
 
 /// Appends what the plugins have reported since the last call: damaged pieces, and items from peers.
-void take_plugin_events(const Sessions& sessions, const SessionTorrents& torrents,
-                        std::vector<Event>& events);
+void take_plugin_events(Sessions& sessions, const SessionTorrents& torrents, std::vector<Event>& events);
 
 /// Returns a TorrentFailed for each write that the disk has lost since the last call.
 std::vector<Event> take_lost_writes(Sessions& sessions, const SessionTorrents& torrents);

@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <cstdio>
 #include <libtorrent/alert.hpp>
+#include <libtorrent/extensions/ut_metadata.hpp>
+#include <libtorrent/extensions/ut_pex.hpp>
 #include <libtorrent/fingerprint.hpp>
 #include <libtorrent/ip_filter.hpp>
 #include <libtorrent/peer_class.hpp>
@@ -65,6 +67,22 @@ void set_transport(pack& s, const NetworkProfile& network) {
     // The kernel tunes socket buffers by itself as long as nobody sets them (0, the default).
 }
 
+template <auto kCreate>
+struct ForEachTorrent final : lt::plugin {
+    std::shared_ptr<lt::torrent_plugin> new_torrent(const lt::torrent_handle& torrent,
+                                                    lt::client_data_t data) override {
+        return kCreate(torrent, data);
+    }
+};
+
+/// Adds PEX (BEP 11) and metadata exchange (BEP 9). libtorrent's third default plugin would ban peers for
+/// ever.
+lt::session_params with_standard_plugins(pack settings) {
+    return {std::move(settings),
+            {std::make_shared<ForEachTorrent<lt::create_ut_pex_plugin>>(),
+             std::make_shared<ForEachTorrent<lt::create_ut_metadata_plugin>>()}};
+}
+
 void set_rates(pack& s, const SessionProfile& profile) {
     s.set_int(pack::upload_rate_limit, native_rate(profile.limit_up));
     s.set_int(pack::download_rate_limit, native_rate(profile.limit_down));
@@ -82,6 +100,8 @@ void set_requests(pack& s, const NetworkProfile& network) {
     s.set_int(pack::max_allowed_in_request_queue, RequestLimits::kTakenFromOthers);
     s.set_int(pack::request_timeout, network.request_timeout);
     s.set_int(pack::piece_timeout, network.piece_timeout);
+    // A peer on parole is asked again for each block that it rejects, and a rationing one rejects many.
+    s.set_bool(pack::use_parole_mode, !network.ration);
     // Sequential picking, which libtorrent turns to when it sees ten seeds, would make all leechers ask for
     // the same pieces.
     s.set_bool(pack::auto_sequential, false);
@@ -235,7 +255,7 @@ lt::session_params make_stripe_params(SessionProfile profile, int index, int cou
     s.set_int(pack::send_not_sent_low_watermark, kMiB / 2);
     const std::size_t open_files = open_files_allowed() / 4 / static_cast<std::size_t>(count);
     s.set_int(pack::connections_limit, session_limit(network, network.session_connections, open_files));
-    lt::session_params params(std::move(s));
+    lt::session_params params = with_standard_plugins(std::move(s));
     params.extensions.push_back(std::make_shared<OwnAddress>());
     return params;
 }
@@ -244,8 +264,7 @@ lt::session_params make_session_params(const SessionProfile& profile,
                                        const std::shared_ptr<std::atomic<bool>>& refused,
                                        const std::shared_ptr<const MemberKeys>& members) {
     const NetworkProfile& network = network_profile(profile.network);
-    // Brings libtorrent's own plugins: metadata exchange (BEP 9), PEX (BEP 11) and banning who sends damage.
-    lt::session_params params(make_settings(profile, network));
+    lt::session_params params = with_standard_plugins(make_settings(profile, network));
     params.extensions.push_back(std::make_shared<UdpReceiveBuffer>());
     params.extensions.push_back(std::make_shared<OwnAddress>());
     const bool finished_dial = params.settings.get_bool(pack::seeding_outgoing_connections);

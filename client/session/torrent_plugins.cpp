@@ -35,8 +35,9 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
     session.add_extension([log = news.blocks, percent = network.incoming_percent](Torrent torrent, Data) {
         return std::make_shared<PlaceKeeper>(torrent, percent, log);
     });
-    session.add_extension(
-        [log = news.damage](Torrent torrent, Data) { return std::make_shared<DamageWatch>(torrent, log); });
+    session.add_extension([log = news.damage, &context = session.get_context()](Torrent torrent, Data) {
+        return std::make_shared<DamageWatch>(torrent, context, log);
+    });
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
     if (network.several_peers_an_address)

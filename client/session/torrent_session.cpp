@@ -77,6 +77,8 @@ class TorrentSession final : public Swarm {
         lt::add_torrent_params params = make_torrent_params(spec, profile_);
         tracker_urls_.add_keys(params);
         finder_.add(params);
+        if (spec.draft.checksums)
+            sessions_.news().damage->use_checksums(params.ti->info_hashes(), spec.draft.checksums);
         if (spec.manifest.empty()) keep_idle_connections(true);
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
@@ -177,10 +179,7 @@ class TorrentSession final : public Swarm {
         if (torrents_.dormant(torrent)) return dormant_status();
         const lt::torrent_handle& handle = torrents_.at(torrent);
         TorrentStatus status = on_network_thread(session_, [&] { return sessions_.status(handle); });
-        status.rationing_origins = sessions_.fan_out().rationing_origins(handle.info_hashes());
-        status.seeds += status.rationing_origins + sessions_.fan_out().hidden_seeds(handle.info_hashes());
-        if (status.rationing_origins > 0)
-            status.origins_at_work = sessions_.fan_out().origins_at_work(handle.info_hashes());
+        sessions_.fan_out().add_to(status, handle.info_hashes());
         status.limits_down.session = profile_.limit_down;
         status.limits_up.session = profile_.limit_up;
         status.limits_down.torrent = limits_of(torrent).down;

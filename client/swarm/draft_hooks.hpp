@@ -12,6 +12,7 @@
 
 namespace shoal::client {
 
+class PieceChecksums;
 class WrittenFiles;
 
 /// Verifies the pieces of a draft (manifest/draft.hpp). Until the real hashes arrive, it accepts every piece
@@ -49,12 +50,14 @@ struct DraftHooks {
     /// At an origin: fills `out` with content that was read for hashing. With `wait`, it does not return
     /// kNotYet.
     std::function<Buffered(std::uint64_t offset, std::span<char> out, bool wait)> read;
-    /// Is told of each piece once it can be read from the files.
-    std::function<void(std::uint32_t piece)> on_stored{};
+    /// Is told of each piece once it can be read from the files, or has been rejected.
+    std::function<void(std::uint32_t piece, bool accepted)> on_hashed{};
     /// Each verified piece starts on its way to the disk at once, because the content will be synced.
     bool write_back = false;
     /// Records the writes to the files of a download, which need not be a draft.
     std::shared_ptr<WrittenFiles> written{};
+    /// Instead of `hashes`, for a draft that never gets any.
+    std::shared_ptr<PieceChecksums> checksums{};
 };
 
 }  // namespace shoal::client

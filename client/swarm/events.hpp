@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -60,6 +61,8 @@ struct TorrentFailed {
     /// The file lost accepted writes and was deleted. The torrent's pieces, and any later Flushed or
     /// ResumeDataReady, are invalid: remove the torrent, and check its files when it is added again.
     bool writes_lost = false;
+    /// With `content_changed`: a peer has reported this piece, and it differs from its hash in the files too.
+    std::optional<std::uint32_t> damaged_piece{};
 };
 
 struct TrackerAnswered {
@@ -100,7 +103,7 @@ struct PieceRejected {
     struct Sender {
         Endpoint peer;
         std::string client;   ///< as it calls itself, unchecked; may be empty
-        bool banned = false;  ///< it sent the same piece damaged before: nothing more is taken from it
+        bool banned = false;  ///< it has sent damage before: nothing is taken from it for a while
     };
     TorrentId torrent = 0;
     std::uint32_t piece = 0;

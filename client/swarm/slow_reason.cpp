@@ -121,8 +121,20 @@ std::optional<SlowReason> receiving(const SlowFacts& facts) {
         return SlowReason{SlowCause::kDisk,
                           fmt::format("{} of {} are waiting for disk writes", status.receiving_waits_for_disk,
                                       count_text(status.peers))};
+    if (status.slow_suppliers.includes_this_host) return SlowReason{SlowCause::kLink, kUploadsSlowly};
     if (!silent) {
+        if (const auto& peer = status.slow_suppliers.example)
+            return SlowReason{
+                SlowCause::kPeers,
+                fmt::format("{} uploads much more slowly than the other peers, which lack its pieces",
+                            peer->to_string())};
         if (auto reason = at_best("downloading from", facts.down, status.peers_sending)) return reason;
+        if (status.peers_sending > 1 && status.peers_ahead > 1 && most(status.peers_ahead, status.peers))
+            return SlowReason{
+                SlowCause::kLink,
+                fmt::format(
+                    "{} of {} are ahead of this host, which receives {}: its link is probably the limit",
+                    status.peers_ahead, count_text(status.peers), rate_text(facts.down.session_rate))};
     }
     if (silent && status.lossy_connection)
         return SlowReason{SlowCause::kLink, describe_packet_loss(*status.lossy_connection)};
@@ -161,6 +173,7 @@ std::optional<SlowReason> sending(const SlowFacts& facts) {
         return SlowReason{SlowCause::kDisk,
                           fmt::format("{} of {} are waiting for disk reads", status.sending_waits_for_disk,
                                       count_text(status.peers))};
+    if (status.slow_suppliers.includes_this_host) return SlowReason{SlowCause::kLink, kUploadsSlowly};
     return at_best("uploading to", facts.up, status.peers_served);
 }
 

@@ -43,6 +43,9 @@ struct SlowReason {
 /// Ends every reason that blames lost packets.
 inline constexpr std::string_view kMtuAdvice = "check the MTU of each link on the way";
 
+inline constexpr const char* kUploadsSlowly =
+    "this host uploads much more slowly than its peers: check its link and its disk";
+
 /// The reason for a connection that loses_large_packets().
 std::string describe_packet_loss(const TcpHealth& connection);
 

@@ -75,6 +75,20 @@ tests:
       - eval_time: 30m
         alertname: ShoalTrackerUnreachable
         exp_alerts: []
+  - name: a damaged piece
+    interval: 1m
+    input_series:
+      - series: 'shoal_damaged_pieces_total{instance="a",where="stored"}'
+        values: '0x9 1x80'
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ShoalDamagedPieces
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", where: "stored"}
+            exp_annotations: {summary: 'a has stored damaged pieces'}
+      - eval_time: 80m
+        alertname: ShoalDamagedPieces
+        exp_alerts: []
   - name: trouble of the reason missing
     interval: 1m
     input_series:

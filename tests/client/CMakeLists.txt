@@ -18,6 +18,8 @@ shoal_unit_test(policy_tests
     policy/standard_share_test.cpp
     policy/suppliers_test.cpp
     policy/window_test.cpp
+    policy/peer_ban_test.cpp
+    policy/supplier_rates_test.cpp
     policy/zone_member_test.cpp)
 
 # Sockets on loopback, so not a unit test.

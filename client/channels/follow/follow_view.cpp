@@ -10,6 +10,7 @@ namespace {
 
 std::string main_problem(const FollowView& view, const FollowProblems& problems) {
     if (!problems.error.empty()) return std::string(problems.error);
+    if (!problems.damage.empty()) return "its copy needs repair: " + std::string(problems.damage);
     if (problems.vanished)
         return "its directory had vanished: mount its disk, or 'shoal follow' it again to accept that";
     if (problems.obstructed) return "'current' contains files that belong to no release: move it away";
@@ -61,6 +62,8 @@ void explain(FollowView& view, const FollowProblems& problems) {
     } else if (is_current && problems.keeps_changing) {
         view.state = FollowState::kFailed;
         view.why = "a program keeps writing to the release: stop it, and run 'shoal follow' again";
+    } else if (is_current && !problems.damage.empty()) {
+        view.state = FollowState::kFetching;
     } else if (view.state == FollowState::kHealthy && !problems.health_failure.empty()) {
         view.state = FollowState::kFailed;
         view.unhealthy = true;

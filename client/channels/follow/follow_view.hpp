@@ -20,6 +20,7 @@ struct FollowProblems {
     std::string_view error;           ///< of a step that will be tried again
     bool error_lasts = false;         ///< it is a local one that waiting will not end
     std::string_view no_space;        ///< see SpaceShortage::failure()
+    std::string_view damage{};        ///< of the current release
     std::string_view health_failure;  ///< of the last run of --health
     bool vanished = false;            ///< the channel's directory
     bool obstructed = false;          ///< `current` holds somebody's data

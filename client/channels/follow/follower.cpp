@@ -421,6 +421,7 @@ void Follower::tick() {
     look();
     const std::int64_t now = calls_.engine().now();
     guarded([&] { hooks_.tick(now); });
+    if (!obtaining_ && trouble_.empty() && !kept_.damage().empty()) again_at_ = now;
     // Before the next request, which puts the inspection off.
     const bool asks_again = fetch_.asks_again(now);
     if (!hooks_.is_busy() && (asks_again || now >= again_at_)) {
@@ -474,6 +475,7 @@ FollowView Follower::view() const {
     explain(view, {.error = trouble_.empty() ? fetch_.trouble() : trouble_,
                    .error_lasts = trouble_.empty() ? fetch_.keeps_failing() : trouble_lasts_,
                    .no_space = space_.failure(),
+                   .damage = kept_.damage(),
                    .health_failure = hooks_.health().failure(),
                    .vanished = kept_.has_vanished(),
                    .obstructed = obstructed_ && used == nullptr,

@@ -173,6 +173,14 @@ bool KeptReleases::was_changed(const LocalRelease& release) const {
     return original && !engine_.has_same_tree(*original, folders_.path(release.root).string());
 }
 
+std::string KeptReleases::damage() const {
+    const LocalRelease* const release = current();
+    if (release == nullptr) return {};
+    if (!release->complete) return repaired_damage_;
+    const auto torrent = torrent_of(*release);
+    return torrent ? engine_.view(*torrent).damage : "";
+}
+
 bool KeptReleases::current_was_changed(const LocalRelease& release) {
     constexpr std::int64_t kFilesPerSecond = 500;  // keeps the comparison near one percent of a core
     if (record_.placement != Placement::kExchange || engine_.now() < compare_at_) return false;
@@ -195,6 +203,7 @@ LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
 
 void KeptReleases::reopen(const LocalRelease& release) {
     const auto torrent = torrent_of(release);
+    if (&release == current()) repaired_damage_ = damage();
     record_.releases.doubt(release.folder);
     calls_.save();
     folders_.make_writable(release.folder);

@@ -58,6 +58,8 @@ class KeptReleases {
     /// Has somebody written to its files since it was complete, or removed them? So it looks too where we
     /// were killed while it went.
     [[nodiscard]] bool was_changed(const LocalRelease& release) const;
+    /// Returns TorrentView::damage of the current release, until that has been repaired.
+    [[nodiscard]] std::string damage() const;
     /// With Placement::kExchange, checks whether `current` differs from the release that it shows.
     [[nodiscard]] bool current_was_changed(const LocalRelease& release);
 
@@ -105,6 +107,7 @@ class KeptReleases {
     Calls calls_;
     ReleaseFolders folders_;
     ReleaseReaders readers_;
+    std::string repaired_damage_;
     std::int64_t started_at_;
     std::map<std::string, std::int64_t> replaced_at_;  ///< by directory: when it ceased to be current
     Identity opened_;                                  ///< of the channel's directory

@@ -124,6 +124,7 @@ struct TorrentView : TorrentProperties {
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::uint64_t missing_space = 0;  ///< with kDiskFull: the bytes to free; 0 if a write has failed
     std::string trouble_text;
+    std::string damage;  ///< what has changed in its files although nobody wrote to them; empty: nothing
     std::int64_t started_at = 0;
     std::int64_t edited_at = 0;
 };

@@ -52,7 +52,7 @@ TroubleReason reason_of(const std::exception& failure) {
 }
 
 bool content_was_changed(const TorrentView& torrent) {
-    if (torrent.displaced) return true;
+    if (torrent.displaced || !torrent.damage.empty()) return true;
     const TroubleReason reason = torrent.trouble_reason;
     return torrent.trouble == TroubleKind::kLocal &&
            (reason == TroubleReason::kContentChanged || reason == TroubleReason::kPlaceTaken ||

@@ -4,6 +4,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "client/daemon/api/audit_control.hpp"
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/mirror_control.hpp"
@@ -30,6 +31,10 @@ ChannelMethod find_channel_method(const std::string& name);
 
 using MirrorMethod = nlohmann::json (*)(MirrorControl&, const nlohmann::json& arguments);
 MirrorMethod find_mirror_method(const std::string& name);
+
+/// `content-verify`: starts an audit of the torrents `ids` and, with `blobs`, of the mirror's cache. With the
+/// `id` of an earlier answer, it returns the state of that audit instead.
+nlohmann::json content_verify(const Engine& engine, AuditControl& audits, const nlohmann::json& arguments);
 
 /// `content-status`: whether the torrent or channel `name` can be used, at `release` or later. The answer's
 /// `state` is "ready" with `path`, "waiting" with `why`, or "failed" with `why` and the exit `code`. Both

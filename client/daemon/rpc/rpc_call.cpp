@@ -16,6 +16,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view kContentStatus = "content-status";
+constexpr std::string_view kContentVerify = "content-verify";
 
 template <int kReason>
 json refuse(Engine&, const json&) {
@@ -75,7 +76,7 @@ struct RpcCall::State {
         mirror_method = find_mirror_method(method_name);
         if (method_name.empty()) throw Error(ExitCode::kUsage, "no method name", "");
         if (method == nullptr && channel_method == nullptr && mirror_method == nullptr &&
-            method_name != kContentStatus)
+            method_name != kContentStatus && method_name != kContentVerify)
             throw Error(ExitCode::kUsage, "method name not recognized", "");
         if (const auto found = request.find("arguments"); found != request.end() && !found->is_null()) {
             if (!found->is_object()) throw Error(ExitCode::kUsage, "arguments", "must be an object");
@@ -122,12 +123,14 @@ void RpcCall::read_sources(const SourceReader& read) {
     }
 }
 
-void RpcCall::run(Engine& engine, Channels& channels, MirrorControl* mirror) {
+void RpcCall::run(Engine& engine, Channels& channels, MirrorControl* mirror, AuditControl* audits) {
     state_->attempt([&] {
         if (state_->method != nullptr)
             state_->result = state_->method(engine, state_->arguments);
         else if (state_->channel_method != nullptr)
             state_->result = state_->channel_method(channels, state_->arguments);
+        else if (method() == kContentVerify && audits != nullptr)
+            state_->result = content_verify(engine, *audits, state_->arguments);
         else if (state_->mirror_method == nullptr)
             state_->result = content_status(engine, channels, state_->arguments);
         else if (mirror != nullptr)

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/daemon/api/audit_control.hpp"
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/mirror_control.hpp"
@@ -32,7 +33,8 @@ class RpcCall {
     void read_sources(const SourceReader& read);
     /// On the engine's thread.
     /// @param mirror  null if the daemon has none
-    void run(Engine& engine, Channels& channels, MirrorControl* mirror = nullptr);
+    void run(Engine& engine, Channels& channels, MirrorControl* mirror = nullptr,
+             AuditControl* audits = nullptr);
     /// The answer, once it has run.
     [[nodiscard]] std::string text() const;
     [[nodiscard]] const std::string& method() const;

@@ -221,6 +221,7 @@ void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& fact
         std::make_unique<client::ContentWatch>(torrent.destination.wanted(facts), torrent.destination.path(),
                                                torrent.record.role == TorrentRole::kRelease);
     torrent.last_watch.reset();
+    torrent.damage.clear();
     const std::uint64_t now = torrent.watch->mark();
     if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
 }

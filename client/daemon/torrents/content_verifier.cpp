@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "client/content/existing_content.hpp"
 #include "client/daemon/torrents/start_request.hpp"
 
 namespace shoal::daemon {
@@ -74,6 +75,64 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     parts_.saver.touch_soon(torrent);
 }
 
+void ContentVerifier::damage_found(Torrent& torrent, const std::string& seen) {
+    record_damage(torrent, seen);
+    content_changed(torrent, seen);
+}
+
+void ContentVerifier::record_damage(Torrent& torrent, const std::string& seen) {
+    if (!torrent.watch || !torrent.watch->changed(torrent.watch->files()).empty()) return;
+    ++damaged_pieces_;
+    torrent.damage = seen;
+    torrent.watch.reset();  // the next release must not trust these stamps
+    if (torrent.record.role != TorrentRole::kRelease) return;
+    // Other releases of the channel may have hard links to the same file.
+    for (const auto& entry : parts_.torrents) {
+        Torrent& other = *entry.second;
+        if (&other == &torrent || other.record.role != TorrentRole::kRelease ||
+            other.record.settings.labels != torrent.record.settings.labels)
+            continue;
+        parts_.outcomes.guarded(other, [&] {
+            if (other.watch && other.owns_place())
+                verify(other);
+            else if (other.record.is_staged() && other.destination.has_linked() && other.is<Settled>())
+                starter_.repair(other);
+            else if (other.record.is_staged())
+                other.verify_after_delivery = true;
+        });
+    }
+}
+
+ContentCheck ContentVerifier::prepare_check(TorrentNumber number) {
+    const Torrent* const torrent = parts_.torrents.find(number);
+    if (torrent == nullptr) return {};
+    const TorrentView view = parts_.views.view(number);
+    if (!view.displaced && content_was_changed(view))
+        throw Error(ExitCode::kMismatch, view.damage.empty() ? view.trouble_text : view.damage, "");
+    auto bytes = parts_.store.manifest(number);
+    if (!bytes || view.done_at == 0 || view.displaced || torrent->record.needs_delivery())
+        throw Error(ExitCode::kFailed,
+                    view.displaced ? "another torrent has replaced it" : "it is not complete", "");
+
+    const std::filesystem::path path = torrent->destination.path();
+    manifest::Manifest wanted = torrent->destination.wanted(manifest::parse_manifest(*bytes, view.name));
+    auto find_damage = [path, bytes = std::move(*bytes),
+                        wanted = std::move(wanted)](const std::stop_token& stop) {
+        const std::string differs =
+            client::difference(bytes, wanted, path, manifest::Match::kBytes,
+                               [&](const manifest::CreateProgress&) { return !stop.stop_requested(); });
+        return differs.empty() ? differs : path.string() + ": " + differs;
+    };
+    const auto repair = [this, number, path](const std::string& damage) {
+        Torrent* const same = parts_.torrents.find(number);
+        if (same == nullptr || same->destination.path() != path || same->is<Relocating>()) return false;
+        if (same->owns_place() && same->transfer.is_joined())
+            parts_.outcomes.guarded(*same, [&] { damage_found(*same, damage); });
+        return true;
+    };
+    return {std::move(find_damage), repair};
+}
+
 void ContentVerifier::content_touched(Torrent& torrent) {
     const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
     if (const std::string differs = release ? parts_.places.difference(torrent) : ""; !differs.empty())
@@ -86,8 +145,11 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     const bool known = torrent.complete() || torrent.activity.state == Torrent::State::kDownloading;
     if (!known) return;
     const std::string differs = torrent.complete() ? parts_.places.difference(torrent) : "";
+    if (!torrent.complete() && torrent.doubted_only_by_user())
+        record_damage(torrent, torrent.destination.path().string() + " is damaged");
     const std::optional<std::string> change = torrent.end_doubt();
     if (torrent.complete() && differs.empty()) {
+        torrent.damage.clear();
         torrent.destination.accept(true);
         if (change) log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
         if (const Torrent* const owner = parts_.places.other_owner(torrent))
@@ -105,6 +167,14 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
     if (torrent.is_source())
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
                                     source_changed(torrent, change.value_or(differs)));
+    // Its follower repairs a release, which is read-only.
+    if (!torrent.damage.empty() && torrent.record.role == TorrentRole::kRelease)
+        return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, torrent.damage);
+    if (!torrent.damage.empty()) {
+        log::warning("content is damaged: repairing it",
+                     {torrent.log_id(), torrent.log_name(), {"seen", std::exchange(torrent.damage, {})}});
+        return starter_.begin_update(torrent);
+    }
     if (differs.empty() && parts_.places.only_lacks_files(torrent)) {
         torrent.destination.accept(false);
         delivery_.choices_changed(torrent);

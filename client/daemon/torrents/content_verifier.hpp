@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "client/daemon/api/audit_control.hpp"
 #include "client/daemon/torrents/content_delivery.hpp"
 
 namespace shoal::daemon {
@@ -16,6 +17,12 @@ class ContentVerifier {
     void verify(Torrent& torrent);
     /// Serves nothing until all of the content has been read again. `seen` describes the change.
     void content_changed(Torrent& torrent, const std::string& seen);
+    /// Like content_changed(), after a read. If nobody has written to the files, they are repaired.
+    void damage_found(Torrent& torrent, const std::string& seen);
+    /// See AuditItem::prepare.
+    [[nodiscard]] ContentCheck prepare_check(TorrentNumber number);
+    /// Since the start. Several pieces that one check finds count once.
+    [[nodiscard]] std::uint64_t damaged_pieces() const { return damaged_pieces_; }
     /// See Engine::content_touched().
     void content_touched(Torrent& torrent);
     /// Once the check of foreign content has ended: accepts the content, replaces it, or fails the torrent.
@@ -27,10 +34,13 @@ class ContentVerifier {
 
   private:
     void recheck(Torrent& torrent);
+    /// Does nothing if somebody has written to the files.
+    void record_damage(Torrent& torrent, const std::string& seen);
 
     EngineParts& parts_;
     TorrentStarter& starter_;
     ContentDelivery& delivery_;
+    std::uint64_t damaged_pieces_ = 0;
 };
 
 }  // namespace shoal::daemon

@@ -13,6 +13,7 @@ namespace {
 
 using State = Torrent::State;
 
+constexpr std::int64_t kReadRetry = 20;  // seconds
 constexpr std::int64_t kStateRetry = 5;  // seconds between attempts while the state folder is behind
 
 }  // namespace
@@ -56,6 +57,18 @@ void SwarmEngine::tick() {
     parts_.web_seeds.tick();
     rounds_.tick();
     parts_.removals.tick(parts_.clock());
+    if (ticks_ % kReadRetry == 0) resume_releases();
+}
+
+void SwarmEngine::resume_releases() {
+    for (const auto& entry : parts_.torrents) {
+        Torrent& torrent = *entry.second;
+        const bool is_served =
+            torrent.is_source() || (torrent.record.role == TorrentRole::kRelease && torrent.owns_place());
+        if (is_served && torrent.record.started && torrent.trouble == TroubleKind::kLocal &&
+            torrent.trouble_reason == TroubleReason::kFileSystem)
+            parts_.outcomes.guarded(torrent, [&] { start(torrent.number()); });
+    }
 }
 
 bool SwarmEngine::join_next() {
@@ -220,8 +233,11 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
     }
     if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
         parts_.swarm.retry(torrent.transfer.id());
-        return verifier_.content_changed(torrent, failed.path + " " + failed.why);
+        const std::string seen = failed.path + " " + failed.why;
+        return failed.damaged_piece ? verifier_.damage_found(torrent, seen)
+                                    : verifier_.content_changed(torrent, seen);
     }
+    if (failed.damaged_piece && torrent.record.is_unverified()) return;  // all of it is being checked
     // A read that met the very moment of the delivery.
     if (torrent.is<Delivering>()) return parts_.swarm.retry(torrent.transfer.id());
     if (client::Transfer::suggests_damage(failed) && starter_.repair_if_damaged(torrent)) return;
@@ -251,6 +267,9 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
     if (torrent.transfer.piece_rejected(rejected.piece)) return starter_.drop_held_blocks(torrent);
     // Counted in the activity's `failed`, and fetched again.
     for (const client::PieceRejected::Sender& sender : rejected.senders) {
+        if (sender.banned)
+            torrent.last_ban =
+                sender.peer.to_string() + " was banned for a while because it sent damaged pieces";
         log::warning(sender.banned ? "damaged piece again, its sender is banned" : "damaged piece",
                      {torrent.log_id(),
                       torrent.log_name(),

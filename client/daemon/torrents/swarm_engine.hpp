@@ -101,6 +101,11 @@ class SwarmEngine : public Engine {
     std::vector<std::string> start(TorrentNumber number) override;
     void stop(TorrentNumber number) override;
     void verify(TorrentNumber number) override { verifier_.verify(parts_.torrents.at(number)); }
+    [[nodiscard]] AuditItem audit_item(TorrentNumber number) {
+        return {parts_.torrents.at(number).record.name,
+                [this, number] { return verifier_.prepare_check(number); }};
+    }
+    [[nodiscard]] std::uint64_t damaged_pieces() const { return verifier_.damaged_pieces(); }
     void reannounce(TorrentNumber number) override;
     void remove(TorrentNumber number, bool delete_content) override {
         registry_.remove(number, delete_content);
@@ -136,6 +141,8 @@ class SwarmEngine : public Engine {
     void on(Torrent& torrent, const client::TrackerAnswered& answered);
     void on(Torrent& torrent, const client::TrackerFailed& failed);
     void on(Torrent& torrent, const client::PieceRejected& rejected);
+    /// Serves the releases again that a read error has stopped, because hosts may have no other source.
+    void resume_releases();
     void on(Torrent& torrent, const client::ContentMoved& moved);
     void on(Torrent& torrent, const client::MoveFailed& failed);
     void on(Torrent& torrent, const client::FilePlaceFailed& failed);

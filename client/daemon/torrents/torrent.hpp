@@ -98,6 +98,8 @@ class Torrent {
     TroubleReason trouble_reason = TroubleReason::kNone;
     std::string trouble_text;
     std::uint64_t missing_space = 0;  ///< see TorrentView
+    std::string damage;               ///< see TorrentView
+    std::string last_ban;             ///< describes the last peer that was banned for damaged pieces
     std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;

@@ -80,6 +80,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     else if (torrent.trouble != TroubleKind::kNone)
         view.trouble_reason = TroubleReason::kTracker;
     view.trouble_text = torrent.trouble_text;
+    view.damage = torrent.damage;
     view.started_at = torrent.started_at;
     view.edited_at = torrent.edited_at;
     view.seconds_seeding = torrent.seconds_seeding(clock_());
@@ -170,6 +171,8 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
     facts.down = {seen.rate_down, rates.down, traffic_.steady_down()};
     facts.up = {seen.rate_up, rates.up, traffic_.steady_up()};
     if (torrent.trouble == TroubleKind::kTracker) facts.tracker_failure = torrent.trouble_text;
+    facts.damage = torrent.last_ban;
+    facts.damaging_peers = torrent.last_ban.empty() ? 0 : 1;
     const auto reason = client::slow_reason(facts);
     if (!reason) return {};
     return {std::string(client::name_of(reason->cause)), reason->why};

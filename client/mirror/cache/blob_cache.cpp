@@ -127,6 +127,23 @@ bool BlobCache::has_complete(const BlobId& id) const {
     return found != entries_.end() && found->second.is_complete();
 }
 
+std::vector<daemon::AuditItem> BlobCache::audit_items() {
+    std::vector<daemon::AuditItem> items;
+    for (const auto& [name, entry] : entries_) {
+        if (!entry.is_complete()) continue;
+        const auto repair = [this, key = name, path = entry.directory().path](const std::string&) {
+            if (!entries_.contains(key) || entries_.at(key).directory().path != path) return false;
+            active_.insert(key);
+            guarded(key, [&] { entries_.at(key).recheck(); });
+            return true;
+        };
+        const daemon::ContentCheck check{std::bind_front(&BlobDirectory::find_damage, entry.directory()),
+                                         repair};
+        items.push_back({entry.directory().source, [check] { return check; }});
+    }
+    return items;
+}
+
 void BlobCache::close() {
     active_.clear();
     keys_.clear();
@@ -154,6 +171,7 @@ void BlobCache::handle(const client::Event& event) {
     const auto found = keys_.find(client::torrent_of(event));
     if (found == keys_.end() || found->first == 0) return;
     const std::string key = found->second;
+    if (std::holds_alternative<client::TorrentFailed>(event)) active_.insert(key);
     guarded(key, [&] { entries_.at(key).handle(event); });
 }
 
@@ -174,9 +192,12 @@ void BlobCache::advance(const std::string& key, TimePoint now) {
     CacheEntry& entry = entries_.at(key);
     const client::TorrentId torrent = entry.torrent();
     const State state = entry.work(now);
+    if (entry.torrent() != torrent) {
+        keys_.erase(torrent);
+        keys_[entry.torrent()] = key;
+    }
     if (state == State::kHashing) return;
     active_.erase(key);
-    if (entry.torrent() != torrent) keys_.erase(torrent);
     if (state == State::kVerified) {
         failures_.erase(key);
         return;

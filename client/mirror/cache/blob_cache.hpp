@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "client/daemon/api/audit_control.hpp"
 #include "client/mirror/cache/cache_entry.hpp"
 #include "common/posix/file_lock.hpp"
 
@@ -23,6 +24,8 @@ class BlobCache {
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
     daemon::BlobRemoval remove(const std::string& digest);
     [[nodiscard]] bool has_complete(const BlobId& id) const;
+    [[nodiscard]] std::vector<daemon::AuditItem> audit_items();
+    [[nodiscard]] std::uint64_t damaged_pieces() const { return context_.counters->damaged_pieces; }
     /// Ends all downloads, and keeps the files.
     void close();
 

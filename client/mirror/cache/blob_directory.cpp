@@ -21,6 +21,7 @@ namespace {
 
 constexpr std::string_view kDirectoryPrefix = "shoal-blob-";
 constexpr const char* kRecordName = "record.json";
+constexpr const char* kChecksumsName = "checksums-1";
 constexpr int kRecordFormat = 1;
 
 bool read_record(BlobDirectory& directory) {
@@ -88,12 +89,34 @@ std::string BlobDirectory::stamp_text(const std::optional<FileStamp>& stamp) {
     return fmt::format("{} {} {} {}", file.size, file.inode, file.modified_ns, file.changed_ns);
 }
 
-void BlobDirectory::commit(int content) const {
+void BlobDirectory::commit(int content, const std::string& checksums) const {
     if (::fsync(content) != 0) throw file_error(path.native(), errno);
+    write_file_atomically(path / kChecksumsName, checksums, Overwrite::kYes);
     nlohmann::json record{{"format", kRecordFormat}, {"digest", id.digest}, {"size", id.size},
                           {"source", source},        {"closed", closed},    {"stamp", stamp}};
     if (!id.scope.empty()) record["scope"] = id.scope;
     write_file_atomically(path / kRecordName, dump_json(record), Overwrite::kYes);
+}
+
+std::string BlobDirectory::read_checksums() const {
+    try {
+        return read_file(path / kChecksumsName, 64 << 20);
+    } catch (const Error&) {
+        return {};
+    }
+}
+
+std::string BlobDirectory::find_damage(const std::stop_token& stop) const {
+    const std::string content = path / id.file_name();
+    const FileDescriptor file = open();
+    sources::FileDigester digester(kind_of(id.digest), id.size);
+    std::vector<char> buffer(1 << 20);
+    for (ssize_t count = 1; count > 0 && !stop.stop_requested();) {
+        count = ::read(file.get(), buffer.data(), buffer.size());
+        if (count < 0) throw file_error(content, errno);
+        digester.add({buffer.data(), static_cast<std::size_t>(count)});
+    }
+    return id.digest.ends_with(':' + digester.finish()) ? "" : content + " does not match its digest";
 }
 
 void BlobDirectory::mark_used() {

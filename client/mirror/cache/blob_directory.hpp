@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,11 @@ struct BlobDirectory {
     [[nodiscard]] std::string current_stamp() const;
     [[nodiscard]] static std::string stamp_text(const std::optional<FileStamp>& stamp);
     /// Flushes the open `content` and writes the record. Throws Error (kFileSystem).
-    void commit(int content) const;
+    void commit(int content, const std::string& checksums) const;
+    /// Returns what commit() has stored for client::PieceChecksums, or nothing.
+    [[nodiscard]] std::string read_checksums() const;
+    /// Reads the content. Returns what is wrong with it, or nothing. Throws Error (kFileSystem).
+    [[nodiscard]] std::string find_damage(const std::stop_token& stop) const;
     void mark_used();
     void remove() const;
 };

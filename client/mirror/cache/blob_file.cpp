@@ -7,6 +7,8 @@
 
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/text/hex.hpp"
+#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -36,6 +38,19 @@ bool BlobFile::is_stored(std::uint32_t piece) const {
 std::uint32_t BlobFile::first_missing() const {
     const Lock lock(mutex_);
     return first_missing_;
+}
+
+void BlobFile::check_pieces(client::PieceChecksums& checksums) {
+    std::string bytes;
+    for (std::uint32_t piece = 0; piece < id_.pieces(); ++piece) {
+        if (progress().state != State::kHashing) return;
+        bytes.resize(id_.offset_of(piece + 1) - id_.offset_of(piece));
+        const bool complete = ::pread(file_.get(), bytes.data(), bytes.size(),
+                                      static_cast<off_t>(id_.offset_of(piece))) == std::ssize(bytes);
+        const auto sha1 = from_hex<20>(hashing::hex_digest(hashing::Algorithm::kSha1, bytes)).value();
+        if (complete && checksums.accept(piece, std::string(sha1.begin(), sha1.end()))) set_stored(piece);
+    }
+    damaged_ = first_missing() < id_.pieces();
 }
 
 std::uint64_t BlobFile::await_bytes() {

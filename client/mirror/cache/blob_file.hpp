@@ -1,11 +1,13 @@
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
 #include <vector>
 
 #include "client/mirror/cache/verifier.hpp"
+#include "client/swarm/piece_checksums.hpp"
 #include "client/swarm/written_files.hpp"
 #include "common/posix/file_descriptor.hpp"
 
@@ -20,7 +22,7 @@ class BlobFile {
         State state = State::kHashing;
         std::uint64_t hashed = 0;  ///< bytes
     };
-    enum class Start { kEmpty, kComplete, kVerified };
+    enum class Start { kEmpty, kVerified };
 
     /// @param remote  see WrittenFiles
     BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& sent, bool remote = false);
@@ -34,6 +36,11 @@ class BlobFile {
     [[nodiscard]] bool is_stored(std::uint32_t piece) const;
     /// The number of pieces if none is missing.
     [[nodiscard]] std::uint32_t first_missing() const;
+
+    /// For a file that was complete: counts each piece as stored unless it differs from its checksum.
+    void check_pieces(client::PieceChecksums& checksums);
+    /// Whether check_pieces() has ended, and has found such a piece.
+    [[nodiscard]] bool is_damaged() const { return damaged_; }
 
     /// Hashes the pieces as they arrive, and returns the final state.
     /// @param on_end  gets that state before any response does
@@ -56,6 +63,7 @@ class BlobFile {
     const FileDescriptor file_;
     const std::shared_ptr<client::WrittenFiles> written_;
     Verifier verifier_;
+    std::atomic<bool> damaged_ = false;
 
     mutable Mutex mutex_;
     Condition changed_;

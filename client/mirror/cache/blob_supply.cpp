@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/log.hpp"
+#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -14,13 +15,19 @@ BlobSupply::BlobSupply(CacheContext& context, client::Transfer& transfer, Remote
       file_(file),
       feed_(std::make_shared<PieceFeed>(remote_.id, file, context)),
       lease_(std::move(lease)),
+      second_lease_(hashing::hex_digest(hashing::Algorithm::kSha1, lease_)),
       last_progress_(now) {}
+
+BlobSupply::~BlobSupply() {
+    fetching_.request_stop();
+    context_.leases.forget(second_lease_);
+}
 
 client::DraftHooks BlobSupply::hooks() const {
     client::DraftHooks hooks;
-    hooks.hashes = std::make_shared<client::LateHashes>();  // never resolved: the digest verifies the pieces
-    hooks.on_stored = [weak = std::weak_ptr(feed_)](std::uint32_t piece) {
-        if (const auto feed = weak.lock()) feed->on_stored(piece);
+    hooks.written = file_->written();
+    hooks.on_hashed = [weak = std::weak_ptr(feed_)](std::uint32_t piece, bool accepted) {
+        if (const auto feed = weak.lock()) feed->on_hashed(piece, accepted);
     };
     return hooks;
 }
@@ -38,11 +45,18 @@ void BlobSupply::work(TimePoint now) {
     if (!checked_ || file_->first_missing() == remote_.id.pieces()) return;
     for (PieceFeed::Piece& piece : feed_->take())
         context_.swarm.add_piece(transfer_.id(), piece.index, std::move(piece.bytes));
-    if (lease_.empty()) return set_fetching(true);
+    if (feed_->take_restart()) set_fetching(false);
+    if (lease_.empty()) return remote_.send ? set_fetching(true) : file_->abandon();
     prefer_next_pieces();
+    if (context_.leases.answer(second_lease_) == LeaseAnswer::kGranted) set_fetching(true);
     if (now < next_decision_ && context_.leases.answer(lease_) == facts_.lease) return;
     next_decision_ = now + std::chrono::milliseconds(400);
     update_facts(now);
+    if (!remote_.send) {
+        constexpr std::chrono::seconds kRepairTimeout{15};
+        return facts_.idle < kRepairTimeout ? transfer_.ask_for_peers(facts_.idle, true) : file_->abandon();
+    }
+    if (use_second_lease(now)) return;
     const FetchRule::Decision decision = rule_.decide(facts_);
     set_fetching(decision.fetch);
     if (decision.seed_is_absent) context_.seeds_absent_until = now + std::chrono::minutes(1);
@@ -51,6 +65,14 @@ void BlobSupply::work(TimePoint now) {
     if (!decision.fetch && facts_.lease == LeaseAnswer::kGranted) context_.leases.release(lease_);
     // The holder may have announced after this host, or to another tracker.
     if (!decision.fetch) transfer_.ask_for_peers(facts_.idle, true);
+}
+
+bool BlobSupply::use_second_lease(TimePoint now) {
+    const bool holds = context_.leases.answer(second_lease_) == LeaseAnswer::kGranted;
+    if (holds ? facts_.idle < std::chrono::seconds(10)
+              : !fetching_.stop_possible() && FetchRule::is_held_back(facts_))
+        context_.leases.ask(second_lease_, now);
+    return holds;
 }
 
 void BlobSupply::prefer_next_pieces() {
@@ -75,6 +97,7 @@ void BlobSupply::update_facts(TimePoint now) {
     facts_.seeds_absent = now < context_.seeds_absent_until;
     facts_.has_peers = status.peers > 0;
     facts_.has_seed = status.seeds > 0;
+    facts_.only_at_slow_peers = status.slow_suppliers.exclusive_pieces;
     const std::vector<int> holders = context_.swarm.availability(transfer_.id());
     const std::uint32_t next = file_->first_missing();
     facts_.peer_has_next = next < holders.size() && holders[next] > 0;
@@ -91,7 +114,9 @@ void BlobSupply::set_fetching(bool fetch) {
               {{"source", remote_.source},
                {"digest", remote_.id.digest},
                {"offset", std::to_string(remote_.id.offset_of(file_->first_missing()))},
-               {"lease", facts_.lease == LeaseAnswer::kGranted ? "yes" : "no"}});
+               {"lease", context_.leases.answer(second_lease_) == LeaseAnswer::kGranted ? "second"
+                         : facts_.lease == LeaseAnswer::kGranted                        ? "yes"
+                                                                                        : "no"}});
     start_task(context_.threads, "mirror fetch",
                [feed = feed_, remote = remote_, token = fetching_.get_token()] {
                    feed->fetch(remote, [&token] { return token.stop_requested(); });

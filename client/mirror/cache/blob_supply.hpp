@@ -13,12 +13,13 @@ namespace shoal::mirror {
 /// main thread.
 class BlobSupply {
   public:
+    /// @param remote  without `send`, only peers supply the blob
     /// @param lease  the key of the lease; empty if the blob is not shared
     BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
                const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now);
     BlobSupply(const BlobSupply&) = delete;
     BlobSupply& operator=(const BlobSupply&) = delete;
-    ~BlobSupply() { fetching_.request_stop(); }
+    ~BlobSupply();
 
     [[nodiscard]] client::DraftHooks hooks() const;
     /// Uses the credentials of a later request from now on, because tokens expire.
@@ -30,6 +31,8 @@ class BlobSupply {
     void prefer_next_pieces();
     void update_facts(TimePoint now);
     void set_fetching(bool fetch);
+    /// Returns whether this host holds the second lease.
+    bool use_second_lease(TimePoint now);
 
     CacheContext& context_;
     client::Transfer& transfer_;
@@ -37,6 +40,7 @@ class BlobSupply {
     const std::shared_ptr<BlobFile> file_;
     const std::shared_ptr<PieceFeed> feed_;
     const std::string lease_;
+    const std::string second_lease_;
 
     FetchRule rule_;
     FetchFacts facts_;

@@ -29,6 +29,8 @@ class CacheEntry {
     void seed();
     /// Starts the download of a new blob, or the verification of one that has not been verified lately.
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
+    /// Reads a complete blob again, and repairs the pieces that are damaged.
+    void recheck();
     void handle(const client::Event& event);
     /// Returns the state of the verification. After a failure, the entry must be removed.
     BlobFile::State work(TimePoint now);
@@ -45,7 +47,9 @@ class CacheEntry {
 
   private:
     void join(client::TorrentSpec spec);
-    void start_verifying(BlobFile::Start start);
+    void start_verifying();
+    void start_download(TimePoint now, std::vector<bool> have = {});
+    void start_repair(TimePoint now);
 
     CacheContext& context_;
     BlobDirectory directory_;
@@ -57,6 +61,9 @@ class CacheEntry {
     client::Transfer transfer_{destination_};
     std::shared_ptr<BlobFile> file_;  ///< while it is being verified
     std::unique_ptr<BlobSupply> supply_;
+    RemoteBlob remote_;  ///< of the last request, while `file_` is set
+    const std::shared_ptr<client::PieceChecksums> checksums_ = std::make_shared<client::PieceChecksums>(
+        directory_.id.pieces(), is_complete() ? directory_.read_checksums() : "");
     std::optional<TimePoint> verified_at_;
     const std::shared_ptr<void> pin_ = std::make_shared<char>();
     /// The verifying thread writes this before it publishes its result.

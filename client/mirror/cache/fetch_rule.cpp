@@ -24,6 +24,12 @@ std::chrono::seconds time_for_holder(const FetchFacts& facts) {
 
 }  // namespace
 
+bool FetchRule::is_held_back(const FetchFacts& facts) {
+    // A slow peer that keeps up with a slow upstream, or only passes pieces on, has few that others lack.
+    constexpr std::uint32_t kBacklog = 8;
+    return facts.only_at_slow_peers >= (facts.idle >= 2s ? 1 : kBacklog);
+}
+
 FetchRule::Decision FetchRule::decide(const FetchFacts& facts) {
     const bool holds = facts.lease == LeaseAnswer::kGranted && !facts.has_seed;
     if (!holds && facts.idle >= time_for_holder(facts)) independent_ = true;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 
 namespace shoal::mirror {
 
@@ -17,6 +18,7 @@ struct FetchFacts {
     bool peer_has_next = false;              ///< the first missing piece
     LeaseAnswer lease = LeaseAnswer::kNone;  ///< the latest one
     bool seeds_absent = false;               ///< a listed seed of another blob has recently failed to connect
+    std::uint32_t only_at_slow_peers = 0;    ///< missing pieces; see client::SlowSuppliers
 };
 
 /// Decides whether this host downloads a blob from the upstream. Normally only the holder of the lease does.
@@ -29,6 +31,9 @@ class FetchRule {
     };
 
     Decision decide(const FetchFacts& facts);
+
+    /// Whether the host depends on peers that are slow or silent. Such hosts share a second lease.
+    static bool is_held_back(const FetchFacts& facts);
 
   private:
     bool independent_ = false;  ///< the swarm has failed this host, which now fetches without a lease

@@ -46,7 +46,10 @@ void PieceFeed::fetch_range(const RemoteBlob& remote, std::uint32_t first, std::
 void PieceFeed::push(Piece piece, const sources::Stopped& stopped) {
     constexpr std::uint64_t kMaxUnwrittenBytes = 12 << 20;
     Lock lock(mutex_);
-    if (file_->is_stored(piece.index) || !unwritten_.insert(piece.index).second) return;
+    constexpr int kMaxDuplicates = 4;
+    duplicates_in_a_row_ = file_->is_stored(piece.index) ? duplicates_in_a_row_ + 1 : 0;
+    if (duplicates_in_a_row_ == kMaxDuplicates) restart_ = true;
+    if (duplicates_in_a_row_ > 0 || !unwritten_.insert(piece.index).second) return;
     ready_.push_back(std::move(piece));
     wake_->signal();
     while (unwritten_.size() * id_.piece_size() >= kMaxUnwrittenBytes && !stopped())
@@ -58,11 +61,13 @@ std::vector<PieceFeed::Piece> PieceFeed::take() {
     return std::exchange(ready_, {});
 }
 
-void PieceFeed::on_stored(std::uint32_t piece) {
+void PieceFeed::on_hashed(std::uint32_t piece, bool accepted) {
     const Lock lock(mutex_);
-    if (unwritten_.erase(piece) == 0 && !file_->is_stored(piece))
+    const bool is_own = unwritten_.erase(piece) > 0;
+    if (!accepted && is_own) restart_ = true;
+    if (accepted && !is_own && !file_->is_stored(piece))
         counters_->peer_bytes += id_.offset_of(piece + 1) - id_.offset_of(piece);
-    file_->set_stored(piece);
+    if (accepted) file_->set_stored(piece);
     stored_.notify_all();
     wake_->signal();
 }

@@ -25,8 +25,11 @@ class PieceFeed {
     void fetch(const RemoteBlob& remote, const sources::Stopped& stopped);
     /// Returns the pieces that have been downloaded since the last call.
     std::vector<Piece> take();
-    /// The session has written a piece, from this feed or from a peer.
-    void on_stored(std::uint32_t piece);
+    /// The session has written or rejected a piece, from this feed or from a peer.
+    void on_hashed(std::uint32_t piece, bool accepted);
+    /// Returns whether fetch() should start again: one of its pieces was rejected, or peers have overtaken
+    /// it.
+    bool take_restart() { return restart_.exchange(false); }
     [[nodiscard]] std::uint64_t received() const { return received_; }
 
   private:
@@ -40,11 +43,13 @@ class PieceFeed {
     const std::shared_ptr<Counters> counters_;
     const std::shared_ptr<WakeEvent> wake_;
     std::atomic<std::uint64_t> received_ = 0;
+    std::atomic<bool> restart_ = false;
 
     Mutex mutex_;
     Condition stored_;
     std::vector<Piece> ready_ SHOAL_GUARDED_BY(mutex_);
     std::set<std::uint32_t> unwritten_ SHOAL_GUARDED_BY(mutex_);
+    int duplicates_in_a_row_ SHOAL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::mirror

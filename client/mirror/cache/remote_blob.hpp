@@ -14,7 +14,8 @@ struct Counters {
     std::atomic<std::uint64_t> peer_bytes = 0;
     std::atomic<std::uint64_t> cache_bytes = 0;
     std::atomic<std::uint64_t> digest_failures = 0;
-    sources::RateLimit upstream_limit;  ///< applies to `upstream_bytes`
+    std::atomic<std::uint64_t> damaged_pieces = 0;  ///< in the cache
+    sources::RateLimit upstream_limit;              ///< applies to `upstream_bytes`
 };
 
 /// A blob that the upstream has allowed one client to read.

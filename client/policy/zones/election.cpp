@@ -37,6 +37,11 @@ void Election::saw_traffic(PeerId peer) {
     if (found->second.host == current_.host) ticks_without_heartbeat_ = 0;
 }
 
+void Election::slow_hosts_changed() {
+    list_responsive();
+    if (current_.host != 0 && slow_.contains(current_.host)) start_term();
+}
+
 void Election::mark_responsive(Peer& peer) {
     peer.owes_answer = false;
     if (std::exchange(peer.silent_ticks, 0) >= kPeerTimeout) list_responsive();
@@ -45,7 +50,7 @@ void Election::mark_responsive(Peer& peer) {
 void Election::list_responsive() {
     responsive_.clear();
     for (const auto& [id, peer] : peers_)
-        if (peer.silent_ticks < kPeerTimeout) responsive_.push_back(id);
+        if (peer.silent_ticks < kPeerTimeout && !slow_.contains(peer.host)) responsive_.push_back(id);
 }
 
 void Election::adopt(const Leadership& leadership) {
@@ -60,7 +65,7 @@ void Election::start_term() {
 
 void Election::update(bool candidate, bool complete) {
     complete_ = complete;
-    if (!active_) return;
+    if (!active_ || slow_.contains(self_)) return;
     if (current_.host == self_ && !complete && (current_.complete || !candidate)) start_term();
     // A host that has just joined first learns whether its zone has a leader.
     const auto has_answered = [this](PeerId peer) { return peers_.at(peer).theirs.has_value(); };

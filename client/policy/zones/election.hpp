@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "client/policy/zones/slow_hosts.hpp"
 #include "client/policy/zones/zone_message.hpp"
 
 namespace shoal::policy {
@@ -22,13 +23,15 @@ class Election {
     static constexpr int kPeerTimeout = 2;
 
     /// @param self  not 0
-    explicit Election(HostId self) : self_(self) {}
+    /// @param slow  outlives this object; such hosts neither lead nor count as responsive
+    Election(HostId self, const SlowHosts& slow) : self_(self), slow_(slow) {}
 
     void joined(PeerId peer, HostId host);
     void left(PeerId peer);
     void receive(PeerId peer, const Leadership& theirs);
     /// Other traffic came from the peer. On a slow link, its heartbeat may wait behind that.
     void saw_traffic(PeerId peer);
+    void slow_hosts_changed();
     /// This host has a remote peer.
     void activate() { active_ = true; }
     /// Nominates this host or withdraws it, as the rules require.
@@ -61,6 +64,7 @@ class Election {
     void list_responsive();
 
     HostId self_;
+    const SlowHosts& slow_;
     std::map<PeerId, Peer> peers_;
     std::vector<PeerId> responsive_;
     Leadership current_;

@@ -26,6 +26,20 @@ void PieceImports::set_usable(PeerId remote, bool usable) {
     if (!std::exchange(remotes_.at(remote).usable, usable) && usable) rescan_ = true;
 }
 
+void PieceImports::set_unwanted(std::vector<bool> unwanted) {
+    if (unwanted == unwanted_) return;
+    unwanted_ = std::move(unwanted);
+    rescan_ = true;
+    std::erase_if(imports_, [this](const auto& import) {
+        if (!lacks(import.first)) tell_leader(ZoneMessage::Kind::kReturn, import.first);
+        return !lacks(import.first);
+    });
+}
+
+bool PieceImports::lacks(PieceIndex piece) const {
+    return !has_(kThisHost, piece) && (piece >= unwanted_.size() || !unwanted_[piece]);
+}
+
 void PieceImports::announced(PeerId remote, PieceIndex piece) {
     if (piece >= count_ || has_(kThisHost, piece)) return;
     pieces_.resize(count_);
@@ -96,7 +110,7 @@ void PieceImports::receive(const ZoneMessage& message, TimePoint now) {
     const bool was_asked = asked_[0].erase(piece) + asked_[1].erase(piece) > 0;
     if (message.kind != ZoneMessage::Kind::kGrant || imports_.contains(piece) || has_(kThisHost, piece))
         return;
-    if (was_asked)
+    if (was_asked && lacks(piece))
         start(piece, now);
     else
         tell_leader(ZoneMessage::Kind::kReturn, piece);
@@ -117,8 +131,9 @@ std::optional<PeerId> PieceImports::best_source(PieceIndex piece) const {
     std::optional<std::tuple<bool, bool, std::size_t, std::uint64_t, PeerId>> best;
     for (const auto& [id, remote] : remotes_) {
         if (!remote.usable || !has_(id, piece)) continue;
-        const std::tuple rank(remote.silent_ticks >= kSourceTimeout, remote.zone == turns_.source(),
-                              imports_from(id).size(), remote.last_import, id);
+        const std::tuple rank(remote.slow || remote.silent_ticks >= kSourceTimeout,
+                              remote.zone == turns_.source(), imports_from(id).size(), remote.last_import,
+                              id);
         if (!best || rank < *best) best = rank;
     }
     return best ? std::optional(std::get<4>(*best)) : std::nullopt;
@@ -147,8 +162,7 @@ std::vector<PeerId> PieceImports::tick(TimePoint now) {
 }
 
 bool PieceImports::is_wanted(PieceIndex piece) const {
-    if (has_(kThisHost, piece) || imports_.contains(piece) || asked_[0].contains(piece) ||
-        asked_[1].contains(piece))
+    if (!lacks(piece) || imports_.contains(piece) || asked_[0].contains(piece) || asked_[1].contains(piece))
         return false;
     const auto has_it = [&](PeerId local) { return has_(local, piece); };
     if (!invited_.contains(piece) && (leader_is_complete_ || std::ranges::any_of(locals_, has_it)))
@@ -168,6 +182,16 @@ void PieceImports::ask() {
         for (; !queue.empty() && asked_[as_last].size() < kOpenAsks[as_last]; queue.pop_front())
             if (is_wanted(queue.front())) send_ask(queue.front(), as_last == 1);
     }
+}
+
+bool PieceImports::start_trial(std::size_t min_missing, TimePoint now) {
+    std::size_t missing = 0;
+    for (PieceIndex piece = 0; imports_.empty() && piece < pieces_.size(); ++piece) {
+        if (!lacks(piece) || ++missing < min_missing || !best_source(piece)) continue;
+        start(piece, now);
+        return true;
+    }
+    return false;
 }
 
 void PieceImports::send_ask(PieceIndex piece, bool as_last) {
@@ -196,7 +220,7 @@ std::vector<PieceIndex> PieceImports::imports_from(PeerId remote) const {
 bool PieceImports::remotes_have_more() const {
     for (PieceIndex piece = 0; piece < pieces_.size(); ++piece) {
         const auto has_it = [&](const auto& remote) { return has_(remote.first, piece); };
-        if (!has_(kThisHost, piece) && std::ranges::any_of(remotes_, has_it)) return true;
+        if (lacks(piece) && std::ranges::any_of(remotes_, has_it)) return true;
     }
     return false;
 }

@@ -31,6 +31,10 @@ class PieceImports {
     void left(PeerId remote, TimePoint now);
     /// A peer that is not usable is given no new imports.
     void set_usable(PeerId remote, bool usable);
+    /// A slow peer is the source only of pieces that no other one has.
+    void set_slow(PeerId remote, bool slow) { remotes_.at(remote).slow = slow; }
+    /// @param unwanted  by piece; may be shorter than the torrent
+    void set_unwanted(std::vector<bool> unwanted);
     void announced(PeerId remote, PieceIndex piece);
     void announced_many(PeerId remote);
     /// The peer has withdrawn the piece.
@@ -51,6 +55,10 @@ class PieceImports {
     [[nodiscard]] std::vector<PeerId> tick(TimePoint now);
     /// Sends as many asks as may be open.
     void ask();
+    /// Imports one piece without a grant, to measure a remote peer, if this host lacks at least
+    /// `min_missing`.
+    /// @return whether it does
+    bool start_trial(std::size_t min_missing, TimePoint now);
 
     [[nodiscard]] bool has_remotes() const { return !remotes_.empty(); }
     [[nodiscard]] bool imports(PeerId remote, PieceIndex piece) const;
@@ -62,6 +70,7 @@ class PieceImports {
     struct Remote {
         ZoneId zone = 0;
         bool usable = true;
+        bool slow = false;
         int silent_ticks = 0;
         std::uint64_t last_import = 0;
         std::optional<TimePoint> started{};  ///< when it was given an import while it had none
@@ -80,6 +89,7 @@ class PieceImports {
     void tell_leader(ZoneMessage::Kind kind, PieceIndex piece, std::uint32_t value = 0);
     /// Chooses a source, or returns the grant if there is none.
     void start(PieceIndex piece, TimePoint now);
+    [[nodiscard]] bool lacks(PieceIndex piece) const;
     [[nodiscard]] bool is_wanted(PieceIndex piece) const;
     [[nodiscard]] bool is_turn_of_another_zone(PieceIndex piece) const;
     [[nodiscard]] std::optional<PeerId> best_source(PieceIndex piece) const;
@@ -89,6 +99,7 @@ class PieceImports {
     ZoneTurns& turns_;
     ZoneOutbox& outbox_;
     std::uint32_t count_ = 0;
+    std::vector<bool> unwanted_;
     std::map<PeerId, Remote> remotes_;
     std::vector<Piece> pieces_;  ///< empty until a remote peer has a piece
     std::optional<PeerId> leader_;

@@ -6,7 +6,8 @@
 namespace shoal::policy {
 
 ZoneMember::ZoneMember(HostId self, HasPiece has)
-    : election_(self),
+    : hosts_{{kThisHost, self}},
+      election_(self, slow_),
       imports_(election_.responsive_peers(), has, turns_, outbox_),
       grants_(election_.responsive_peers(), std::move(has), outbox_) {}
 
@@ -21,10 +22,16 @@ void ZoneMember::local_joined(PeerId peer, HostId host) {
     had_local_peer_ = true;
     locals_.insert(peer);
     election_.joined(peer, host);
+    hosts_[peer] = host;
+    rates_.joined(peer, false);
+    slow_.send_all(peer, outbox_);
 }
 
-void ZoneMember::remote_joined(PeerId peer, ZoneId zone) {
+void ZoneMember::remote_joined(PeerId peer, ZoneId zone, HostId host) {
+    hosts_[peer] = host;
+    rates_.joined(peer, true);
     imports_.joined(peer, zone);
+    imports_.set_slow(peer, is_slow(peer));
     election_.activate();
     learn_zone(zone);
 }
@@ -42,6 +49,9 @@ void ZoneMember::send_zones(PeerId to) {
 }
 
 void ZoneMember::left(PeerId peer, TimePoint now) {
+    hosts_.erase(peer);
+    rates_.left(peer);
+    if (hosts_.size() == 1) slow_ = {};  // a seed without peers has no ticks
     if (locals_.erase(peer) == 0) return imports_.left(peer, now);
     followers_.erase(peer);
     election_.left(peer);
@@ -50,6 +60,7 @@ void ZoneMember::left(PeerId peer, TimePoint now) {
 
 void ZoneMember::receive(PeerId peer, const ZoneMessage& message, TimePoint now) {
     using Kind = ZoneMessage::Kind;
+    if (message.kind == Kind::kSlowHost) return take_report(message);
     if (peer != kThisHost && !locals_.contains(peer)) return;
     switch (message.kind) {
         case Kind::kLeader:
@@ -81,6 +92,38 @@ void ZoneMember::receive(PeerId peer, const ZoneMessage& message, TimePoint now)
     }
 }
 
+void ZoneMember::take_report(const ZoneMessage& report) {
+    if (!slow_.add(report)) return;
+    const bool is_own = report.piece == SlowHosts::report(hosts_.at(kThisHost)).piece;
+    for (const auto& [peer, host] : hosts_)
+        if (locals_.contains(peer) || (is_own && peer != kThisHost)) outbox_.push_back({peer, report});
+    apply_slow_hosts();
+}
+
+void ZoneMember::apply_slow_hosts() {
+    election_.slow_hosts_changed();
+    for (const auto& [peer, host] : hosts_)
+        if (peer != kThisHost && !locals_.contains(peer)) imports_.set_slow(peer, slow_.contains(host));
+}
+
+void ZoneMember::compare_suppliers(TimePoint now, std::uint64_t received,
+                                   const SupplierRates::HasBacklog& has_backlog) {
+    if (slow_.tick()) apply_slow_hosts();
+    const SupplierRates::Findings findings = rates_.tick(now, received, has_backlog);
+    if (complete_ || is_slow(kThisHost)) return;  // its requests wait behind its uploads
+    for (const PeerId peer : findings.slower)
+        if (is_slow(peer) || std::ranges::count(findings.slow, peer) > 0)
+            take_report(SlowHosts::report(hosts_.at(peer)));
+
+    // A seed serves about four hosts at a time. Their trials together import at most 3 % of the content, and
+    // then 0.2 % of it.
+    constexpr std::size_t kPiecesForTrial = 32;
+    const std::size_t pieces = kPiecesForTrial * std::min<std::size_t>(locals_.size(), 4);
+    if (findings.lacks_comparison && pieces_until_trial_ == 0 && mode() == ZoneMode::kSupplied &&
+        imports_.start_trial(pieces, now))
+        pieces_until_trial_ = 16 * pieces;
+}
+
 void ZoneMember::announced(PeerId peer, PieceIndex piece, TimePoint now) {
     if (!locals_.contains(peer)) return imports_.announced(peer, piece);
     election_.saw_traffic(peer);
@@ -97,6 +140,7 @@ void ZoneMember::received_block(PeerId peer, TimePoint now) {
 
 void ZoneMember::verified(PieceIndex piece, TimePoint now) {
     stalled_ticks_ = 0;
+    if (pieces_until_trial_ > 0) --pieces_until_trial_;
     imports_.verified(piece);
     grants_.announced(kThisHost, piece, now);
 }
@@ -154,7 +198,7 @@ ZoneOutbox ZoneMember::decide(TimePoint now) {
     // The claims precede this, so that a new leader knows all running imports once it is confirmed.
     election_.send(outbox_);
     for (;;) {
-        if (!complete_ && mode() != ZoneMode::kOpen) imports_.ask();
+        if (!complete_ && mode() != ZoneMode::kOpen && !is_slow(kThisHost)) imports_.ask();
         if (leader_ == kThisHost && election_.is_confirmed()) grants_.grant(now);
         if (std::ranges::count(outbox_, kThisHost, &AddressedMessage::to) == 0) break;
         deliver_own_messages(now);

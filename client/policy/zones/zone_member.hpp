@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -8,6 +9,7 @@
 #include "client/policy/zones/election.hpp"
 #include "client/policy/zones/import_grants.hpp"
 #include "client/policy/zones/piece_imports.hpp"
+#include "client/policy/zones/supplier_rates.hpp"
 
 namespace shoal::policy {
 
@@ -36,7 +38,7 @@ class ZoneMember {
     void settle() { settled_ = true; }
 
     void local_joined(PeerId peer, HostId host);
-    void remote_joined(PeerId peer, ZoneId zone);
+    void remote_joined(PeerId peer, ZoneId zone, HostId host = 0);
     void left(PeerId peer, TimePoint now);
     void receive(PeerId peer, const ZoneMessage& message, TimePoint now);
     /// A peer has one more piece.
@@ -46,6 +48,9 @@ class ZoneMember {
     /// About once a second. Returns the remote peers to disconnect.
     /// @param transfers  this host has sent or received content of any torrent since the last tick
     [[nodiscard]] std::vector<PeerId> tick(TimePoint now, bool transfers);
+    /// Before each tick: reports slow suppliers to the zone. See SupplierRates::tick().
+    void compare_suppliers(TimePoint now, std::uint64_t received,
+                           const SupplierRates::HasBacklog& has_backlog);
     /// Returns the messages to send.
     [[nodiscard]] ZoneOutbox decide(TimePoint now);
 
@@ -53,18 +58,28 @@ class ZoneMember {
     /// See Election::leader().
     [[nodiscard]] std::optional<PeerId> leader() const { return leader_; }
     [[nodiscard]] bool has_local_peers() const { return !locals_.empty(); }
+    /// For a peer or kThisHost.
+    [[nodiscard]] bool is_slow(PeerId peer) const {
+        return hosts_.contains(peer) && slow_.contains(hosts_.at(peer));
+    }
+    [[nodiscard]] SupplierRates& rates() { return rates_; }
     [[nodiscard]] Election& election() { return election_; }
     [[nodiscard]] PieceImports& imports() { return imports_; }
     [[nodiscard]] ImportGrants& grants() { return grants_; }
 
   private:
     void follow_leader();
+    void take_report(const ZoneMessage& report);
+    void apply_slow_hosts();
     void learn_zone(ZoneId zone);
     void send_zones(PeerId to);
     void deliver_own_messages(TimePoint now);
 
     ZoneOutbox outbox_;
     ZoneTurns turns_;
+    SlowHosts slow_;
+    SupplierRates rates_;
+    std::map<PeerId, HostId> hosts_;  ///< of all peers and kThisHost
     Election election_;
     PieceImports imports_;
     ImportGrants grants_;
@@ -78,6 +93,7 @@ class ZoneMember {
     bool settled_ = false;
     bool had_local_peer_ = false;
     int stalled_ticks_ = 0;
+    std::size_t pieces_until_trial_ = 0;
     int open_ticks_ = 0;  ///< until the host relies on its zone again
     int next_open_ticks_ = 10;
 };

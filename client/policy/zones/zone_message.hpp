@@ -47,7 +47,9 @@ struct ZoneMessage {
         kShowAll = 10,   ///< asks for a bitfield
         kShowNone = 11,  ///< asks for HAVE_NONE
         kMode = 12,      ///< `value` is the sender's ZoneMode
-        kReserved = 13   ///< `value` is 1 while the sender needs its link for its own zone
+        kReserved = 13,  ///< `value` is 1 while the sender needs its link for its own zone
+        // Between local peers, and from a slow host to its remote ones.
+        kSlowHost = 14  ///< see SlowHosts
     };
 
     Kind kind = Kind::kLeader;

@@ -124,8 +124,10 @@ class Agent final : public DownloadListener {
         return !stop_.requested();
     }
     void on_progress(const DownloadProgress& progress) override {
-        if (progress.done) return;
         const TorrentStatus& status = progress.status;
+        if (status.slow_suppliers.includes_this_host && !std::exchange(warned_of_upload_, true))
+            on_warning(kUploadsSlowly);
+        if (progress.done) return;
         // This is called once a second.
         const std::uint64_t rate = status.downloaded - std::min(status.downloaded, downloaded_);
         downloaded_ = status.downloaded;
@@ -137,7 +139,8 @@ class Agent final : public DownloadListener {
         link_.send(Progress{Progress::Step::kDownloading, status.bytes_have, status.downloaded, status.peers,
                             status.seeds,
                             limited && progress.stalled.empty() ? progress.slow->why : progress.stalled, 0,
-                            static_cast<std::uint16_t>(pause.count())});
+                            static_cast<std::uint16_t>(pause.count()), 0,
+                            limited && progress.slow->cause == SlowCause::kDisk});
     }
     void on_warning(const std::string& message) override { link_.send(Warning{message}); }
     void on_waiting(const std::string&) override {
@@ -363,6 +366,7 @@ class Agent final : public DownloadListener {
     std::shared_ptr<LateHashes> late_hashes_;  ///< null unless the origin has sent a draft
     PushedContent pushed_;
     bool origin_reports_changes_ = false;
+    bool warned_of_upload_ = false;
     std::atomic<std::uint64_t> steps_ = 0;  ///< other threads report a flush
     std::uint64_t verified_bytes_ = 0;      ///< 0 until the download is complete
     std::unique_ptr<Swarm> swarm_;

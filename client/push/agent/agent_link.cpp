@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/push/agent/disk_wait.hpp"
 #include "client/push/protocol/sealed_message.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/units.hpp"
@@ -29,11 +30,23 @@ AgentLink::~AgentLink() {
 void AgentLink::send(const Reply& reply) {
     // A download reports about once a second, and the origin would have to acknowledge a heartbeat too.
     constexpr std::chrono::milliseconds kAfterProgress{1400};
-    if (const auto* progress = std::get_if<Progress>(&reply))
+    if (const auto* progress = std::get_if<Progress>(&reply)) {
         next_heartbeat_ = Clock::now() + kAfterProgress + std::chrono::milliseconds(progress->pause_ms);
-    else  // any other message ends a pause
+        const Lock lock(mutex_);
+        last_progress_ = *progress;
+    } else {  // any other message ends a pause
         next_heartbeat_ = std::min(next_heartbeat_.load(), Clock::now() + kAfterProgress);
+    }
     send_line(encode_reply(reply));
+}
+
+void AgentLink::report_blocked_disk() {
+    Lock lock(mutex_);
+    Progress progress = last_progress_;
+    lock.unlock();
+    progress.reason = "its disk does not respond";
+    progress.waits_for_disk = true;
+    send(progress);
 }
 
 void AgentLink::send_line(const std::string& line) {
@@ -76,6 +89,7 @@ void AgentLink::read_requests() {
     // With a small pipe, sshd moves its backlog in memory after each write. A failure only costs time.
     ::fcntl(STDIN_FILENO, F_SETPIPE_SZ, 1 << 20);
     FrameReader frames;
+    DiskWait disk_wait;
     std::vector<char> buffer(std::size_t{64} << 10);
     Clock::time_point heard = Clock::now();
     next_heartbeat_ = heard + kHeartbeatEvery;
@@ -89,7 +103,7 @@ void AgentLink::read_requests() {
         if (watched[2].revents != 0) sockets_.ready();
         if (watched[1].revents != 0) return;
         if (Clock::now() >= next_heartbeat_.load()) {
-            send(Heartbeat{});
+            disk_wait.poll(Clock::now()) ? report_blocked_disk() : send(Heartbeat{});
             next_heartbeat_ = Clock::now() + kHeartbeatEvery;
         }
         if (watched[0].revents == 0) continue;

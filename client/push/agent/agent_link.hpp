@@ -55,6 +55,8 @@ class AgentLink {
     void handle(Frame frame);
     void handle_line(std::string_view line);
     void step_tunnel_and_relay();
+    /// Repeats the last progress, with the reason that the disk does not respond.
+    void report_blocked_disk();
     void send_line(const std::string& line);
 
     StopSignal& stop_;
@@ -71,6 +73,7 @@ class AgentLink {
     Mutex output_mutex_;
     Mutex mutex_;
     std::deque<Request> requests_ SHOAL_GUARDED_BY(mutex_);
+    Progress last_progress_ SHOAL_GUARDED_BY(mutex_);
     std::thread thread_;
 };
 

@@ -103,6 +103,8 @@ std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::tim
     const std::string message =
         fmt::format("made no progress for {}: {}", format_duration(limit), activity(now));
     if (message.find(kMtuAdvice) != std::string::npos) return Failed{ExitCode::kNoPeer, message};
+    if (progress.waits_for_disk)
+        return Failed{ExitCode::kNoPeer, message + ": check the disk of the destination"};
     const bool cut_off = state == HostState::kDownloading && progress.seeds == 0;
     return Failed{ExitCode::kNoPeer,
                   message + (cut_off ? ": check that the firewalls allow TCP between the machines, on port " +
@@ -122,6 +124,7 @@ std::string HostStatus::activity(Clock::time_point now) const {
     if (state >= HostState::kConnected && now - heard >= kSilentAfter)
         return "no response for " + format_duration(std::chrono::duration_cast<milliseconds>(now - heard));
     if (lossy_connection) return describe_packet_loss(*lossy_connection);
+    if (progress.waits_for_disk && !finished()) return progress.reason;
     switch (state) {
         case HostState::kInstalling:
             return "installing shoal";

@@ -109,6 +109,7 @@ struct Progress {
     std::uint64_t delivering = 0;  ///< with kChecking: the size of the content, once all of it is verified
     std::uint16_t pause_ms = 0;    ///< the next message may come so much later than usual; see report_pause()
     std::uint64_t bytes_to_check = 0;  ///< with kChecking: the total of `bytes_done`; 0 if that counts steps
+    bool waits_for_disk = false;       ///< `reason` names its disk
 };
 
 struct Warning {
@@ -199,6 +200,7 @@ void for_each_field(Progress& m, const Field& field) {
     field("delivering", m.delivering, Presence::kAdded);
     field("pause_ms", m.pause_ms, Presence::kAdded);
     field("bytes_to_check", m.bytes_to_check, Presence::kAdded);
+    field("waits_for_disk", m.waits_for_disk, Presence::kAdded);
 }
 
 template <typename Field>

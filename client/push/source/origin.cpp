@@ -119,11 +119,12 @@ SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) 
 }
 
 void Origin::throw_failure(const SourceServer::News& news) const {
+    if (news.wrong_piece && content_.is_hashed() && content_.used_cached_hashes())
+        throw content_.stale_piece(*news.wrong_piece);
     if (news.change) throw content_.source_changed(*news.change);
     if (news.failure) std::rethrow_exception(news.failure);
-    if (!news.wrong_piece) return;
-    if (content_.is_hashed() && content_.used_cached_hashes()) throw content_.stale_piece(*news.wrong_piece);
-    throw content_.source_changed(fmt::format("piece {} no longer matches its hash", *news.wrong_piece));
+    if (news.wrong_piece)
+        throw content_.source_changed(fmt::format("piece {} no longer matches its hash", *news.wrong_piece));
 }
 
 void Origin::serve(std::optional<Seed>& seed) {

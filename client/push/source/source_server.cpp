@@ -158,6 +158,8 @@ void SourceServer::on_event(const Event& event) {
         listening_.push_back(listening->endpoint);
     }
     if (std::holds_alternative<ContentChecked>(event)) ++checked_torrents_;
+    if (const auto* failed = std::get_if<TorrentFailed>(&event); failed != nullptr && failed->damaged_piece)
+        tell([&](News& news) { news.wrong_piece = failed->damaged_piece; });
 }
 
 void SourceServer::on_rechecked(const Seed&, const std::string& change) {

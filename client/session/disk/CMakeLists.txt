@@ -8,6 +8,7 @@ add_library(shoal_disk STATIC
   job_gate.cpp
   open_files.cpp
   parts_file.cpp
+  piece_check.cpp
   segment.cpp
   segment_cache.cpp
   shared_content.cpp

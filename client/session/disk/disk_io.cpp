@@ -19,10 +19,12 @@
 #include "client/session/disk/block_writer.hpp"
 #include "client/session/disk/check_line.hpp"
 #include "client/session/disk/hash_queue.hpp"
+#include "client/session/disk/piece_check.hpp"
 #include "client/session/disk/slot.hpp"
 #include "client/session/disk/storage_jobs.hpp"
 #include "common/posix/thread_pool.hpp"
 #include "hashing/lane_kernel.hpp"
+#include "manifest/draft.hpp"
 
 namespace shoal::client::disk {
 namespace {
@@ -112,6 +114,16 @@ class DiskIo final : public Disk {
             if (slot && slot->torrent.lock() == torrent.native_handle())
                 alone<int>(
                     slot, [written](Storage& storage, int&) { storage.record_writes(written); }, [](int) {});
+    }
+
+    void check_piece(const lt::torrent_handle& torrent, piece_index_t piece, const std::string& expected,
+                     const std::function<void(const std::string&)>& done) override {
+        const auto check = [piece, expected](Storage& storage, std::string& path) {
+            path = find_damage(storage, piece, expected);
+        };
+        for (const SlotPointer& slot : slots_)
+            if (slot && slot->torrent.lock() == torrent.native_handle())
+                slot->gate.shared([=, this] { run_job<std::string>(files_, network_, slot, check, done); });
     }
 
     void async_read(storage_index_t index, const lt::peer_request& request, BlockReader::Handler handler,
@@ -347,8 +359,9 @@ void DiskIo::async_hash(
         if (slot.shared && done.segments.empty())
             cache_.drop(&slot, done.offset, done.offset + done.v1_bytes);
         handler(piece, done.digest, slot.reported(done.error));
-        if (const auto& on_stored = slot.storage->draft().on_stored; on_stored && !done.error)
-            on_stored(static_cast<std::uint32_t>(static_cast<int>(done.piece)));
+        if (const auto& on_hashed = slot.storage->draft().on_hashed; on_hashed && !done.error)
+            on_hashed(static_cast<std::uint32_t>(static_cast<int>(done.piece)),
+                      done.digest.to_string() == manifest::kPlaceholderHash);
         if (slot.storage->draft().write_back && !done.in_order)
             write_back_.add(
                 [storage = slot.storage, offset = done.offset, bytes = slot.storage->piece_size(done.piece)] {

@@ -59,6 +59,11 @@ class Disk : public lt::disk_interface {
     virtual void expect_draft(DraftHooks hooks) = 0;
     /// See Swarm::record_writes.
     virtual void record_writes(const lt::torrent_handle& torrent, std::shared_ptr<WrittenFiles> written) = 0;
+
+    /// Runs find_damage() on another thread, and passes its result to `done`.
+    virtual void check_piece(const lt::torrent_handle& torrent, lt::piece_index_t piece,
+                             const std::string& expected,
+                             const std::function<void(const std::string&)>& done) = 0;
 };
 
 std::unique_ptr<Disk> make_disk_io(lt::io_context& network, const lt::settings_interface& settings,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/session/disk/storage.hpp"
+#include "client/swarm/piece_checksums.hpp"
 #include "hashing/aligned_buffer.hpp"
 #include "hashing/kernel_choice.hpp"
 #include "hashing/lane_hasher.hpp"
@@ -148,9 +149,12 @@ void hash_side_by_side(std::span<HashJob> jobs) {
         rest = rest.subspan(count);
     }
     for (HashJob& job : jobs) {
-        LateHashes* const late = job.storage->draft().hashes.get();
-        if (late && !job.error &&
-            late->accept(static_cast<std::size_t>(static_cast<int>(job.piece)), job.digest.to_string()))
+        const DraftHooks& draft = job.storage->draft();
+        const auto accepts = [&](const auto& judge) {
+            return judge && judge->accept(static_cast<std::size_t>(static_cast<int>(job.piece)),
+                                          job.digest.to_string());
+        };
+        if (!job.error && (accepts(draft.hashes) || accepts(draft.checksums)))
             job.digest.assign(manifest::kPlaceholderHash.data());
     }
     // What could not be read was hashed as the buffer happened to be, and that may be the right bytes of an

@@ -173,18 +173,14 @@ int FanOut::rationing_origins(const lt::info_hash_t& torrent) const {
     return view->rationing_origins;
 }
 
-int FanOut::hidden_seeds(const lt::info_hash_t& torrent) const {
+void FanOut::add_to(TorrentStatus& status, const lt::info_hash_t& torrent) const {
     const auto view = session_->view(torrent);
-    if (view == nullptr) return 0;
+    if (view == nullptr) return;
     const Lock lock(view->mutex);
-    return view->hidden_seeds;
-}
-
-policy::TimePoint FanOut::origins_at_work(const lt::info_hash_t& torrent) const {
-    const auto view = session_->view(torrent);
-    if (view == nullptr) return {};
-    const Lock lock(view->mutex);
-    return view->origins_at_work;
+    status.rationing_origins = view->rationing_origins;
+    status.seeds += view->rationing_origins + view->hidden_seeds;
+    if (view->rationing_origins > 0) status.origins_at_work = view->origins_at_work;
+    status.slow_suppliers = view->slow_suppliers;
 }
 
 }  // namespace shoal::client

@@ -9,6 +9,7 @@
 #include "client/policy/leecher.hpp"
 #include "client/policy/ration.hpp"
 #include "client/session/fanout/own_zone.hpp"
+#include "client/swarm/torrent_status.hpp"
 
 /// Inside client/session only: the swarm policy at work in a libtorrent session.
 ///
@@ -57,11 +58,10 @@ class FanOut {
     /// Connected origins that decide what this torrent gets next. To libtorrent they seem to lack what they
     /// hide. From any thread.
     [[nodiscard]] int rationing_origins(const libtorrent::info_hash_t& torrent) const;
-    /// Connected seeds of other zones, which libtorrent does not count. From any thread.
-    [[nodiscard]] int hidden_seeds(const libtorrent::info_hash_t& torrent) const;
-    /// When a piece last came of any torrent that one of these origins rations. While that goes on, this
-    /// torrent only waits for its turn (see policy::LinkWindow). Up to a second behind; from any thread.
-    [[nodiscard]] policy::TimePoint origins_at_work(const libtorrent::info_hash_t& torrent) const;
+    /// Adds what libtorrent does not know: rationing origins, seeds of other zones, and slow suppliers. Up to
+    /// a second
+    /// behind; from any thread.
+    void add_to(TorrentStatus& status, const libtorrent::info_hash_t& torrent) const;
 
   private:
     class Session;

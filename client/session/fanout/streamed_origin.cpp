@@ -1,5 +1,6 @@
 #include "client/session/fanout/streamed_origin.hpp"
 
+#include <algorithm>
 #include <libtorrent/extensions.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
 #include <libtorrent/torrent_handle.hpp>
@@ -9,6 +10,7 @@
 
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/zone_peer.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/streamed.hpp"
@@ -21,16 +23,10 @@ namespace {
 struct StreamedPieces {
     StreamedPieces(std::shared_ptr<policy::FirstCopies::Link> link, const lt::torrent_info& info)
         : copies(std::move(link), static_cast<std::uint32_t>(info.piece_length())),
-          in_swarm(static_cast<std::size_t>(info.num_pieces())) {}
+          from_peers(static_cast<std::size_t>(info.num_pieces())) {}
 
     policy::FirstCopies copies;
-    std::vector<bool> in_swarm;
-
-    void seen(lt::piece_index_t index) {
-        const policy::PieceIndex piece = from_libtorrent(index);
-        if (piece < in_swarm.size()) in_swarm[piece] = true;
-        copies.seen(piece, policy::TimePoint::clock::now());
-    }
+    std::vector<bool> from_peers;
 };
 
 class StreamedPeer final : public lt::peer_plugin {
@@ -51,13 +47,15 @@ class StreamedPeer final : public lt::peer_plugin {
     }
 
     bool on_have(lt::piece_index_t piece) override {
-        pieces_->seen(piece);
+        if (!ZonePeer::is_slow(connection_))
+            pieces_->copies.seen(from_libtorrent(piece), policy::TimePoint::clock::now());
         offer_again();
         return false;
     }
 
     bool on_piece(const lt::peer_request& block, lt::span<const char>) override {
-        pieces_->seen(block.piece);
+        const policy::PieceIndex piece = from_libtorrent(block.piece);
+        if (piece < pieces_->from_peers.size()) pieces_->from_peers[piece] = true;
         return false;
     }
 
@@ -111,6 +109,8 @@ class StreamedOrigin final : public lt::torrent_plugin {
     explicit StreamedOrigin(std::shared_ptr<StreamedPieces> pieces) : pieces_(std::move(pieces)) {}
 
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
+        std::erase_if(connections_, [](const auto& one) { return one.native_handle() == nullptr; });
+        connections_.push_back(connection);
         return std::make_shared<StreamedPeer>(connection, next_peer_++, pieces_);
     }
 
@@ -121,12 +121,16 @@ class StreamedOrigin final : public lt::torrent_plugin {
 
     void on_piece_pass(lt::piece_index_t index) override {
         const policy::PieceIndex piece = from_libtorrent(index);
-        if (downloads_ && !pieces_->in_swarm.at(piece))
+        const auto supplies = [index](const lt::peer_connection_handle& peer) {
+            return internals::has_piece(peer, static_cast<int>(index)) && !ZonePeer::is_slow(peer);
+        };
+        if (downloads_ && !pieces_->from_peers.at(piece) && std::ranges::none_of(connections_, supplies))
             pieces_->copies.added(piece, policy::TimePoint::clock::now());
     }
 
   private:
     std::shared_ptr<StreamedPieces> pieces_;
+    std::vector<lt::peer_connection_handle> connections_;
     policy::PeerId next_peer_ = 0;
     bool downloads_ = false;
 };

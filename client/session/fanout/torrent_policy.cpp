@@ -83,7 +83,7 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
     use_equal_slots(connection);
     const auto role = role_for(connection);
-    if (uplink_->zone == nullptr) return role;
+    if (uplink_->zone == nullptr || uplink_->zone->own->name().empty()) return role;
     if (role != nullptr) Connection(connection).add_extension(role);
     if (zone_ == nullptr) {
         zone_ = std::make_shared<TorrentZone>(torrent_, self_, uplink_->zone);
@@ -92,8 +92,7 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     zone_->set_rationing(ration_ != nullptr && !ration_->released());
     // A distrusted origin is to see a standard peer.
     const bool takes_part = !distrusted_.contains(connection.remote().address());
-    return std::make_shared<ZonePeer>(connection, zone_,
-                                      takes_part && (complete_from_start_ || wants_everything()));
+    return std::make_shared<ZonePeer>(connection, zone_, takes_part);
 }
 
 std::shared_ptr<lt::peer_plugin> TorrentPolicy::role_for(const Connection& connection) {
@@ -329,6 +328,7 @@ void TorrentPolicy::publish(double pieces_sent) {
             uplink_->large_rationed = now();
     }
     view_->hidden_seeds = zone_ == nullptr ? 0 : zone_->hidden_seeds();
+    if (zone_ != nullptr) view_->slow_suppliers = zone_->slow_suppliers();
     view_->rationing_origins = static_cast<int>(origins_.size());
     for (const Origin& origin : origins_)
         view_->origins_at_work = std::max(view_->origins_at_work, idle_since(origin.address));

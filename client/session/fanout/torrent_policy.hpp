@@ -30,9 +30,10 @@ namespace shoal::client {
 struct FanOutView {
     Mutex mutex;
     std::optional<policy::Ration::Status> ration SHOAL_GUARDED_BY(mutex);
-    int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;            ///< connected; they hide what they have
-    int hidden_seeds SHOAL_GUARDED_BY(mutex) = 0;                 ///< see TorrentZone
-    policy::TimePoint origins_at_work SHOAL_GUARDED_BY(mutex){};  ///< see FanOut::origins_at_work
+    int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;  ///< connected; they hide what they have
+    int hidden_seeds SHOAL_GUARDED_BY(mutex) = 0;       ///< see TorrentZone
+    SlowSuppliers slow_suppliers SHOAL_GUARDED_BY(mutex);
+    policy::TimePoint origins_at_work SHOAL_GUARDED_BY(mutex){};  ///< see TorrentStatus
 };
 
 /// What the torrents of a session do with its uplink. On libtorrent's network thread alone. Torrents report

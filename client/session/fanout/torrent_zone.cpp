@@ -43,7 +43,16 @@ void TorrentZone::begin() {
 void TorrentZone::set_complete(bool complete) {
     complete_ = complete;
     member_.set_complete(complete);
+    update_selection();
     act();
+}
+
+void TorrentZone::update_selection() {
+    if (complete_ || pieces_.empty()) return;
+    std::vector<bool> unwanted;
+    for (const lt::download_priority_t priority : torrent_.get_piece_priorities())
+        unwanted.push_back(priority == lt::dont_download);
+    member_.imports().set_unwanted(std::move(unwanted));
 }
 
 void TorrentZone::verified(policy::PieceIndex piece) {
@@ -58,6 +67,10 @@ void TorrentZone::set_rationing(bool rationing) {
 }
 
 void TorrentZone::tick() {
+    if (member_.imports().has_remotes()) update_selection();
+    const std::uint64_t before = std::exchange(received_at_last_tick_, session_->received);
+    member_.compare_suppliers(policy::TimePoint::clock::now(), session_->received - before,
+                              [this](policy::PeerId peer) { return peers_.at(peer)->has_backlog(); });
     const bool transfers = std::exchange(blocks_at_last_tick_, session_->blocks) != session_->blocks;
     for (const policy::PeerId stalled : member_.tick(policy::TimePoint::clock::now(), transfers))
         if (const auto found = peers_.find(stalled); found != peers_.end())
@@ -128,6 +141,23 @@ bool TorrentZone::has(policy::PeerId peer, policy::PieceIndex piece) const {
     if (peer == policy::kThisHost) return pieces_[index];
     const auto found = peers_.find(peer);
     return found != peers_.end() && found->second->has(piece);
+}
+
+SlowSuppliers TorrentZone::slow_suppliers() {
+    SlowSuppliers found{.includes_this_host = member_.is_slow(policy::kThisHost)};
+    std::vector<policy::PeerId> slow;
+    std::vector<policy::PeerId> others;
+    for (const auto& [id, peer] : peers_) (is_slow_or_silent(id) ? slow : others).push_back(id);
+    for (int piece = 0; !slow.empty() && piece < pieces_.size(); ++piece) {
+        const auto holds = [&](policy::PeerId id) {
+            return peers_.at(id)->holds(static_cast<policy::PieceIndex>(piece));
+        };
+        const auto holder = pieces_[piece] ? slow.end() : std::ranges::find_if(slow, holds);
+        if (holder == slow.end() || std::ranges::any_of(others, holds)) continue;
+        ++found.exclusive_pieces;
+        if (member_.is_slow(*holder)) found.example = peers_.at(*holder)->address();
+    }
+    return found;
 }
 
 int TorrentZone::hidden_seeds() const {

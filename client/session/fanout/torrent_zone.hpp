@@ -12,6 +12,7 @@
 
 #include "client/policy/zones/zone_member.hpp"
 #include "client/session/fanout/own_zone.hpp"
+#include "client/swarm/torrent_status.hpp"
 
 namespace shoal::client {
 
@@ -21,7 +22,8 @@ class ZonePeer;
 struct SessionZone {
     std::shared_ptr<OwnZone> own;
     boost::asio::io_context* context = nullptr;
-    std::uint64_t blocks = 0;  ///< that its torrents have sent or received
+    std::uint64_t blocks = 0;    ///< that its torrents have sent or received
+    std::uint64_t received = 0;  ///< bytes
 };
 
 /// Runs policy::ZoneMember for one torrent, and passes its decisions to the torrent's ZonePeers. For the
@@ -50,6 +52,7 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
     /// Sends what the member has decided since the last call.
     void act();
     void count_block() { ++session_->blocks; }
+    void count_received(std::uint32_t bytes) { session_->received += bytes; }
 
     [[nodiscard]] policy::ZoneMember& member() { return member_; }
     [[nodiscard]] OwnZone& own() { return *session_->own; }
@@ -61,8 +64,13 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
     [[nodiscard]] const libtorrent::bitfield& pieces() const { return pieces_; }
     /// Returns the remote seeds whose pieces libtorrent does not see.
     [[nodiscard]] int hidden_seeds() const;
+    [[nodiscard]] bool is_slow_or_silent(policy::PeerId peer) {
+        return member_.is_slow(peer) || member_.rates().is_silent(peer);
+    }
+    [[nodiscard]] SlowSuppliers slow_suppliers();
 
   private:
+    void update_selection();
     void wait_to_settle();
     void settle_if_ready();
     void settle();
@@ -71,6 +79,7 @@ class TorrentZone : public std::enable_shared_from_this<TorrentZone> {
     policy::HostId self_;
     std::shared_ptr<SessionZone> session_;
     std::uint64_t blocks_at_last_tick_ = 0;
+    std::uint64_t received_at_last_tick_ = session_->received;
     policy::ZoneMember member_;
     libtorrent::bitfield pieces_;
     std::map<policy::PeerId, ZonePeer*> peers_;

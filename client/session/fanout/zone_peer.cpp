@@ -1,5 +1,7 @@
 #include "client/session/fanout/zone_peer.hpp"
 
+#include <sys/ioctl.h>
+
 #include <algorithm>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
@@ -49,6 +51,23 @@ IpAddress ZonePeer::address() const {
 bool ZonePeer::is_remote(const Connection& connection) {
     const auto* const peer = plugin_of<ZonePeer>(connection, kType);
     return peer != nullptr && peer->is_remote();
+}
+
+bool ZonePeer::is_slow(const Connection& connection) {
+    const auto* const peer = plugin_of<ZonePeer>(connection, kType);
+    const auto zone = peer == nullptr ? nullptr : peer->zone();
+    return zone != nullptr && zone->is_slow_or_silent(peer->id_);
+}
+
+bool ZonePeer::has_backlog() const {
+    constexpr int kBlock = 16 << 10;
+    lt::tcp::socket* const socket = internals::tcp_socket(connection_);
+    if (socket == nullptr) return false;
+    int unread = 0;
+    int unsent = 0;
+    ::ioctl(socket->native_handle(), FIONREAD, &unread);
+    ::ioctl(socket->native_handle(), TIOCOUTQ, &unsent);
+    return unsent >= kBlock || (unread > 0 && waits_to_receive(connection_));
 }
 
 void ZonePeer::suspend(const Connection& connection, bool suspended) {
@@ -132,15 +151,17 @@ bool ZonePeer::on_extension_handshake(const lt::bdecode_node& handshake) {
     }
     if (side_ == Side::kUnknown) id_ = zone->connecting(address());
     side_ = name == zone->own().name() ? Side::kLocal : Side::kRemote;
+    const auto host =
+        static_cast<policy::HostId>(handshake.dict_find_int_value(std::string(wire::kZoneHostKey)));
+    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
+    is_origin_ = theirs && theirs.dict_find_int(std::string(wire::kRationKey));
     if (is_remote()) {
-        const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
-        rations_ = theirs && theirs.dict_find_int(std::string(wire::kRationKey));
+        rations_ = is_origin_;
         role_->zone = zone_tag::hash(name);
-        zone->member().remote_joined(id_, role_->zone);
+        zone->member().remote_joined(id_, role_->zone, host);
     } else {
         zone->own().has_other_hosts = true;
-        zone->member().local_joined(
-            id_, static_cast<policy::HostId>(handshake.dict_find_int_value(std::string(wire::kZoneHostKey))));
+        zone->member().local_joined(id_, host);
     }
     SlotPeer::apply_role(connection_, role_);
     zone->connected(id_, this);
@@ -234,13 +255,24 @@ bool ZonePeer::on_piece(const lt::peer_request&, lt::span<const char> bytes) {
     if (zone == nullptr) return false;
     zone->count_block();
     if (is_remote()) zone->own().received += static_cast<std::uint64_t>(bytes.size());
-    zone->member().received_block(id_, policy::TimePoint::clock::now());
+    const policy::TimePoint now = policy::TimePoint::clock::now();
+    zone->count_received(static_cast<std::uint32_t>(bytes.size()));
+    zone->member().rates().answered(id_, static_cast<std::uint32_t>(bytes.size()), now);
+    zone->member().received_block(id_, now);
+    return false;
+}
+
+bool ZonePeer::on_reject(const lt::peer_request&) {
+    if (const auto zone = this->zone())
+        zone->member().rates().answered(id_, 0, policy::TimePoint::clock::now());
     return false;
 }
 
 void ZonePeer::sent_request(const lt::peer_request& block) {
-    const auto zone = is_remote() ? zone_.lock() : nullptr;
-    if (zone != nullptr && zone->member().imports().requested(id_, from_libtorrent(block.piece))) zone->act();
+    const auto zone = this->zone();
+    if (zone == nullptr) return;
+    zone->member().rates().requested(id_, policy::TimePoint::clock::now());
+    if (is_remote() && zone->member().imports().requested(id_, from_libtorrent(block.piece))) zone->act();
 }
 
 void ZonePeer::sent_piece(const lt::peer_request& block) {
@@ -264,7 +296,7 @@ bool ZonePeer::on_extended(int length, int message, lt::span<const char> body) {
     if (zone == nullptr || body.size() < length) return true;
     const auto parsed = wire::parse_zone({body.data(), static_cast<std::size_t>(body.size())});
     if (!parsed) return true;
-    if (is_remote())
+    if (is_remote() && parsed->kind != ZoneMessage::Kind::kSlowHost)
         answer_remote(*zone, *parsed);
     else
         zone->member().receive(id_, *parsed, policy::TimePoint::clock::now());

@@ -24,7 +24,7 @@ class ZonePeer : public libtorrent::peer_plugin {
   public:
     using Connection = libtorrent::peer_connection_handle;
 
-    /// @param takes_part  false for a host that wants only some files
+    /// @param takes_part  false: the peer is to see a host without a zone
     ZonePeer(Connection connection, const std::shared_ptr<TorrentZone>& zone, bool takes_part);
     ZonePeer(const ZonePeer&) = delete;
     ZonePeer& operator=(const ZonePeer&) = delete;
@@ -33,6 +33,8 @@ class ZonePeer : public libtorrent::peer_plugin {
     /// Returns the zone that an extended handshake names, or nothing. It points into the message.
     static std::string_view zone_in(const libtorrent::bdecode_node& handshake);
     static bool is_remote(const Connection& connection);
+    /// Whether the peer is slow or silent; see policy::SupplierRates.
+    static bool is_slow(const Connection& connection);
     /// While a connection is suspended, no new import uses it.
     static void suspend(const Connection& connection, bool suspended);
     /// Asks a remote peer not to import from this host, which needs its link for its local peers.
@@ -42,6 +44,11 @@ class ZonePeer : public libtorrent::peer_plugin {
     [[nodiscard]] bool is_remote() const { return side_ == Side::kRemote; }
     [[nodiscard]] bool is_hidden_seed() const { return role_->hidden && has_all_; }
     [[nodiscard]] bool has(policy::PieceIndex piece) const;
+    /// The same, but a rationing origin has all pieces.
+    [[nodiscard]] bool holds(policy::PieceIndex piece) const { return is_origin_ || has(piece); }
+    /// See policy::SupplierRates::HasBacklog.
+    [[nodiscard]] bool has_backlog() const;
+    [[nodiscard]] IpAddress address() const;
     void send(const policy::ZoneMessage& message);
     /// Follows the host's policy::ZoneMode.
     void apply_mode();
@@ -58,6 +65,7 @@ class ZonePeer : public libtorrent::peer_plugin {
     bool on_have_all() override;
     bool on_request(const libtorrent::peer_request& block) override;
     bool on_piece(const libtorrent::peer_request& block, libtorrent::span<const char> bytes) override;
+    bool on_reject(const libtorrent::peer_request& block) override;
     void sent_request(const libtorrent::peer_request& block) override;
     void sent_piece(const libtorrent::peer_request& block) override;
     bool on_extended(int length, int message, libtorrent::span<const char> body) override;
@@ -69,7 +77,6 @@ class ZonePeer : public libtorrent::peer_plugin {
 
     /// Null unless the peer has named its zone and is still connected.
     [[nodiscard]] std::shared_ptr<TorrentZone> zone() const;
-    [[nodiscard]] IpAddress address() const;
     void end_handshake_without_zone();
     void leave();
     void record(policy::PieceIndex piece, bool has);
@@ -88,6 +95,7 @@ class ZonePeer : public libtorrent::peer_plugin {
     policy::ZoneMode sent_mode_ = policy::ZoneMode::kOpen;
     libtorrent::bitfield pieces_;  ///< of a remote peer; it may be shorter than the torrent
     bool has_all_ = false;
+    bool is_origin_ = false;
     bool rations_ = false;  ///< the peer is an origin whose HAVEs are offers
     std::optional<policy::PieceIndex> announcing_;
     bool suspended_ = false;

@@ -1,6 +1,8 @@
 #include "client/session/internals/peer_list.hpp"
 
 #include <libtorrent/peer_connection.hpp>
+#include <libtorrent/peer_list.hpp>
+#include <libtorrent/torrent.hpp>
 #include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_peer.hpp>
 
@@ -46,6 +48,28 @@ void reconnect_encrypted(const lt::peer_connection_handle& ended) {
     lt::torrent_peer& peer = *entry_of(ended);
     peer.fast_reconnects = kBothWereTried;
     torrent.connect_peer(ended.remote(), peer.peer_source(), {});
+}
+
+std::vector<lt::tcp::endpoint> lift_bans(const lt::torrent_handle& torrent,
+                                         const std::function<bool(const lt::tcp::endpoint&)>& stays_banned) {
+    const auto native = torrent.native_handle();
+    std::vector<lt::tcp::endpoint> lifted;
+    if (native == nullptr || native->m_peer_list == nullptr) return lifted;
+    for (lt::torrent_peer* const peer : *native->m_peer_list) {
+        if (peer->hashfails == 0 || peer->is_i2p_addr) continue;  // it also bans this host's own address
+        peer->trust_points = 0;
+        const lt::tcp::endpoint endpoint(
+            peer->is_v6_addr ? lt::address(lt::address_v6(static_cast<lt::ipv6_peer*>(peer)->addr))
+                             : lt::address(static_cast<lt::ipv4_peer*>(peer)->addr),
+            peer->port);
+        if (!peer->banned || stays_banned(endpoint)) continue;
+        if (peer->connectable) lifted.push_back(endpoint);
+        peer->banned = false;
+        peer->connectable = false;
+        peer->last_connected = 0;
+        peer->fast_reconnects = 0;
+    }
+    return lifted;
 }
 
 }  // namespace shoal::client::internals

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <functional>
+#include <vector>
+
 #include <libtorrent/peer_connection_handle.hpp>
 
 /// Changes what a torrent's peer list records about connection attempts. For the network thread.
@@ -17,5 +20,11 @@ bool begin_with_plain_handshake(const libtorrent::peer_connection_handle& connec
 
 /// Call this from on_disconnect of such a connection. It connects again at once, with encryption.
 void reconnect_encrypted(const libtorrent::peer_connection_handle& ended);
+
+/// Lifts libtorrent's bans for damaged pieces, and forgets those peers' attempts as forget_attempt() does.
+/// @return the peers that can be dialled
+std::vector<libtorrent::tcp::endpoint> lift_bans(
+    const libtorrent::torrent_handle& torrent,
+    const std::function<bool(const libtorrent::tcp::endpoint&)>& stays_banned);
 
 }  // namespace shoal::client::internals

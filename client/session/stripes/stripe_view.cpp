@@ -45,10 +45,10 @@ void StripeView::add_to(TorrentStatus& status) const {
     for (const Stripe& stripe : stripes) {
         unless_removed([&] {
             TorrentStatus one = on_network_thread(stripe.session, [&] { return status_of(stripe.torrent); });
-            one.rationing_origins = stripe.fan_out->rationing_origins(stripe.torrent.info_hashes());
-            one.seeds += one.rationing_origins;
-            status.origins_at_work = std::max(status.origins_at_work,
-                                              stripe.fan_out->origins_at_work(stripe.torrent.info_hashes()));
+            stripe.fan_out->add_to(one, stripe.torrent.info_hashes());
+            status.origins_at_work = std::max(status.origins_at_work, one.origins_at_work);
+            if (one.slow_suppliers.example || one.slow_suppliers.includes_this_host)
+                status.slow_suppliers = one.slow_suppliers;
             status.bytes_to_write += one.bytes_to_write;
             bytes_have += one.bytes_have;
             if (one.silent_peer) status.silent_peer = one.silent_peer;
@@ -60,9 +60,9 @@ void StripeView::add_to(TorrentStatus& status) const {
     // The stripes have all verified pieces too, and the blocks of those that they are downloading.
     status.bytes_have = std::clamp(bytes_have, status.bytes_have, std::max(status.bytes, status.bytes_have));
     for (const auto count :
-         {&S::peers, &S::seeds, &S::leechers, &S::rationing_origins, &S::peers_choking, &S::peers_offering,
-          &S::peers_sending, &S::receiving_waits_for_limit, &S::receiving_waits_for_disk, &S::peers_asking,
-          &S::peers_served, &S::sending_waits_for_limit, &S::sending_waits_for_disk})
+         {&S::peers, &S::seeds, &S::leechers, &S::rationing_origins, &S::peers_ahead, &S::peers_choking,
+          &S::peers_offering, &S::peers_sending, &S::receiving_waits_for_limit, &S::receiving_waits_for_disk,
+          &S::peers_asking, &S::peers_served, &S::sending_waits_for_limit, &S::sending_waits_for_disk})
         status.*count += busiest.*count;
 }
 

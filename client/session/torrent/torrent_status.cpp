@@ -76,6 +76,7 @@ void count_peers(const lt::torrent_handle& torrent, TorrentStatus& status) {
         }
         if (peer.pending_disk_bytes > 0)
             status.bytes_to_write += static_cast<std::uint64_t>(peer.pending_disk_bytes);
+        if (peer.num_pieces > std::int64_t{status.pieces_have} + status.pieces / 10) ++status.peers_ahead;
         count_what_it_gives(peer, status);
         count_what_it_gets(peer, status);
         if (const auto socket = sockets.find(peer.ip);

@@ -35,6 +35,13 @@ bool waits_for_reads(const libtorrent::peer_connection_handle& peer) {
     return info.pending_disk_read_bytes > 0;
 }
 
+bool waits_to_receive(const lt::peer_connection_handle& peer) {
+    if (peer.native_handle() == nullptr) return false;
+    lt::peer_info info;
+    peer.get_peer_info(info);
+    return static_cast<bool>(info.read_state & (lt::peer_info::bw_limit | lt::peer_info::bw_disk));
+}
+
 void hang_up(const lt::peer_connection_handle& on, lt::errors::error_code_enum why) {
     auto copy = on;
     if (copy.native_handle() == nullptr || copy.is_disconnecting()) return;

@@ -21,6 +21,9 @@ void send(const libtorrent::peer_connection_handle& to, const std::string& messa
 void unchoke(const libtorrent::peer_connection_handle& peer);
 /// Returns whether blocks that the peer has requested are still being read from the disk.
 bool waits_for_reads(const libtorrent::peer_connection_handle& peer);
+/// Returns whether this host reads nothing from the peer, because of its disk or a rate limit.
+bool waits_to_receive(const libtorrent::peer_connection_handle& peer);
+
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
 
 /// Returns the connection's plugin whose type() is `type`, or null.

@@ -84,7 +84,7 @@ std::optional<policy::ZoneMessage> parse_zone(std::string_view body) {
     constexpr std::size_t kSize = 9;
     constexpr std::size_t kLeadershipSize = kSize + 9;
     if (body.size() < kSize ||
-        static_cast<std::uint8_t>(body[0]) > static_cast<std::uint8_t>(Kind::kReserved))
+        static_cast<std::uint8_t>(body[0]) > static_cast<std::uint8_t>(Kind::kSlowHost))
         return std::nullopt;
     const auto kind = static_cast<Kind>(body[0]);
     const auto first = read_big_endian<std::uint32_t>(body.substr(1));
@@ -99,6 +99,12 @@ std::optional<policy::ZoneMessage> parse_zone(std::string_view body) {
 
 std::string slots(std::uint8_t id, std::uint8_t kind) {
     return framed({kExtended, static_cast<char>(id), static_cast<char>(kind)});
+}
+
+std::string check(std::uint8_t id, policy::PieceIndex piece, std::string_view checksum) {
+    std::string body{kExtended, static_cast<char>(id)};
+    append_big_endian(body, piece);
+    return framed(body.append(checksum));
 }
 
 std::string item(std::uint8_t id, std::string_view item) {

@@ -30,6 +30,8 @@ std::string slots(std::uint8_t id, std::uint8_t kind);
 std::string zone(std::uint8_t id, const policy::ZoneMessage& message);
 /// The body of zone(); nothing for an unknown kind or a short message. Further bytes are ignored.
 std::optional<policy::ZoneMessage> parse_zone(std::string_view body);
+/// Without a checksum, it reports that the piece has arrived damaged.
+std::string check(std::uint8_t id, policy::PieceIndex piece, std::string_view checksum);
 /// @param item  at most 1,200 bytes
 std::string item(std::uint8_t id, std::string_view item);
 std::string origins(std::uint8_t id, const std::vector<policy::OriginId>& ids);
@@ -58,6 +60,8 @@ inline constexpr std::uint8_t kZoneId = 31;
 inline constexpr std::string_view kZoneHostKey = "shoal_zone_host";
 inline constexpr std::string_view kItemMessage = "shoal_item";
 inline constexpr std::uint8_t kItemId = 29;
+inline constexpr std::string_view kCheckMessage = "shoal_check";
+inline constexpr std::uint8_t kCheckId = 33;
 inline constexpr std::string_view kStripesMessage = "shoal_stripes";
 inline constexpr std::uint8_t kStripesId = 32;
 inline constexpr std::string_view kStripeHostKey = "shoal_host";

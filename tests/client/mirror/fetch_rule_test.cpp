@@ -15,6 +15,13 @@ bool fetches(const FetchFacts& facts) {
     return FetchRule().decide(facts).fetch;
 }
 
+TEST(FetchRule, OnlyASlowPeerWithABacklogHoldsAHostBack) {
+    EXPECT_FALSE(FetchRule::is_held_back({.idle = 20s}));
+    EXPECT_FALSE(FetchRule::is_held_back({.only_at_slow_peers = 2}));
+    EXPECT_TRUE(FetchRule::is_held_back({.only_at_slow_peers = 30}));
+    EXPECT_TRUE(FetchRule::is_held_back({.idle = 3s, .only_at_slow_peers = 1}));
+}
+
 TEST(FetchRule, WithoutASeedAHostAsksAtOnce) {
     EXPECT_FALSE(asks({}));
     EXPECT_TRUE(asks({.announced = true, .has_peers = true}));

@@ -33,6 +33,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} torrents of {{ $labels.instance }} stopped: {{ $labels.reason }}"
+      - alert: ShoalDamagedPieces
+        expr: increase(shoal_damaged_pieces_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $labels.where }} damaged pieces"
       - alert: ShoalTrackerUnreachable
         expr: shoal_torrents_in_trouble{reason="tracker"} > 0
         for: 15m
