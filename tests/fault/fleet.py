@@ -66,7 +66,7 @@ def play_every_nth_seed(options, first):
     """Returns whether each seed has failed, and the number of each action."""
     end, counts, results = time.monotonic() + 60 * options.minutes, collections.Counter(), {}
     for seed in itertools.count(first, options.parallel):
-        results[seed] = bool(play(f"seed {seed}", generate(seed, options.rounds, options.everything), options.timeout, counts))
+        results[seed] = bool(play(f"seed {seed}", generate(seed, options.rounds), options.timeout, counts))
         if time.monotonic() >= end:
             return results, counts
 
@@ -91,14 +91,13 @@ def main():
     parser.add_argument("--parallel", type=int, default=4, help="with --minutes, the fleets that run at once; each mostly waits")
     parser.add_argument("--rounds", type=int, default=8, help="the rounds of work and faults in each seed")
     parser.add_argument("--timeout", type=int, default=PATIENCE, help="the seconds that the fleet has to recover")
-    parser.add_argument("--everything", action="store_true", help="include the steps of fleet_run/switched_off.py")
     parser.add_argument("--print", action="store_true", help="only print the seed's script")
     parser.add_argument("--replay", type=pathlib.Path, metavar="FILE", help="run this script instead of a seed")
     parser.add_argument("--shorten", action="store_true", help="with --replay, delete steps for as long as the same invariant fails")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.print:
-        print(generate(options.seed, options.rounds, options.everything), end="")
+        print(generate(options.seed, options.rounds), end="")
         return 0
     if os.geteuid() != 0:
         parser.error("namespaces and mounts need root")

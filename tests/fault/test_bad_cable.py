@@ -7,8 +7,8 @@ import tempfile
 import threading
 import unittest
 
-from fleet_run.bad_cable import bad_cable
 from shoal_testing import namespaces
+from shoal_testing.bad_cable import bad_cable
 from shoal_testing.network import Network
 
 

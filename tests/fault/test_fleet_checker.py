@@ -1,13 +1,11 @@
 """The checks of fleet.py notice the violations that they are for, and its scripts can be replayed and shortened."""
 
-import re
 import types
 
 from fleet_run import checker
 from fleet_run.generator import generate
 from fleet_run.history import History
 from fleet_run.script import Script, shorten
-from fleet_run.switched_off import SWITCHED_OFF
 from shoal_testing.case import ProgramTest
 
 
@@ -54,9 +52,7 @@ class Checks(ProgramTest):
         history.failed("v4", "v3")
 
     def test_scripts(self):
-        script = generate(7, 400, everything=True)
-        self.assertEqual(Script.parse(str(script)), generate(7, 400, everything=True))
-        steps = [step for seed in range(20) for step in generate(seed, 100, everything=True).steps]
-        self.assertEqual([off for off in SWITCHED_OFF if not any(re.match(off, step) for step in steps)], [])
+        script = generate(7, 400)
+        self.assertEqual(Script.parse(str(script)), generate(7, 400))
         needed = [script.steps[0], script.steps[-2]]
         self.assertEqual(shorten(script, lambda shorter: set(needed) <= set(shorter.steps)).steps, needed)

@@ -12,13 +12,13 @@ import sys
 import time
 import uuid
 
+from shoal_testing.bad_cable import bad_cable
 from shoal_testing.network import host_qdisc, switch_qdisc
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.sshd import DISK
 from shoal_testing.tools import tool
 
 from . import checker
-from .bad_cable import bad_cable
 from .checker import NO_LOSS, RECOVERY, require
 from .machine import DATABASE
 from .script import action, skip_unless

@@ -96,8 +96,7 @@ class FileChanges:
     def start_audit(self):
         for machine in self._testbed.hosts:
             if machine.damaged:
-                for row in self._torrents(machine):
-                    run([self._testbed.programs / "shoal", "verify", row["id"]], machine.host)
+                run([self._testbed.programs / "shoal", "verify", "all"], machine.host)
 
     def unnoticed_damage(self):
         """Each damaged file of a daemon must be repaired or deleted, unless its download reports an error."""

@@ -5,10 +5,8 @@ the files that the work uses, because most others would change nothing.
 """
 
 import random
-import re
 
 from .script import Configuration, Script
-from .switched_off import SWITCHED_OFF
 
 _AREAS = {"get": "got", "add": "downloads", "pull": "cache", "push": "pushed"}
 _SERVER_FAULTS = ("stop {} TERM", "stop {} KILL", "stop {} timeout", "freeze {}", "cut-power {}", "unplug {}", "slow-link {} 10", "slow-link {} 50",
@@ -18,11 +16,11 @@ _FIRST_RELEASES = ("v0", "v1", "v2")  # as many as a channel keeps
 _PEERS = ("wrong", "lacks", "garbage", "takes", "stalls", "crowd", "guests")
 
 
-def generate(seed, rounds, everything=False):
+def generate(seed, rounds):
     generator = _Generator(seed)
     steps = [step for _ in range(rounds) for step in generator.round()]
     steps = [*(step for name in _FIRST_RELEASES for step in (f"publish {name} operator wait", "settle")), *steps, generator.last_release(), "settle"]
-    return Script(generator.configuration, [step for step in steps if everything or not any(re.match(off, step) for off in SWITCHED_OFF)])
+    return Script(generator.configuration, steps)
 
 
 class _Generator:

@@ -175,7 +175,8 @@ class Mirror(Route):
         self.start_tracker()
         with namespaces.inside(self.server.namespace):
             self.upstream = self.enter_context(contextlib.closing(Hub((self.server.address, 0))))
-        for daemon in self.start_daemons(f"--mirror-upstream=hub={self.upstream.endpoint}").values():
+        self.daemons = self.start_daemons(f"--mirror-upstream=hub={self.upstream.endpoint}")
+        for daemon in self.daemons.values():
             daemon.wait_for("mirror port", TIMEOUT)
 
     def offer(self):

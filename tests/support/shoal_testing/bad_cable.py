@@ -1,6 +1,6 @@
 """A cable that loses, delays, doubles and reorders packets: what the kernel's netem does, for where there is none.
 
-It can also damage packets in a way that TCP's checksum misses. A program in the switch's namespace, `bad_cable.py ONE OTHER lose|damage`,
+It can also damage packets in a way that TCP's checksum misses. A program in the switch's namespace, `bad_cable.py ONE OTHER lose|damage|damage-once`,
 carries every packet between two of its ports. Both must get whole packets, see whole_packets()."""
 
 import contextlib
@@ -22,6 +22,7 @@ from shoal_testing.tools import tool
 
 LOST, DOUBLED, LATE = 0.02, 0.01, 0.1  # of all packets
 DAMAGED = 0.005  # of the large packets
+DAMAGED_ONCE = 1000  # the number of that large packet
 DELAY, MORE_DELAY = 0.01, 0.05  # seconds at most, and for those that come late
 
 _SIOCETHTOOL = 0x8946
@@ -41,7 +42,7 @@ def bad_cable(network, card, log, kind):
         with namespaces.inside(namespace):
             whole_packets(port)
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
-    with Background([sys.executable, "-B", __file__, card.port, inner, kind], log, Host(network.switch, 0), env=environment) as carrier:
+    with Background([sys.executable, "-Bm", __name__, card.port, inner, kind], log, Host(network.switch, 0), env=environment) as carrier:
         carrier.wait_for("carries")
         switch(f"set {card.port} nomaster", f"set {outer} master {card.bridge}")
         yield
@@ -78,14 +79,15 @@ def main():
     source = random.Random(one)
     ends = [_open(one), _open(other)]
     print("carries", flush=True)
-    under_way, serial = [], 0
+    under_way, serial, large = [], 0, 0
     while True:
         patience = max(0, under_way[0][0] - time.monotonic()) if under_way else None
         for end in select.select(ends, [], [], patience)[0]:
             packet, (_, _, direction, *_) = end.recvfrom(1 << 16)
             if direction == socket.PACKET_OUTGOING:
                 continue  # one of ours
-            if kind == "damage" and len(packet) > 1400 and source.random() < DAMAGED:
+            large += len(packet) > 1400
+            if len(packet) > 1400 and {"damage": source.random() < DAMAGED, "damage-once": large == DAMAGED_ONCE}.get(kind):
                 packet = packet[:-4] + packet[-2:] + packet[-4:-2]  # the checksum is a sum of 16-bit words, in any order
             for delay in _fates(source) if kind == "lose" else [0]:
                 serial += 1
