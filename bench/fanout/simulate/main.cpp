@@ -171,7 +171,9 @@ void set_up_swarm(CLI::App& app, Options& options) {
         ->check(CLI::PositiveNumber);
     add_time(app, "--interval", s.interval, "Between a host's announces")->check(CLI::PositiveNumber);
     count("--kill", s.killed, "Leechers that die");
-    add_time(app, "--kill-at", s.kill_at, "When they do");
+    count("--freeze", s.frozen, "Leechers that stop without closing their connections");
+    add_time(app, "--kill-at", s.kill_at, "When they die or stop");
+    count("--slow", s.slow, "Leechers with a tenth of the upload rate, whose own times do not count");
     count("--late", s.late, "Leechers that join late");
     add_time(app, "--late-at", s.late_at, "When they do");
     add_time(app, "--give-up", s.give_up, "In simulated time");

@@ -16,8 +16,16 @@ Membership::Membership(Swarm& swarm, Zones& zones, Transfers& transfers, Origins
             swarm_.hosts[id].late ? scenario.late_at : scenario.start_spread * swarm_.random.part();
         swarm_.queue.push(to_time(at), Event::Kind::kLaunch, id);
     }
-    for (std::uint32_t n = 0; n < scenario.killed; ++n)
-        swarm_.queue.push(to_time(scenario.kill_at), Event::Kind::kKill, scenario.origins + n);
+    HostId next = scenario.origins;
+    for (std::uint32_t n = 0; n < scenario.killed + scenario.frozen; ++n, ++next) {
+        swarm_.hosts[next].freezes = n >= scenario.killed;
+        swarm_.queue.push(to_time(scenario.kill_at), Event::Kind::kKill, next);
+    }
+    for (std::uint32_t n = 0; n < scenario.slow; ++n, ++next) {
+        swarm_.hosts[next].slow = true;
+        swarm_.hosts[next].up.set_rate(swarm_.links.payload_rate / 10, swarm_.links.payload_rate);
+    }
+    swarm_.waiting -= scenario.slow;
 }
 
 void Membership::launch(HostId id) {
@@ -112,6 +120,10 @@ void Membership::kill(HostId id) {
     if (!swarm_.complete(host)) --swarm_.waiting;
     host.alive = false;
     swarm_.wants[id] = kNothing;
+    if (host.freezes) {
+        host.up.advance(swarm_.now);
+        return host.up.set_rate(1, 1);
+    }
     zones_.killed(id);
     for (const HostId other : host.neighbours) {
         Uplink& up = swarm_.hosts[other].up;

@@ -24,7 +24,7 @@ Outcome outcome_of(Swarm& swarm) {
             for (Time at = host.started + interval; at < swarm.now && host.alive; at += interval)
                 swarm.announced(at);
         }
-        if (!host.alive || !swarm.complete(host)) continue;
+        if (!host.alive || host.slow || !swarm.complete(host)) continue;
         const Time since = host.late ? host.done - host.started : host.done;
         (host.late ? swarm.result.late_finished : swarm.result.finished).push_back(to_seconds(since));
     }
@@ -92,6 +92,8 @@ class Simulation {
         }
         if (++ticks_ % 4 == 0) {
             zones_.tick();
+            for (HostId id = swarm_.scenario.origins; id < swarm_.hosts.size(); ++id)
+                transfers_.replace_suppliers(id);
             if (swarm_.scenario.slots == 0) transfers_.sample_slots();
         }
         swarm_.queue.push(swarm_.now + to_time(kSeconds), Event::Kind::kTick, 0);
@@ -137,8 +139,9 @@ void check(const Scenario& scenario) {
     if (scenario.piece_size == 0 || scenario.size / std::max(scenario.piece_size, 1U) > 1'000'000)
         refuse("--piece-size", "more than a million pieces", "choose larger pieces");
     if (scenario.hash_rate <= 0) refuse("--hash-rate", "it must be above 0", "name a rate");
-    if (scenario.killed + scenario.late > scenario.hosts)
-        refuse("--kill and --late", "more hosts than there are", "raise --hosts");
+    if (scenario.killed + scenario.late + scenario.slow + scenario.frozen > scenario.hosts)
+        refuse(scenario.slow + scenario.frozen > 0 ? "--slow and --freeze" : "--kill and --late",
+               "more hosts than there are", "raise --hosts");
 }
 
 Outcome run(const Scenario& scenario) {

@@ -43,7 +43,9 @@ struct Scenario {
     double interval = 30;          ///< between a host's announces
     std::uint32_t killed = 0;      ///< leechers that die at kill_at
     double kill_at = 0;
-    std::uint32_t late = 0;  ///< leechers that join at late_at
+    std::uint32_t slow = 0;    ///< leechers with a tenth of the upload rate
+    std::uint32_t frozen = 0;  ///< leechers that stop at kill_at, and close no connection
+    std::uint32_t late = 0;    ///< leechers that join at late_at
     double late_at = 0;
     double give_up = 1e5;  ///< simulated seconds
     std::uint64_t seed = 1;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "bench/fanout/simulate/event_queue.hpp"
@@ -28,6 +29,9 @@ struct Host {
     std::uint32_t slots = 0;
     bool alive = false;
     bool late = false;
+    bool slow = false;                              ///< its own time does not count
+    bool freezes = false;                           ///< instead of dying
+    std::vector<std::pair<HostId, Time>> declined;  ///< slow suppliers, and until when
     /// No neighbour wants anything of it; a new piece or a new neighbour changes that.
     bool sated = false;
     /// It was full when it was to be served: it asks by itself once it is not.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/policy/suppliers.hpp"
+
 namespace shoal::simulate {
 
 bool Transfers::serves(HostId id) const {
@@ -23,7 +25,8 @@ void Transfers::begin(HostId from, HostId to, std::uint32_t piece, Time slot_sin
     ++swarm_.wants[to];
     Uplink& up = swarm_.hosts[from].up;
     up.advance(swarm_.now);
-    up.add({0, swarm_.now, slot_since, to, piece, swarm_.bytes_of(piece), 0, is_import});
+    up.add(
+        {0, swarm_.now, slot_since, to, piece, swarm_.bytes_of(piece), 0, is_import, swarm_.hosts[to].has});
     schedule(from);
     zones_.began(from, to, piece);
 }
@@ -45,7 +48,7 @@ void Transfers::schedule(HostId id) {
 bool Transfers::serve(HostId from, HostId to, Time slot_since) {
     Host& other = swarm_.hosts[to];
     if (swarm_.wants[to] == kNothing || !zones_.is_open(from, to)) return false;
-    if (swarm_.hosts[from].up.serves(to)) return false;
+    if (swarm_.hosts[from].up.serves(to) || is_declined(from, to)) return false;
     if (full(other)) {
         other.refused = true;
         return false;
@@ -88,7 +91,7 @@ void Transfers::fill_slots(HostId id) {
 void Transfers::offer_new(HostId id, std::uint32_t piece) {
     Host& host = swarm_.hosts[id];
     for_free_slots(id, [&](HostId to) {
-        if (swarm_.map.taken(to, piece) || host.up.serves(to)) return;
+        if (swarm_.map.taken(to, piece) || host.up.serves(to) || is_declined(id, to)) return;
         if (full(swarm_.hosts[to])) {
             swarm_.hosts[to].refused = true;
         } else {
@@ -136,7 +139,8 @@ void Transfers::uplink_ready(HostId id, Time at) {
         if (!serves(id)) continue;
         // libtorrent keeps a peer unchoked until the next round, whatever others would like.
         const bool keep = swarm_.now - done.slot_since < to_time(swarm_.scenario.unchoke_interval);
-        if (keep && host.up.used_slots() < host.slots) serve(id, done.to, done.slot_since);
+        if (keep && host.up.used_slots() < host.slots && serve(id, done.to, done.slot_since))
+            std::ranges::find(host.up.going_on(), done.to, &Transfer::to)->pieces_then = done.pieces_then;
         fill_slots(id);
         if (!keep && host.up.used_slots() < host.slots) serve(id, done.to, swarm_.now);
     }
@@ -182,10 +186,11 @@ void Transfers::usable(HostId id, std::uint32_t piece) {
             swarm_.map.seen(other, piece);
     }
     zones_.verified(id, piece);
+    replace_suppliers(id);
     if (swarm_.complete(host)) {
         host.done = host.checked;
         swarm_.wants[id] = kNothing;
-        --swarm_.waiting;
+        if (!host.slow) --swarm_.waiting;
         swarm_.announced(swarm_.now);
     } else if (host.refused && !full(host)) {
         pull(id);
@@ -196,6 +201,39 @@ void Transfers::usable(HostId id, std::uint32_t piece) {
         offer_new(id, piece);
     } else {
         fill_slots(id);
+    }
+}
+
+bool Transfers::is_declined(HostId from, HostId by) const {
+    return std::ranges::any_of(swarm_.hosts[by].declined,
+                               [&](const auto& one) { return one.first == from && swarm_.now < one.second; });
+}
+
+void Transfers::replace_suppliers(HostId id) {
+    Host& host = swarm_.hosts[id];
+    if (swarm_.scenario.slow + swarm_.scenario.frozen == 0 || !host.alive) return;
+    for (const HostId from : host.neighbours) {
+        Host& supplier = swarm_.hosts[from];
+        if (supplier.alive && !supplier.slow) continue;
+        const auto found = std::ranges::find(supplier.up.transfers(), id, &Transfer::to);
+        if (found == supplier.up.transfers().end()) continue;
+        const Transfer transfer = *found;
+        const bool has_other_source = std::ranges::any_of(host.neighbours, [&](HostId other) {
+            return other != from && serves(other) && zones_.is_open(other, id) &&
+                   swarm_.map.has(other, transfer.piece);
+        });
+        const bool timed_out = !transfer.is_import && (has_other_source || !supplier.alive) &&
+                               host.has - transfer.pieces_then >= policy::kSilentPieces;
+        const bool is_silent =
+            !supplier.alive && swarm_.now - transfer.began >= to_time(policy::Patience::kLeastSeconds);
+        const bool ends_game = swarm_.wants[id] == swarm_.pieces && has_other_source;
+        if (!timed_out && !is_silent && !ends_game) continue;
+        supplier.up.advance(swarm_.now);
+        supplier.up.drop([&](const Transfer& one) { return one.to == id && one.piece == transfer.piece; });
+        host.declined.emplace_back(from, swarm_.now + to_time(1));
+        lost(id, transfer.piece, transfer.is_import);
+        schedule(from);
+        fill_slots(from);
     }
 }
 

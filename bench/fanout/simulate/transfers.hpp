@@ -17,7 +17,9 @@ namespace shoal::simulate {
 /// - A link's transfers share it equally and at once; TCP's start and its losses are not modelled. A
 ///   receiver's link passes on what it has time for since the transfer began, in the order of the last bytes.
 /// - A piece comes from one peer, one piece at a time from each; a slot stays with its peer for as long as
-///   that wants something, at most the unchoke interval. There is no tit-for-tat and no end game.
+///   that wants something, at most the unchoke interval. There is no tit-for-tat.
+/// - Only slow and frozen suppliers are replaced, and only their pieces have an end game. Such a piece starts
+/// again.
 /// - HAVE and request wait in full queues. Hashing and disk are a delay before the HAVE, and have no limit.
 class Transfers {
   public:
@@ -35,6 +37,8 @@ class Transfers {
     void uplink_ready(HostId id, Time at);
     void usable(HostId id, std::uint32_t piece);
     void sample_slots();
+    /// Applies the timeouts of policy::Suppliers, and the end game.
+    void replace_suppliers(HostId id);
 
   private:
     struct Need {
@@ -46,6 +50,7 @@ class Transfers {
     [[nodiscard]] bool serves(HostId id) const;
     /// It downloads as much at once as it may, or its link is behind.
     [[nodiscard]] bool full(const Host& host) const;
+    [[nodiscard]] bool is_declined(HostId from, HostId by) const;
     bool serve(HostId from, HostId to, Time slot_since);
     /// The neighbours that may want something, in the order in which they are served, while there are slots.
     template <typename Serve>

@@ -18,8 +18,9 @@ struct Transfer {
     std::uint32_t to = 0;
     std::uint32_t piece = 0;
     std::uint32_t bytes = 0;
-    std::uint32_t reported = 0;  ///< to the origin's policy, while it goes on
-    bool is_import = false;      ///< it needs no slot
+    std::uint32_t reported = 0;     ///< to the origin's policy, while it goes on
+    bool is_import = false;         ///< it needs no slot
+    std::uint32_t pieces_then = 0;  ///< that the receiver had when it was given the slot
 };
 
 /// A link that all its transfers share equally, as TCP's do when nothing else limits them (processor

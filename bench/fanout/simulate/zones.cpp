@@ -40,7 +40,7 @@ void Zones::connect(HostId one, HostId other) {
         if (is_local(mine, theirs)) {
             member.local_joined(peer_of(theirs), policy::mix_bits(peer_of(theirs)));
         } else {
-            member.remote_joined(peer_of(theirs), zone_of(theirs) + 1);
+            member.remote_joined(peer_of(theirs), zone_of(theirs) + 1, policy::mix_bits(peer_of(theirs)));
             if (swarm_.hosts[theirs].has > 0) member.imports().announced_many(peer_of(theirs));
         }
         act(mine);
