@@ -138,8 +138,7 @@ void Suppliers::forget_useful() {
 }
 
 void Suppliers::compare_with(std::uint32_t median) {
-    const bool behind =
-        median >= wanted_.here() + (behind_ ? 0 : kBehind) && median < wanted_.here() + kFarBehind;
+    const bool behind = is_behind(wanted_.here(), median, behind_);
     if (std::exchange(behind_, behind) == behind) return;
     if (behind) return look_for_more();
     if (serving_.size() > kEqualSlots) decline(serving_.front(), peers_.at(serving_.front()), 0);

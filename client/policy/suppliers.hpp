@@ -63,6 +63,9 @@ class Suppliers {
     /// came late or has a slow link. It would hold the slot to the end, and another host would go short.
     /// @param median  of the pieces that its neighbours have
     void compare_with(std::uint32_t median);
+    static bool is_behind(std::uint32_t pieces, std::uint32_t median, bool was_behind) {
+        return median >= pieces + (was_behind ? 0 : kBehind) && median < pieces + kFarBehind;
+    }
 
     /// About once a second: a supplier that stays much slower than the best one, or brings nothing, makes
     /// room for another.

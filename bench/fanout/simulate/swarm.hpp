@@ -30,6 +30,7 @@ struct Host {
     bool alive = false;
     bool late = false;
     bool slow = false;                              ///< its own time does not count
+    bool behind = false;                            ///< its neighbours, so that it takes one more supplier
     bool freezes = false;                           ///< instead of dying
     std::vector<std::pair<HostId, Time>> declined;  ///< slow suppliers, and until when
     /// No neighbour wants anything of it; a new piece or a new neighbour changes that.

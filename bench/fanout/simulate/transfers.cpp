@@ -14,7 +14,8 @@ bool Transfers::serves(HostId id) const {
 }
 
 bool Transfers::full(const Host& host) const {
-    if (swarm_.scenario.incoming != 0 && host.incoming >= swarm_.scenario.incoming) return true;
+    if (swarm_.scenario.incoming != 0 && host.incoming >= swarm_.scenario.incoming + (host.behind ? 1U : 0U))
+        return true;
     return host.downlink_free > swarm_.now + swarm_.links.backlog;
 }
 
@@ -211,7 +212,12 @@ bool Transfers::is_declined(HostId from, HostId by) const {
 
 void Transfers::replace_suppliers(HostId id) {
     Host& host = swarm_.hosts[id];
-    if (swarm_.scenario.slow + swarm_.scenario.frozen == 0 || !host.alive) return;
+    if (swarm_.scenario.slow + swarm_.scenario.frozen == 0 || !host.alive || host.neighbours.empty()) return;
+    std::vector<std::uint32_t> counts;
+    for (const HostId other : host.neighbours) counts.push_back(swarm_.hosts[other].has);
+    const auto median = counts.begin() + std::ssize(counts) / 2;
+    std::ranges::nth_element(counts, median);
+    host.behind = policy::Suppliers::is_behind(host.has, *median, host.behind);
     for (const HostId from : host.neighbours) {
         Host& supplier = swarm_.hosts[from];
         if (supplier.alive && !supplier.slow) continue;

@@ -184,14 +184,12 @@ void PieceImports::ask() {
     }
 }
 
-bool PieceImports::start_trial(std::size_t min_missing, TimePoint now) {
+bool PieceImports::start_trial(std::size_t count, std::size_t min_missing, TimePoint now) {
     std::size_t missing = 0;
-    for (PieceIndex piece = 0; imports_.empty() && piece < pieces_.size(); ++piece) {
-        if (!lacks(piece) || ++missing < min_missing || !best_source(piece)) continue;
-        start(piece, now);
-        return true;
-    }
-    return false;
+    for (PieceIndex piece = 0; imports_.size() < count && piece < pieces_.size(); ++piece)
+        if (lacks(piece) && ++missing >= min_missing && !imports_.contains(piece) && best_source(piece))
+            start(piece, now);
+    return !imports_.empty();
 }
 
 void PieceImports::send_ask(PieceIndex piece, bool as_last) {

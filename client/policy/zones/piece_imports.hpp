@@ -55,10 +55,10 @@ class PieceImports {
     [[nodiscard]] std::vector<PeerId> tick(TimePoint now);
     /// Sends as many asks as may be open.
     void ask();
-    /// Imports one piece without a grant, to measure a remote peer, if this host lacks at least
+    /// Imports `count` pieces without a grant, to measure a remote peer, if this host lacks at least
     /// `min_missing`.
     /// @return whether it does
-    bool start_trial(std::size_t min_missing, TimePoint now);
+    bool start_trial(std::size_t count, std::size_t min_missing, TimePoint now);
 
     [[nodiscard]] bool has_remotes() const { return !remotes_.empty(); }
     [[nodiscard]] bool imports(PeerId remote, PieceIndex piece) const;

@@ -31,7 +31,6 @@ void SupplierRates::answered(PeerId id, std::uint32_t bytes, TimePoint now) {
 }
 
 double SupplierRates::rate_of_others(const Peer& judged) const {
-    constexpr double kMinBytes = 64 << 10;  // less passes in one burst
     std::vector<double> rates;
     for (const auto& [id, peer] : peers_) {
         const Sample sample = peer.current + peer.previous;

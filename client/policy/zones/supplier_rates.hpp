@@ -20,6 +20,8 @@ class SupplierRates {
     /// because
     /// a connection starts slowly.
     static constexpr int kTicks = 3;
+    /// Less passes in one burst, and so shows no rate.
+    static constexpr std::uint32_t kMinBytes = 64 << 10;
 
     /// Returns whether data waits at this end of the connection, so that a delay is not the peer's fault.
     using HasBacklog = std::function<bool(PeerId)>;

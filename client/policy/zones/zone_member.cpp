@@ -11,8 +11,9 @@ ZoneMember::ZoneMember(HostId self, HasPiece has)
       imports_(election_.responsive_peers(), has, turns_, outbox_),
       grants_(election_.responsive_peers(), std::move(has), outbox_) {}
 
-void ZoneMember::begin(std::uint32_t pieces, ZoneId zone) {
+void ZoneMember::begin(std::uint32_t pieces, ZoneId zone, std::uint32_t piece_size) {
     begun_ = true;
+    trial_pieces_ = (SupplierRates::kMinBytes + piece_size - 1) / piece_size;
     turns_.set_own(zone);
     imports_.begin(pieces);
     grants_.begin(pieces);
@@ -118,9 +119,9 @@ void ZoneMember::compare_suppliers(TimePoint now, std::uint64_t received,
     // A seed serves about four hosts at a time. Their trials together import at most 3 % of the content, and
     // then 0.2 % of it.
     constexpr std::size_t kPiecesForTrial = 32;
-    const std::size_t pieces = kPiecesForTrial * std::min<std::size_t>(locals_.size(), 4);
+    const std::size_t pieces = kPiecesForTrial * trial_pieces_ * std::min<std::size_t>(locals_.size(), 4);
     if (findings.lacks_comparison && pieces_until_trial_ == 0 && mode() == ZoneMode::kSupplied &&
-        imports_.start_trial(pieces, now))
+        imports_.start_trial(trial_pieces_, pieces, now))
         pieces_until_trial_ = 16 * pieces;
 }
 

@@ -32,7 +32,7 @@ class ZoneMember {
     ~ZoneMember() = default;
 
     /// The manifest is known, or this host's pieces have been checked again.
-    void begin(std::uint32_t pieces, ZoneId zone);
+    void begin(std::uint32_t pieces, ZoneId zone, std::uint32_t piece_size = SupplierRates::kMinBytes);
     void set_complete(bool complete) { complete_ = complete; }
     /// The first connections have been made, so a host without local peers is alone in its zone.
     void settle() { settled_ = true; }
@@ -94,6 +94,7 @@ class ZoneMember {
     bool had_local_peer_ = false;
     int stalled_ticks_ = 0;
     std::size_t pieces_until_trial_ = 0;
+    std::size_t trial_pieces_ = 1;
     int open_ticks_ = 0;  ///< until the host relies on its zone again
     int next_open_ticks_ = 10;
 };
