@@ -74,6 +74,10 @@ std::vector<Host> inventory_hosts(std::string_view text, const std::string& grou
                 if (host.port.empty()) host.port = value;
             } else if (key == "ansible_private_key_file" || key == "ansible_ssh_private_key_file") {
                 host.identity_file = value;
+            } else if (key == "zone") {
+                if (value.size() > kMaxZoneLength)
+                    throw invalid_host(host, "the name of its zone is too long");
+                host.zone = value;
             } else if (key.starts_with("ansible_") && !key.ends_with("_interpreter")) {
                 ignored.insert(key);
             }
@@ -86,7 +90,7 @@ std::vector<Host> inventory_hosts(std::string_view text, const std::string& grou
     return hosts;
 }
 
-/// A file such as "gpu[1-3] hall-1", "gpu[4-5] hall-2" may also list seven hosts, and is read in that way.
+/// A file such as "gpu[1-3] hall-1", "gpu4 hall-2" may also list six hosts, and is read in that way.
 void warn_of_unshared_zones(std::string_view text, const WarnAboutHosts& warn) {
     const std::vector<ListedHost> hosts = parse_hosts(text, SecondColumn::kSite);
     std::set<std::string> words;
@@ -97,7 +101,7 @@ void warn_of_unshared_zones(std::string_view text, const WarnAboutHosts& warn) {
     if (words.size() > 1 && words.size() < hosts.size())
         warn(
             printable(fmt::format("'{}' in the host file's second column is taken for a host: to name "
-                                  "zones, spread the hosts of one zone over two lines",
+                                  "zones, write zone=NAME",
                                   hosts.front().site)));
 }
 

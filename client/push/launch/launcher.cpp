@@ -2,14 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <netdb.h>
 #include <algorithm>
-#include <cstring>
 #include <filesystem>
 
 #include "client/portable/relay_command.hpp"
 #include "client/portable/system_tool.hpp"
-#include "common/net/socket_address.hpp"
+#include "common/net/resolve_name.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client::push {
@@ -30,18 +28,18 @@ std::string shell_word(std::string_view text) {
 /// Runs the program "$1" if it is a current agent, and otherwise a cached or newly unpacked copy. The origin
 /// sends nothing after the relay or the archive until the host answers, so `head` cannot read too much. The
 /// script is one line because csh cannot quote a line break.
-std::string install_script() {
+std::string install_script(bool joins_fleet) {
     const auto say = [](const Reply& reply) { return "echo " + shell_word(trimmed(encode_reply(reply))); };
     return fmt::format(
-        R"("$1" push-agent {revision} </dev/null >/dev/null 2>&1 && exec "$1" push-agent {version}; )"
+        R"("$1" {probe} </dev/null >/dev/null 2>&1 && exec "$1" {agent}; )"
         R"(fail() {{ echo "$*" >&2; exit 1; }}; )"
         R"sh(printf {needs_program} "$(uname -sm)"; echo; read -r id || exit 1; )sh"
-        R"(home="${{XDG_CACHE_HOME:-${{HOME:-/dev/null}}/.cache}}/shoal"; name=shoal-cache-$(id -u); )"
-        R"(set -- "$home" "${{TMPDIR:-/tmp}}/$name" "/var/tmp/$name"; )"
+        R"(home="${{{variable}:-${{HOME:-/dev/null}}/{directory}}}/shoal"; name=shoal-cache-$(id -u); )"
+        R"(set -- "$home"{temporary}; )"
         // In a temporary directory, another user could have prepared the cache.
         R"(trusted() {{ [ "$cache" = "$home" ] || {{ [ ! -L "$cache" ] && [ -O "$cache" ]; }}; }}; )"
         R"(works() {{ "$cache/$id/bin/shoal" --version </dev/null >/dev/null 2>&1; }}; )"
-        R"(start() {{ exec "$cache/$id/bin/shoal" push-agent {version}; }}; )"
+        R"(start() {{ exec "$cache/$id/bin/shoal" {agent}; }}; )"
         R"(for cache; do trusted && works && start; done; )"
         R"({needs_archive}; read -r size sum relay_size || exit 1; )"
         // The directory is tested first. The archive and its content take under five times its size.
@@ -50,8 +48,8 @@ std::string install_script() {
         R"(new=; for cache; do (umask 077; mkdir -p "$cache") && trusted && )"
         R"(new=$(mktemp -d "$cache/.new.XXXXXX") || continue; )"
         R"(has_room && executes && break; rm -rf "$new"; new=; done 2>/dev/null; )"
-        R"([ -n "$new" ] || fail "shoal cannot be stored and run in $1, $2 or $3: )"
-        R"(set XDG_CACHE_HOME on the host, or use --remote-program"; )"
+        R"([ -n "$new" ] || fail "shoal cannot be stored and run in {places}: )"
+        R"(set {variable} on the host, or use --remote-program"; )"
         // The relay keeps running, so on NFS its file would prevent the removal of the new directory.
         R"(relay="$cache/{relay}.${{new##*.}}"; )"
         R"(fetch() {{ head -c "$relay_size" | gzip -d >"$relay" && chmod u+x "$relay" && )"
@@ -65,9 +63,13 @@ std::string install_script() {
         // An existing copy is from a host with the same home, or has lost files to a cleaner of /tmp.
         R"(mv -T "$new" "$cache/$id" 2>/dev/null || works || )"
         R"({{ mv -T "$cache/$id" "$new.old"; mv -T "$new" "$cache/$id"; }}; rm -rf "$new" "$new.old"; start)",
-        fmt::arg("version", kProtocolVersion), fmt::arg("revision", kAgentRevision),
-        fmt::arg("relay", kRelayCommand), fmt::arg("verified", say(RelayResult{true})),
-        fmt::arg("unverified", say(RelayResult{false})),
+        fmt::arg("agent", joins_fleet ? "fleet-agent" : fmt::format("push-agent {}", kProtocolVersion)),
+        fmt::arg("probe", joins_fleet ? "fleet-agent --probe" : fmt::format("push-agent {}", kAgentRevision)),
+        fmt::arg("variable", joins_fleet ? "XDG_DATA_HOME" : "XDG_CACHE_HOME"),
+        fmt::arg("directory", joins_fleet ? ".local/share" : ".cache"),
+        fmt::arg("temporary", joins_fleet ? "" : R"( "${TMPDIR:-/tmp}/$name" "/var/tmp/$name")"),
+        fmt::arg("places", joins_fleet ? "$1" : "$1, $2 or $3"), fmt::arg("relay", kRelayCommand),
+        fmt::arg("verified", say(RelayResult{true})), fmt::arg("unverified", say(RelayResult{false})),
         fmt::arg("needs_program", shell_word(trimmed(encode_reply(NeedsProgram{"%s"})))),
         fmt::arg("needs_archive", say(NeedsArchive{})));
 }
@@ -90,21 +92,6 @@ std::vector<std::string> ssh_command(const Launcher& launcher, const Host& host)
     return command;
 }
 
-std::vector<IpAddress> resolve_name(const std::string& name) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_STREAM;
-    addrinfo* list = nullptr;
-    if (::getaddrinfo(name.c_str(), nullptr, &hints, &list) != 0) return {};
-    std::vector<IpAddress> addresses;
-    for (const addrinfo* one = list; one != nullptr; one = one->ai_next) {
-        sockaddr_storage storage{};
-        std::memcpy(&storage, one->ai_addr, one->ai_addrlen);
-        addresses.push_back(to_endpoint(storage).address);
-    }
-    ::freeaddrinfo(list);
-    return addresses;
-}
-
 bool mentions(std::string_view errors, std::initializer_list<std::string_view> texts) {
     return std::ranges::any_of(
         texts, [&](std::string_view text) { return errors.find(text) != std::string_view::npos; });
@@ -117,7 +104,7 @@ std::string Launcher::remote_command(bool with_script) const {
                                                               : shell_word(remote_program);
     const std::string_view prefix = sudo ? "sudo -n -H -- " : "";
     if (!with_script) return fmt::format("{}{} push-agent {}", prefix, path, kProtocolVersion);
-    return fmt::format("{}sh -c {} sh {}", prefix, shell_word(install_script()), path);
+    return fmt::format("{}sh -c {} sh {}", prefix, shell_word(install_script(joins_fleet)), path);
 }
 
 std::vector<std::string> Launcher::command_for(const Host& host, bool with_script) const {

@@ -20,6 +20,8 @@ struct Launcher {
     bool install = false;
     std::vector<std::string> install_archives;  ///< see Installer
     bool sudo = false;
+    /// Starts `fleet-agent` instead, whose copy is installed among the user's data and not in a cache.
+    bool joins_fleet = false;
     SlurmJob slurm;
     std::chrono::milliseconds connect_timeout = std::chrono::seconds(30);
 

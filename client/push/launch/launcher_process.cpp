@@ -25,9 +25,12 @@ LauncherProcess::LauncherProcess(const std::vector<std::string>& command, Poller
 HostConnection::Received LauncherProcess::receive() {
     const bool exited = process_.has_exited();
     Received received{process_.read_output(), process_.read_errors(), {}};
+    timed_out_ = timed_out_ || received.errors.find("timed out during banner exchange") != std::string::npos;
     if (exited) {
         // After a normal exit its group stays, because it may hold a shared ssh connection.
-        if (terminated_) process_.signal(SIGKILL);
+        // A ProxyCommand that has outlived its ssh would keep its place in a queue, ahead of the next
+        // attempt.
+        if (terminated_ || timed_out_) process_.signal(SIGKILL);
         received.exit_code = process_.wait();
         process_.close();
     }

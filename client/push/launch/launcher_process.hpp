@@ -31,6 +31,7 @@ class LauncherProcess final : public HostConnection {
 
     ChildProcess process_;
     bool terminated_ = false;
+    bool timed_out_ = false;
 };
 
 }  // namespace shoal::client::push

@@ -19,7 +19,7 @@ struct ListedHost {
 /// What the text after the first hosts of a file's line is. "a b" alone does not show which was meant.
 enum class SecondColumn {
     kSite,
-    kSiteIfShared  ///< sites if different hosts have the same one, and otherwise more hosts
+    kSiteIfShared  ///< sites if different hosts have the same one, as after a range; otherwise more hosts
 };
 
 /// Expands lists in their order, and drops repeated names. "@FILE" stands for the lists in that file. Throws
