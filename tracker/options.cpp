@@ -231,6 +231,7 @@ http::ServerOptions server_options_of(const Config& config) {
     options.header_limit =
         std::min<std::uint64_t>(config.max_header_size, std::numeric_limits<std::uint32_t>::max());
     options.max_connections = config.max_connections;
+    options.spare_connections = 256;  // for health checks, operators and announces
     options.idle_timeout = config.idle_timeout;
     if (config.tls_certificate) options.tls = http::TlsFiles{*config.tls_certificate, *config.tls_key};
     return options;

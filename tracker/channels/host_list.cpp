@@ -38,6 +38,20 @@ bool waits_for_its_wave(const HostRecord& host, const ChannelView& view) {
     return !channel::is_in(*view.wave, view.name, host.host, labels);
 }
 
+/// A download needs attention only if it has stalled, or has less than half of what the median host has.
+void find_stragglers(std::vector<ListedHost>& hosts, std::int64_t now) {
+    constexpr std::int64_t kGraceSeconds = 10;  // progress is reported every few seconds
+    std::vector<std::int64_t> progress;
+    for (const ListedHost& host : hosts)
+        if (host.permille && host.state != "silent") progress.push_back(*host.permille);
+    std::ranges::sort(progress);
+    for (ListedHost& host : hosts) {
+        if (host.state != "fetching" || !host.permille) continue;
+        const bool lags = host.rate == 0 || 2 * *host.permille < progress[progress.size() / 2];
+        host.attention = lags && (now - host.since >= kGraceSeconds || (host.rate == 0 && !host.why.empty()));
+    }
+}
+
 }  // namespace
 
 ListedHost assess_host(HostRecord report, const ChannelView& channel, std::int64_t now) {
@@ -73,6 +87,7 @@ std::vector<ListedHost> list_hosts(const HostTable& hosts, const ChannelView& ch
     std::vector<ListedHost> all;
     for (HostRecord& report : hosts.of(channel.name))
         all.push_back(assess_host(std::move(report), channel, now));
+    find_stragglers(all, now);
     return all;
 }
 

@@ -26,7 +26,7 @@ struct ListedHost {
     std::optional<std::int64_t> permille;  ///< how much of the release it has; none: unknown
     std::optional<std::int64_t> rate;      ///< bytes a second; none: it does not download, or does not say
     /// False only for a host that has no problem and is where the channel's head wants it, which includes one
-    /// that waits for its wave.
+    /// that waits for its wave. list_hosts() also clears it for a download that keeps up with the others.
     bool attention = false;
 };
 

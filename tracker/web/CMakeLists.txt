@@ -11,7 +11,9 @@ add_library(shoal_tracker_web STATIC
   channel_history.cpp channel_routes.cpp
   channel_status.cpp
   fleet_gate.cpp
+  head_streams.cpp
   host_report.cpp
+  host_routes.cpp
   json_answer.cpp
   lease_routes.cpp
   registration.cpp

@@ -72,7 +72,7 @@ void Api::handle(const http::Request& request, http::Response& response) {
         return answer_error(response, 404,
                             "not found: the API has /api/v1/torrents, /api/v1/torrents/HASH, "
                             "/api/v1/channels, /api/v1/channels/NAME, /api/v1/leases/KEY, /api/v1/answers, "
-                            "/api/v1/status and /api/v1/events");
+                            "/api/v1/hosts, /api/v1/status and /api/v1/events");
     }
     if (!reads(request)) return answer_method_not_allowed(response, "GET, HEAD");
     if (path == kEvents) return events(response);

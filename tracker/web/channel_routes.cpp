@@ -17,6 +17,7 @@
 #include "tracker/web/channel_history.hpp"
 #include "tracker/web/channel_status.hpp"
 #include "tracker/web/host_report.hpp"
+#include "tracker/web/host_routes.hpp"
 #include "tracker/web/json_answer.hpp"
 
 namespace shoal::tracker {
@@ -80,13 +81,6 @@ void answer_publication(const ChannelView& view, std::string_view query, http::R
     signed_bytes(response, http::Response::Shared{view.package, view.publication_rest()});
 }
 
-std::string event_data(const ChannelView& view, std::int64_t now) {
-    nlohmann::ordered_json data{
-        {"sequence", view.sequence}, {"head", nullptr}, {"root_version", view.root_version}, {"now", now}};
-    if (view.head) data["head"] = encode_base64(*view.head);
-    return dump_json(data);
-}
-
 channel::SignedRelease release_of_package(const ChannelView& view, std::string_view package) {
     const channel::Root root = channel::read_signed_root(*view.root, "the root").root;
     return channel::read_package(package, root, kMaxReleaseManifestBytes, "the release").release;
@@ -104,10 +98,12 @@ ChannelRoutes::ChannelRoutes(Channels& channels, Calls calls)
     : channels_(channels), calls_(std::move(calls)), recovery_(calls_.now()) {}
 
 bool ChannelRoutes::owns(std::string_view path) {
-    return path == kChannels || (path.starts_with(kChannels) && path[kChannels.size()] == '/');
+    return path == kHostsPath || path == kChannels ||
+           (path.starts_with(kChannels) && path[kChannels.size()] == '/');
 }
 
 void ChannelRoutes::handle(const http::Request& request, http::Response& response) {
+    if (request.path == kHostsPath) return hosts(request, response);
     if (request.path == kChannels) {
         if (reads(request)) return list(request, response);
         if (request.method == "POST") return put_root(request, response);
@@ -184,7 +180,7 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (!view) return answer_error(response, 404, "there is no such channel");
     if (query == "part=root") return signed_bytes(response, view->root);
     if (one_root) return read_root(*view, query.substr(kRootVersion.size()), response);
-    if (query.starts_with("events")) return listen(*view, query == "events", response);
+    if (query.starts_with("events")) return streams_.listen(*view, query == "events", calls_.now(), response);
     if (query == "status") {
         const std::int64_t now = calls_.now();
         nlohmann::ordered_json out =
@@ -271,7 +267,7 @@ void ChannelRoutes::published(const http::Request& request, std::string_view nam
     if (answer.outcome == ChannelAnswer::Outcome::kTaken)
         note(request, name, describe_head(*view).append(remark));
     calls_.published(view->release);
-    tell(*view);
+    streams_.send(*view, calls_.now());
 }
 
 void ChannelRoutes::take_change(const http::Request& request, std::string_view name,
@@ -400,6 +396,7 @@ void ChannelRoutes::forget_host(const http::Request& request, std::string_view n
         return answer_error(response, 409, fmt::format("{} hosts have the name '{}'", hosts.size(), shown));
     const HostRecord& host = hosts.front().report;
     channels_.hosts.forget(host.channel, host.host, calls_.now());
+    machines_.forget(host.host);
     note(request, name, fmt::format("host {} removed", printable(host.name, kShownCharacters)));
     if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
     answer_json(response, dump_json(host_json(hosts.front())));
@@ -417,26 +414,23 @@ void ChannelRoutes::remove(const http::Request& request, std::string_view name, 
     answer_json(response, "{}");
 }
 
-void ChannelRoutes::listen(const ChannelView& view, bool stays, http::Response& response) {
-    response.content_type = "text/event-stream";
-    response.headers.emplace_back("Cache-Control", "no-store");
-    response.body = http::event_frame("head", event_data(view, calls_.now()));
-    if (stays) response.events = listeners_of(view.name);
-}
-
-std::shared_ptr<http::EventChannel> ChannelRoutes::listeners_of(std::string_view name) {
-    const Lock lock(mutex_);
-    auto& listeners = listeners_[std::string(name)];
-    if (!listeners) listeners = std::make_shared<http::EventChannel>();
-    return listeners;
-}
-
-void ChannelRoutes::tell(const ChannelView& view) {
-    listeners_of(view.name)->publish("head", event_data(view, calls_.now()));
+void ChannelRoutes::hosts(const http::Request& request, http::Response& response) {
+    const std::int64_t now = calls_.now();
+    if (reads(request)) {
+        if (calls_.allows(request, Role::kRead, response))
+            answer_hosts(machines_.list(channels_, now), request.query, now, response);
+    } else if (request.method != "POST") {
+        answer_method_not_allowed(response, "GET, HEAD, POST");
+    } else if (request.query == "events") {
+        streams_.listen_to_all(request.body, now, response);
+    } else {
+        take_host_reports(request, machines_, channels_, now,
+                          std::bind_front(&ChannelRoutes::take_report, this), response);
+    }
 }
 
 void ChannelRoutes::tell(std::string_view name) {
-    if (const auto view = channels_.table.find(name)) tell(*view);
+    if (const auto view = channels_.table.find(name)) streams_.send(*view, calls_.now());
 }
 
 void ChannelRoutes::remind() {
@@ -444,9 +438,7 @@ void ChannelRoutes::remind() {
     constexpr unsigned kEvery = 15;
     if (++seconds_ < kEvery) return;
     seconds_ = 0;
-    for (const ChannelView& view : channels_.table.all()) {
-        if (listeners_of(view.name)->subscribers() > 0) tell(view);
-    }
+    streams_.repeat(calls_.now());
 }
 
 }  // namespace shoal::tracker

@@ -7,18 +7,18 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/mutex.hpp"
-#include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
 #include "tracker/access/access_lists.hpp"
 #include "tracker/channels/channel_recovery.hpp"
 #include "tracker/channels/channels.hpp"
+#include "tracker/channels/machine_table.hpp"
 #include "tracker/channels/package_handout.hpp"
 #include "tracker/model/record.hpp"
+#include "tracker/web/head_streams.hpp"
 
 namespace shoal::tracker {
 
-/// /api/v1/channels and what is below it. Thread-safe.
+/// /api/v1/channels, what is below it, and /api/v1/hosts. Thread-safe.
 class ChannelRoutes {
   public:
     struct Calls {
@@ -71,18 +71,14 @@ class ChannelRoutes {
     void take_heartbeat(const http::Request& request, std::string_view name, http::Response& response);
     void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);
-    /// @param stays  false: the current head is all that is asked for
-    void listen(const ChannelView& view, bool stays, http::Response& response);
-    [[nodiscard]] std::shared_ptr<http::EventChannel> listeners_of(std::string_view name);
-    void tell(const ChannelView& view);
+    void hosts(const http::Request& request, http::Response& response);
 
     Channels& channels_;
     Calls calls_;
     ChannelRecovery recovery_;
     PackageHandout handout_;
-    Mutex mutex_;
-    std::map<std::string, std::shared_ptr<http::EventChannel>, std::less<>> listeners_
-        SHOAL_GUARDED_BY(mutex_);
+    HeadStreams streams_{channels_.table};
+    MachineTable machines_;
     unsigned seconds_ = 0;  ///< since the last reminder; of the thread that calls remind()
 };
 

@@ -1,6 +1,7 @@
 #include "tracker/web/channel_status.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -70,6 +71,24 @@ nlohmann::ordered_json change_json(const ChannelView& view) {
             {"signed", encode_base64(change.bytes)}};
 }
 
+/// The mean progress of the hosts, and the time that the slowest one needs at its present rate.
+nlohmann::ordered_json download_json(const ChannelView& view, const std::vector<ListedHost>& hosts) {
+    if (!view.package || std::ranges::count(hosts, "fetching", &ListedHost::state) == 0) return nullptr;
+    double done = 0;
+    double seconds = 0;
+    for (const ListedHost& host : hosts) {
+        const double part =
+            host.state == "silent" ? 0 : static_cast<double>(host.permille.value_or(0)) / kWholeRelease;
+        done += part;
+        if (host.rate > 0)
+            seconds = std::max(seconds, (1 - part) * static_cast<double>(view.release.size) /
+                                            static_cast<double>(*host.rate));
+    }
+    return {{"percent", std::floor(1000 * done / static_cast<double>(hosts.size())) / 10},
+            {"seconds_left",
+             seconds > 0 ? nlohmann::ordered_json(std::ceil(seconds)) : nlohmann::ordered_json()}};
+}
+
 nlohmann::ordered_json wave_json(const channel::Wave& wave) {
     nlohmann::ordered_json others;
     if (wave.others)
@@ -88,6 +107,7 @@ nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector
     out["change"] = change_json(view);
     out["releases"] = releases_json(view, hosts);
     out["hosts"] = states_json(hosts);
+    out["download"] = download_json(view, hosts);
     out["watcher"] = watcher_json(table.watcher(view.name), now);
     return out;
 }

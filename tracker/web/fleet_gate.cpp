@@ -44,7 +44,8 @@ bool FleetGate::admits(const http::Request& request, http::Response& response) {
 void FleetGate::track_stream(const http::Response& response) {
     if (!response.events) return;
     const Lock lock(mutex_);
-    streams_.insert(response.events);
+    if (streams_.insert(response.events).second)
+        std::erase_if(streams_, [](const auto& stream) { return stream.use_count() == 1; });
 }
 
 }  // namespace shoal::tracker

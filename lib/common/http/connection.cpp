@@ -167,8 +167,14 @@ void Connection<Stream>::answer() {
         log::error("request failed", {{"path", std::string(request.path)}, {"error", failure.what()}});
         refuse_with(500);
     }
+    const bool is_full = worker_.shared().open_connections.load(std::memory_order_relaxed) >
+                         worker_.shared().options.max_connections;
+    if (is_full && response.events) {
+        worker_.shared().refused.fetch_add(1, std::memory_order_relaxed);
+        refuse_with(503);
+    }
     const bool keep_alive =
-        parser_->keep_alive() && !response.close && !response.events && !worker_.draining();
+        parser_->keep_alive() && !is_full && !response.close && !response.events && !worker_.draining();
     prepare(keep_alive, request.method != "HEAD");
 }
 

@@ -44,6 +44,8 @@ struct ServerOptions {
     /// Bytes of all requests' bodies at a time: who would be over it is told to come back (503).
     std::size_t bodies_limit = std::size_t{1} << 30;
     std::size_t max_connections = 16 * 1024;
+    /// Beyond that, so many more connections get one answer each, but no stream of events.
+    std::size_t spare_connections = 0;
     /// From the first byte of a request, or from the connect, to the end of the request; a long body has this
     /// much time for each MiB.
     std::chrono::milliseconds request_timeout = std::chrono::seconds(10);

@@ -103,7 +103,13 @@ bool Worker::take_connections(Listener& listener) {
             return false;
         }
         shared_.accepted.fetch_add(1, std::memory_order_relaxed);
-        if (shared_.open_connections.load(std::memory_order_relaxed) >= shared_.options.max_connections) {
+        const std::size_t open = shared_.open_connections.load(std::memory_order_relaxed);
+        if (open >= shared_.options.max_connections && now_ >= next_warning_) {
+            next_warning_ = now_ + std::chrono::minutes(1);
+            log::warning("the maximum of HTTP connections is reached",
+                         {{"max-connections", std::to_string(shared_.options.max_connections)}});
+        }
+        if (open >= shared_.options.max_connections + shared_.options.spare_connections) {
             shared_.refused.fetch_add(1, std::memory_order_relaxed);
             ::close(socket);
             continue;

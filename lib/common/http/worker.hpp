@@ -77,6 +77,7 @@ class Worker {
     std::string date_;
     std::chrono::steady_clock::time_point drain_until_;
     bool draining_ = false;
+    std::chrono::steady_clock::time_point next_warning_{};
     std::thread thread_;
 };
 

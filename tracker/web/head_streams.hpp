@@ -1,0 +1,44 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/mutex.hpp"
+#include "common/http/event_channel.hpp"
+#include "common/http/message.hpp"
+#include "tracker/channels/channels.hpp"
+
+namespace shoal::tracker {
+
+/// The event streams through which followers learn of new heads. Followers of the same channels share the
+/// events. Thread-safe.
+class HeadStreams {
+  public:
+    explicit HeadStreams(const ChannelTable& table) : table_(table) {}
+
+    /// Starts the events "head" of one channel.
+    /// @param stays  false: the current head is all that is asked for
+    void listen(const ChannelView& view, bool stays, std::int64_t now, http::Response& response);
+    /// Starts the events "heads", each of which has an object with the data of some channels by their names.
+    /// @param names  a JSON array
+    void listen_to_all(std::string_view names, std::int64_t now, http::Response& response);
+
+    void send(const ChannelView& view, std::int64_t now);
+    /// Sends all current heads again.
+    void repeat(std::int64_t now);
+
+  private:
+    using Names = std::set<std::string, std::less<>>;
+
+    [[nodiscard]] std::string data_of(const Names& names, std::int64_t now) const;
+
+    const ChannelTable& table_;
+    Mutex mutex_;
+    std::map<std::string, std::weak_ptr<http::EventChannel>> of_one_ SHOAL_GUARDED_BY(mutex_);
+    std::map<Names, std::weak_ptr<http::EventChannel>> of_several_ SHOAL_GUARDED_BY(mutex_);
+};
+
+}  // namespace shoal::tracker

@@ -1,0 +1,81 @@
+#include "tracker/web/host_routes.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
+#include "tracker/web/json_answer.hpp"
+
+namespace shoal::tracker {
+
+namespace {
+
+MachineReport read_machine_report(const nlohmann::json& body, std::int64_t now) {
+    constexpr std::size_t kMaxName = 64;
+    constexpr std::size_t kMaxProblem = 400;
+    const auto text = [&](const char* key, std::size_t limit) {
+        return printable(body.value(key, ""), limit);
+    };
+    MachineReport report{text("host", kMaxName), text("name", kMaxName), text("zone", kMaxName),
+                         text("version", kMaxName), text("problem", kMaxProblem)};
+    if (body.contains("free_bytes") && body["free_bytes"].is_number_unsigned())
+        report.free_bytes = body["free_bytes"].get<std::uint64_t>();
+    report.seen_at = now;
+    return report;
+}
+
+}  // namespace
+
+void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view query, std::int64_t now,
+                  http::Response& response) {
+    using Json = nlohmann::ordered_json;
+    Json hosts = Json::array();
+    for (const ListedMachine& machine : machines) {
+        const MachineReport& report = machine.report;
+        Json host{{"host", report.host},
+                  {"name", report.name},
+                  {"zone", report.zone},
+                  {"version", report.version},
+                  {"free_bytes", report.free_bytes ? Json(*report.free_bytes) : Json()},
+                  {"state", machine.state},
+                  {"percent", machine.permille ? Json(static_cast<double>(*machine.permille) / 10) : Json()},
+                  {"problem", machine.problem},
+                  {"seen_at", report.seen_at}};
+        if (query != "brief") {
+            host["channels"] = Json::array();
+            for (const ListedHost& one : machine.channels)
+                host["channels"].push_back(
+                    {{"name", one.report.channel}, {"current", one.report.current}, {"state", one.state}});
+        }
+        hosts.push_back(std::move(host));
+    }
+    answer_json(response, dump_json(Json{{"now", now}, {"hosts", std::move(hosts)}}));
+}
+
+void take_host_reports(const http::Request& request, MachineTable& machines, Channels& channels,
+                       std::int64_t now, const TakeReport& take, http::Response& response) try {
+    const nlohmann::json body = try_parse_json(request.body);
+    MachineReport report = read_machine_report(body, now);
+    if (report.host.empty()) return answer_error(response, 400, "'host' is missing");
+    if (body.value("left", false)) {
+        machines.forget(report.host);
+        for (const ChannelView& channel : channels.table.all())
+            channels.hosts.forget(channel.name, report.host, now);
+    } else if (!machines.report(std::move(report))) {
+        return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
+    }
+    nlohmann::json answers = nlohmann::json::array();
+    for (const nlohmann::json& one : body.value("reports", nlohmann::json::array())) {
+        http::Request inner = request;
+        inner.body = one.at("body").get_ref<const std::string&>();
+        http::Response answer;
+        take(inner, one.at("channel").get_ref<const std::string&>(), answer);
+        answers.push_back({{"status", answer.status}, {"body", answer.body}});
+    }
+    answer_json(response, dump_json(nlohmann::json{{"answers", std::move(answers)}}));
+} catch (const nlohmann::json::exception&) {
+    answer_error(response, 400, "the body is not the report of a host");
+}
+
+}  // namespace shoal::tracker

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "common/http/message.hpp"
+#include "tracker/channels/machine_table.hpp"
+
+namespace shoal::tracker {
+
+inline constexpr std::string_view kHostsPath = "/api/v1/hosts";
+
+/// Answers GET with the table of hosts. The query "brief" leaves out their channels.
+void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view query, std::int64_t now,
+                  http::Response& response);
+
+/// Takes a report on one channel, as if it had come in a request of its own.
+using TakeReport = std::function<void(const http::Request&, std::string_view channel, http::Response&)>;
+
+/// Answers POST, whose body has a daemon's own report and those on its channels.
+void take_host_reports(const http::Request& request, MachineTable& machines, Channels& channels,
+                       std::int64_t now, const TakeReport& take, http::Response& response);
+
+}  // namespace shoal::tracker
