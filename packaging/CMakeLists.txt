@@ -34,5 +34,5 @@ install(FILES "${PROJECT_SOURCE_DIR}/examples/shoal-daemon.toml" "${PROJECT_SOUR
   DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples")
 # The chart holds the dashboards and the alerts, because Flux omits symbolic links when it takes a chart from Git.
 install(DIRECTORY grafana helm/shoal/files/grafana prometheus python DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples"
-  FILES_MATCHING PATTERN "*.json" PATTERN "*.yml" PATTERN "*.py" PATTERN "__pycache__" EXCLUDE PATTERN "alerts.yml" EXCLUDE)
+  FILES_MATCHING PATTERN "*.json" PATTERN "*.yml" PATTERN "*.py" PATTERN "__pycache__" EXCLUDE PATTERN "package" EXCLUDE PATTERN "alerts.yml" EXCLUDE)
 install(FILES helm/shoal/files/alerts.yml DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples/prometheus")

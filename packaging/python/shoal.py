@@ -1,5 +1,5 @@
-"""Controls shoal daemons and trackers, and publishes releases. It is a single file that needs only Python 3.9: copy it, or add its directory
-to PYTHONPATH.
+"""Controls shoal daemons and trackers, pushes files, and publishes releases. It is a single file that needs only Python 3.9: install it with
+pip, or copy it.
 
     import shoal
 
@@ -9,7 +9,7 @@ to PYTHONPATH.
     torrent = daemon.add("model.torrent", labels=["nightly"])
     print(torrent.name, "is at", shoal.wait(torrent.hash, daemon=daemon))
 
-    with shoal.publish("camera-latest.channel", "/data/today", key="camera.key") as release:
+    with shoal.publish("camera/latest", "/data/today") as release:
         print("published release", release.number)
 
 Every failure raises a ShoalError. No connection stays open between calls. Use a Daemon or Tracker from one thread at a time.
@@ -35,8 +35,8 @@ import urllib.request
 from dataclasses import dataclass
 from typing import IO, Any, Callable, Iterable, Mapping, Optional, Union
 
-__all__ = ["Daemon", "NotFound", "Refused", "Release", "ReleaseRejected", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker",
-           "Unreachable", "publish", "wait"]
+__all__ = ["Daemon", "NotFound", "PushFailed", "Refused", "Release", "ReleaseRejected", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker",
+           "Unreachable", "channel_status", "publish", "push", "wait"]
 
 _SESSION = "X-Transmission-Session-Id"
 _FIELDS = ("id", "hashString", "name", "downloadDir", "status", "error", "errorString", "percentDone", "leftUntilDone", "sizeWhenDone",
@@ -76,6 +76,14 @@ class TorrentFailed(ShoalError):
 
 class ReleaseRejected(ShoalError):
     """A host rejected the channel's release, for example because its check failed."""
+
+
+class PushFailed(ShoalError):
+    """`failed` has the reason of each host that did not get the content."""
+
+    def __init__(self, message: str, failed: dict[str, str]) -> None:
+        super().__init__(message)
+        self.failed = failed
 
 
 class TimedOut(ShoalError):
@@ -515,19 +523,19 @@ class Release:
             raise failure
 
 
-def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLike[str]], *, key: Union[str, os.PathLike[str]], note: str = "",
+def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLike[str]], *, key: Union[str, os.PathLike[str], None] = None, note: str = "",
             options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> Release:
     """Publishes a local file or directory as a channel's current release.
 
     Like the command, it waits until the followers run the release if no local daemon serves that, or with the option --wait. It then raises
     ReleaseRejected if hosts fail, and TimedOut at the --deadline. With --seed-for, or while no host follows, it seeds until Release.stop().
 
-    channel: the channel's file
-    key: the file with a publisher's secret key
+    channel: the channel's file, or its name in a fleet
+    key: the file with a publisher's secret key; in a fleet, the operator's by default
     options: further options of `shoal publish`, such as "--admin-token-file", "token"
     program: the shoal executable
     """
-    command = _Publisher([program, "publish", channel, content, "--key", key, "--note", note, "--json", *options])
+    command = _Publisher([program, "publish", channel, content, *([] if key is None else ["--key", key]), "--note", note, "--json", *options])
     try:
         published = command.wait_for("published", "published_already", "switched")
         if published.get("waits"):
@@ -537,3 +545,30 @@ def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLi
         raise
     command.discard_output()
     return Release(published, command)
+
+
+def _run(*arguments: Union[str, os.PathLike[str]]) -> subprocess.CompletedProcess[str]:
+    try:
+        return subprocess.run(arguments, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace")
+    except OSError as failure:
+        raise ShoalError(f"{os.fspath(arguments[0])}: {failure.strerror}: install the package shoal") from failure
+
+
+def push(source: Union[str, os.PathLike[str]], to: Union[str, os.PathLike[str]], hosts: Union[str, Iterable[str]], *, options: Iterable[str] = (),
+         program: Union[str, os.PathLike[str]] = "shoal") -> dict[str, dict[str, Any]]:
+    """Runs `shoal push`, and returns the event host_done of each host by its name. Raises PushFailed."""
+    lists = [hosts] if isinstance(hosts, str) else hosts
+    done = _run(program, "push", "--to", to, *(f"--hosts={one}" for one in lists), "--json", *options, "--", source)
+    events = [json.loads(line) for line in done.stdout.split("\n") if line]
+    if done.returncode != 0:
+        raise PushFailed(done.stderr.strip(), {one["host"]: one["message"] for one in events if one["event"] == "host_failed"})
+    return {one["host"]: one for one in events if one["event"] == "host_done"}
+
+
+def channel_status(channel: Union[str, os.PathLike[str]], *, options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> dict[str, Any]:
+    """Returns what `shoal channel status --json` prints."""
+    done = _run(program, "channel", "status", channel, "--json", *options)
+    if done.returncode != 0:
+        raise ShoalError(done.stderr.strip())
+    status: dict[str, Any] = json.loads(done.stdout)
+    return status
