@@ -21,6 +21,7 @@ add_subdirectory(channels/init)
 add_subdirectory(node)
 add_subdirectory(portable)
 add_subdirectory(push)
+add_subdirectory(join)
 
 add_executable(shoal
   app.cpp
@@ -31,8 +32,10 @@ add_executable(shoal
   commands/daemon.cpp
   commands/daemon_config.cpp
   commands/dht_node.cpp
+  commands/disk.cpp
   commands/doctor.cpp
   commands/fleet.cpp
+  commands/fleet_join.cpp
   commands/follow.cpp
   commands/get.cpp
   commands/init.cpp
@@ -52,7 +55,7 @@ add_executable(shoal
   main.cpp
   session/internals/timer_clock.cpp)
 target_link_libraries(shoal
-  PRIVATE shoal_doctor shoal_each shoal_init shoal_node shoal_portable shoal_preheat shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
+  PRIVATE shoal_doctor shoal_each shoal_init shoal_join shoal_node shoal_portable shoal_preheat shoal_publish shoal_push shoal_swarm_engine shoal_tree_options shoal_cli shoal_warnings)
 target_precompile_headers(shoal PRIVATE <CLI/CLI.hpp> <nlohmann/json.hpp>)
 install(TARGETS shoal RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 shoal_manual(shoal)

@@ -39,7 +39,8 @@ void setup_program(CLI::App& app) {
     add_group(app, "Publish and follow releases",
               {setup_publish, setup_follow, setup_unfollow, setup_rollout, setup_rollback, setup_channel,
                setup_key});
-    add_group(app, "Other tools", {setup_init, setup_doctor, setup_dht_node, setup_portable});
+    add_group(app, "Other tools",
+              {setup_init, setup_doctor, setup_disk, setup_clean, setup_dht_node, setup_portable});
     app.footer(
         "Examples:\n"
         "  shoal push model.bin --to /srv/models --hosts 'gpu[01-64]'\n"
@@ -50,9 +51,12 @@ void setup_program(CLI::App& app) {
 
 int run_app(int argc, char** argv) {
     keep_memory_small();
-    // Only `push` runs this command, so it stays out of the help, the manual and the completions.
+    // Only `push` and `fleet` run these commands, so they stay out of the help, the manual and the
+    // completions.
     if (argc > 1 && std::string_view(argv[1]) == "push-agent")
         return run_cli(argc, argv, "shoal", "", setup_push_agent);
+    if (argc > 1 && std::string_view(argv[1]) == "fleet-agent")
+        return run_cli(argc, argv, "shoal", "", setup_fleet_agent);
     // The same applies to this one, which only the pods of the Helm chart run.
     if (argc > 1 && std::string_view(argv[1]) == "node") return run_cli(argc, argv, "shoal", "", setup_node);
     return run_cli(argc, argv, "shoal",

@@ -3,16 +3,19 @@
 #include <algorithm>
 
 #include "client/commands/commands.hpp"
+#include "client/commands/fleet_join.hpp"
 #include "client/commands/options.hpp"
+#include "client/join/local_tracker.hpp"
 #include "client/output/audit_report.hpp"
 #include "client/output/fleet_report.hpp"
+#include "client/output/host_table_report.hpp"
 #include "client/output/print.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 namespace {
 
-/// The options in the help group "For add" belong to the action "add".
-constexpr std::string_view kActionGroup = "For ";
+std::vector<ActionHelp> fleet_actions();
 
 struct FleetOptions {
     remote::FleetHosts hosts;
@@ -24,15 +27,23 @@ struct FleetOptions {
     remote::RateLimits limits;
     bool delete_content = false;
     bool wait = false;
+    JoinCommand join;
     const CLI::App* command = nullptr;
 };
 
 /// An option that another action would take is a mistake, not something to leave out silently.
 void refuse_strangers(const CLI::App& command, const FleetOptions& options) {
     for (const CLI::Option* const option : command.get_options()) {
-        if (option->count() == 0 || !option->get_group().starts_with(kActionGroup)) continue;
-        const std::string owner = option->get_group().substr(kActionGroup.size());
-        if (owner != options.action)
+        std::vector<std::string> owners;
+        for (const ActionHelp& action : fleet_actions())
+            if (std::ranges::count(action.options, option->get_name()) +
+                    std::ranges::count(action.more_options, option->get_name()) >
+                0)
+                owners.push_back(action.name);
+        // The variables of the control port may be set for other commands.
+        if (option->count() == 0 || owners.empty() || option->get_name().starts_with("--rpc")) continue;
+        const std::string& owner = owners.front();
+        if (std::ranges::count(owners, options.action) == 0)
             throw Error(ExitCode::kUsage, option->get_name(),
                         fmt::format("is an option of 'shoal fleet {}', not of 'shoal fleet {}'", owner,
                                     options.action),
@@ -60,13 +71,48 @@ remote::FleetReplies run_fleet_action(const FleetOptions& options) {
     return fleet_add(options.hosts, add_requests(add));
 }
 
+void run_join(const FleetOptions& options) {
+    if (!options.torrents.empty())
+        throw Error(ExitCode::kUsage, options.torrents.front(), "unexpected argument",
+                    "name hosts with --hosts, and channels with --follow");
+    JoinCommand command = options.join;
+    command.request.leave = options.action == "leave";
+    command.request.directory = options.add.folder;
+    command.request.force = options.command->count("--force") > 0;
+    command.request.delete_content = options.delete_content;
+    if (options.command->count("--parallel") > 0) command.launch.push.parallel = options.hosts.parallel;
+    join_or_leave(command, options.hosts.fleet, options.json);
+}
+
+/// Returns what the hosts have reported to the tracker.
+nlohmann::json reported_hosts(const remote::FleetHosts& hosts) {
+    nlohmann::json answer = parse_json(join::get_hosts(
+        hosts.tracker.empty() ? hosts.fleet.trackers({}) : std::vector{hosts.tracker}, hosts.fleet));
+    std::erase_if(answer.at("hosts").get_ref<nlohmann::json::array_t&>(), [&](const nlohmann::json& host) {
+        return (!hosts.sites.empty() && std::ranges::count(hosts.sites, host.value("zone", "")) == 0) ||
+               std::ranges::count(hosts.except, host.value("name", "")) > 0;
+    });
+    return answer;
+}
+
 void run_fleet(const FleetOptions& options) {
     refuse_strangers(*options.command, options);
     if (options.wait)
         return report_audit(audit(chosen_hosts(options.hosts), options.torrents, options.hosts.parallel),
                             options.json);
+    if (options.action == "join" || options.action == "leave") return run_join(options);
+    const bool has_reports = options.action == "status" && options.torrents.empty() &&
+                             options.hosts.rpc.addresses.empty() && options.hosts.fleet.current();
+    if (has_reports && options.hosts.tracker.empty())
+        return report_host_table(reported_hosts(options.hosts), options.json);
     const remote::FleetReplies fleet = run_fleet_action(options);
     const auto answered = [](const auto& reply) { return reply.answer.has_value(); };
+    // By default, no control port is open.
+    const auto unreachable = [](const auto& reply) {
+        return reply.error && reply.error->code() == ExitCode::kNoPeer;
+    };
+    if (has_reports && !options.json && std::ranges::all_of(fleet, unreachable))
+        return report_host_table(reported_hosts(options.hosts), false);
     if (options.json) {
         print_fleet_json(fleet, options.action, options.action == "list");
     } else if (options.action == "list") {
@@ -119,7 +165,7 @@ std::vector<ActionHelp> fleet_actions() {
          torrent,
          {},
          {},
-         "shoal fleet status --rpc @hosts.txt\nshoal fleet status model.bin -t http://tracker:6969/announce "
+         "shoal fleet status\nshoal fleet status model.bin -t http://tracker:6969/announce "
          "--site hall-1"},
         {"add",
          "Add torrents on every host",
@@ -155,13 +201,30 @@ std::vector<ActionHelp> fleet_actions() {
                                    {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file", "--rpc-port",
                                     "--parallel", "--host-timeout", "--fleet"});
     }
+    const std::vector<std::string> login{"--install-archive", "--remote-program",  "--launcher",
+                                         "--parallel",        "--connect-timeout", "--fleet"};
+    actions.push_back({"join",
+                       "Install shoal on hosts, start its daemon, and follow channels",
+                       "",
+                       "",
+                       {"--hosts", "--follow", "--dir", "--sudo", "--ssh-option", "--force", "--json"},
+                       login,
+                       "shoal fleet join --hosts 'gpu[1-64]' --follow llm/prod"});
+    actions.push_back({"leave",
+                       "Stop shoal on hosts, and remove it",
+                       "",
+                       "",
+                       {"--hosts", "--delete-content", "--dir", "--sudo", "--ssh-option", "--json"},
+                       login,
+                       "shoal fleet leave --hosts gpu7 --delete-content"});
     return actions;
 }
 
 }  // namespace
 
 void setup_fleet(CLI::App& app) {
-    auto [command, options] = add_command(app, "fleet", "Query or change many daemons at once", run_fleet);
+    auto [command, options] =
+        add_command(app, "fleet", "Set up, query or change many daemons at once", run_fleet);
     options.command = &command;
     std::vector<std::string> actions;
     for (const ActionHelp& action : fleet_actions()) actions.push_back(action.name);
@@ -183,6 +246,16 @@ void setup_fleet(CLI::App& app) {
         ->group("For remove");
     command.add_flag("--wait", options.wait, "Wait for the results, and exit with 6 if something is damaged")
         ->group("For verify");
+    {
+        const OptionGroup group(command, "For join");
+        add_value(command, "--hosts", options.join.launch.hosts, "HOSTS",
+                  "Hosts such as 'gpu[01-64],other', or @FILE; repeatable");
+        add_value(command, "--follow", options.join.request.channels, "CHANNEL",
+                  "Follow this channel, which is created if necessary; repeatable");
+        add_login_options(command, options.join.launch);
+    }
+    CLI::Option* const force = command.get_option("--force");
+    force->description(force->get_description() + ". For join: replace the file of another fleet");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);
     command.footer(

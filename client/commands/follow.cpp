@@ -4,6 +4,7 @@
 #include "client/commands/options.hpp"
 #include "client/output/channel_report.hpp"
 #include "client/output/print.hpp"
+#include "common/text/units.hpp"
 
 namespace shoal::client {
 namespace {
@@ -12,6 +13,7 @@ using nlohmann::json;
 
 struct FollowCommand : FollowOptions {
     bool json = false;
+    bool delete_content = false;
 };
 
 void run_follow(const FollowCommand& options) {
@@ -27,16 +29,29 @@ void run_follow(const FollowCommand& options) {
     finish(replies);
 }
 
+/// Also deletes the releases of a channel that was unfollowed earlier.
+json unfollow_and_delete(remote::Rpc& client, const std::string& name) {
+    const json followed = client.call("channel-get", json::object()).at("channels");
+    if (client.call("channel-clean", {{"name", name}}).at("releases").empty() ||
+        std::ranges::any_of(followed, [&](const json& one) { return one.at("name") == name; }))
+        client.call("channel-unfollow", {{"name", name}});
+    return delete_unfollowed(client, name);
+}
+
 void run_unfollow(const FollowCommand& options) {
     const std::string name = options.channel.ends_with(".channel")
                                  ? load_channel(options.channel, options.fleet).root.root.name
                                  : options.channel;
     const json request{{"name", name}};
-    const auto replies = ask_daemons(
-        options.rpc, [&](remote::Rpc& client) { return client.call("channel-unfollow", request); });
+    const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
+        return options.delete_content ? unfollow_and_delete(client, name)
+                                      : client.call("channel-unfollow", request);
+    });
     for (const auto& [host, answer] : replies.answers)
         if (!options.json)
-            fmt::print("{}no longer following {}; its releases are kept\n", host_prefix(host), name);
+            fmt::print("{}no longer following {}; {}\n", host_prefix(host), name,
+                       options.delete_content ? "deleted " + count_of(answer.size(), "release")
+                                              : "its releases are kept");
     if (options.json) print_json(request);
     finish(replies);
 }
@@ -98,6 +113,8 @@ void setup_unfollow(CLI::App& app) {
     auto [command, options] =
         add_command(app, "unfollow", "Stop following a channel, keeping its releases", run_unfollow);
     command.add_option("CHANNEL", options.channel, "The channel's name or file")->required();
+    command.add_flag("--delete-content", options.delete_content,
+                     "Also delete its releases, even after an earlier unfollow");
     add_rpc_options(command, options.rpc, options.json);
     command.footer(
         "Examples:\n  shoal unfollow camera/latest\n  shoal unfollow camera/latest --rpc @hosts.txt");

@@ -1,16 +1,19 @@
 #include "client/channels/init/fleet_setup.hpp"
+#include "client/channels/init/tracker_address.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/fleet/operator_files.hpp"
 #include "client/output/print.hpp"
+#include "common/base/env_variable.hpp"
 #include "common/fleet/fleet_file.hpp"
+#include "common/fleet/watched_fleet.hpp"
 
 namespace shoal::client {
 namespace {
 
 struct InitOptions {
     std::vector<std::string> trackers;
-    std::filesystem::path directory = fleet::kDefaultDirectory;
+    std::filesystem::path directory;
     bool add_secret = false;
     bool retire_secrets = false;
     std::string admit;
@@ -21,7 +24,8 @@ struct InitOptions {
 
 /// Returns what was done and what comes next, or nothing if no option asks for a change.
 std::optional<std::string> change_fleet(const InitOptions& options, const std::filesystem::path& path) {
-    constexpr const char* kDistribute = "Next, copy the file to the trackers and all hosts";
+    constexpr const char* kDistribute =
+        "Next, copy the file to the trackers and all hosts, as 'shoal fleet join' does";
     if (options.add_secret)
         return fmt::format("{} now has {} secrets.\n{}, and then run 'shoal init --retire-secrets'.\n",
                            path.string(), add_secret(path), kDistribute);
@@ -45,27 +49,41 @@ std::optional<std::string> change_fleet(const InitOptions& options, const std::f
 }
 
 std::string first_steps(const std::filesystem::path& path) {
-    const bool is_default = path.parent_path() == fleet::kDefaultDirectory;
     return fmt::format(
-        "Created {0} for the trackers and hosts.\n"
-        "Created {1} with your keys and tokens. Hosts must not get it.\n"
-        "Next steps:\n"
-        "  scp {0} HOST:{2}/    # for each tracker and host\n"
-        "  {3}shoal publish CHANNEL PATH    # here\n"
-        "  shoal follow CHANNEL    # on each host\n",
-        path.string(), OperatorFiles(path).directory.string(), fleet::kDefaultDirectory,
-        is_default ? "" : "SHOAL_FLEET=" + path.string() + " ");
+        "Created {} for the trackers and hosts.\n"
+        "Created {} with your keys and tokens. Hosts must not get it.\n"
+        "Next steps:\n{}"
+        "  shoal fleet join --hosts HOSTS --follow CHANNEL\n"
+        "  shoal publish CHANNEL PATH\n",
+        path.string(), OperatorFiles(path).directory.string(),
+        path == fleet::default_fleet_path() || path == env_variable({"SHOAL_FLEET"})
+            ? ""
+            : fmt::format("  export SHOAL_FLEET={}\n", std::filesystem::absolute(path).string()));
+}
+
+std::filesystem::path path_to_init(const InitOptions& options) {
+    if (!options.directory.empty()) return (options.directory / fleet::kFileName).lexically_normal();
+    const std::string variable = env_variable({"SHOAL_FLEET"});
+    return variable.empty() || variable == "none" ? fleet::writable_fleet_path()
+                                                  : std::filesystem::path(variable);
 }
 
 void run_init(const InitOptions& options) {
-    const std::filesystem::path path = (options.directory / fleet::kFileName).lexically_normal();
+    const std::filesystem::path path = path_to_init(options);
     std::optional<std::string> report = change_fleet(options, path);
     if (!report) {
-        if (options.trackers.empty())
-            throw Error(ExitCode::kUsage, "--tracker", "it is required for a new fleet",
-                        "write it like http://10.0.0.1:6969/announce");
-        create_fleet(std::filesystem::absolute(path), options.trackers, options.tls.value_or(false));
-        report = first_steps(path);
+        const std::vector<std::string> trackers =
+            options.trackers.empty() ? std::vector{own_tracker_url()} : options.trackers;
+        create_fleet(std::filesystem::absolute(path), trackers, options.tls.value_or(false));
+        for (const std::string& tracker : trackers)
+            if (is_loopback_tracker(tracker))
+                print_warning(
+                    tracker +
+                    ": only this machine can reach that tracker; a fleet of several needs another address");
+        report =
+            (options.trackers.empty() ? "The tracker will be " + trackers.front() + ", on this machine.\n"
+                                      : "") +
+            first_steps(path);
     }
     if (!options.json) return fmt::print("{}", *report);
     const fleet::FleetFile file = fleet::read_fleet_file(path);
@@ -85,11 +103,13 @@ void run_init(const InitOptions& options) {
 void setup_init(CLI::App& app) {
     auto [command, options] =
         add_command(app, "init", "Create or change a fleet file, which keeps outsiders out", run_init);
-    std::vector<CLI::Option*> actions{add_value(command, "-t,--tracker,--announce", options.trackers, "URL",
-                                                "Create a fleet with this tracker; repeatable")};
-    add_value(command, "-o,--output", options.directory, "DIR", "Directory of fleet.toml and operator/")
-        ->check(not_empty())
-        ->default_str(std::string(fleet::kDefaultDirectory));
+    std::vector<CLI::Option*> actions{
+        add_value(command, "-t,--tracker,--announce", options.trackers, "URL",
+                  "Create a fleet with this tracker; repeatable. The default is port 6969 of this machine")};
+    add_value(command, "-o,--output", options.directory, "DIR",
+              "Directory of fleet.toml and operator/; default: that of SHOAL_FLEET, else /etc/shoal, or "
+              "~/.config/shoal if you may not write there")
+        ->check(not_empty());
     actions.push_back(command
                           .add_flag_function(
                               "--tls,!--no-tls",

@@ -242,7 +242,7 @@ void run_push_command(const PushArguments& command) {
             options.launcher.connect_timeout < std::chrono::seconds(1))
             throw Error(ExitCode::kUsage, "the timeout is too short",
                         "--timeout must be at least 3s, and --connect-timeout at least 1s");
-        choose_hosts(command, options, job);
+        choose_hosts(command, options, job.warn());
         require_plain_directory(options);
         choose_file_rules(command, options);
         choose_network(command, options);

@@ -20,11 +20,14 @@ struct PushCommand {
     bool keep_extra = false;
 };
 
+/// Those that `fleet join` has too.
+void add_login_options(CLI::App& command, PushCommand& options);
 void add_launch_options(CLI::App& command, PushCommand& options);
 void add_push_network_options(CLI::App& command, PushCommand& options);
 
 /// These two complete `options`, in this order. They throw Error (kUsage).
-void choose_hosts(const PushCommand& command, push::PushOptions& options, Job& job);
+void choose_hosts(const PushCommand& command, push::PushOptions& options,
+                  const std::function<void(const std::string&)>& warn);
 void choose_network(const PushCommand& command, push::PushOptions& options);
 
 }  // namespace shoal::client

@@ -8,11 +8,12 @@
 
 namespace shoal::client {
 
-void choose_hosts(const PushCommand& command, push::PushOptions& options, Job& job) {
+void choose_hosts(const PushCommand& command, push::PushOptions& options,
+                  const std::function<void(const std::string&)>& warn) {
     if (!options.launcher.install_archives.empty()) options.launcher.install = true;
     options.launcher.slurm = push::SlurmJob::current();
     const std::vector<std::string>& nodes = options.launcher.slurm.nodes;
-    options.hosts = push::expand_hosts(command.hosts.empty() ? nodes : command.hosts, job.warn());
+    options.hosts = push::expand_hosts(command.hosts.empty() ? nodes : command.hosts, warn);
     if (options.hosts.empty())
         throw Error(ExitCode::kUsage, "--hosts",
                     command.hosts.empty() ? "is required outside a Slurm job" : "names no host",
@@ -35,12 +36,19 @@ void choose_hosts(const PushCommand& command, push::PushOptions& options, Job& j
 
 void add_launch_options(CLI::App& command, PushCommand& options) {
     const OptionGroup group(command, "Launch");
-    push::Launcher& launcher = options.push.launcher;
-    command.add_flag("--install", launcher.install,
+    command.add_flag("--install", options.push.launcher.install,
                      "Copy shoal to hosts that lack it; it is kept in ~/.cache/shoal for later pushes");
+    add_login_options(command, options);
+    add_value(command, "--parallel", options.push.parallel, "N",
+              "Maximum number of launches in progress; the default is at least 64 for each core")
+        ->check(CLI::Range(std::size_t{1}, kMaxHosts));
+}
+
+void add_login_options(CLI::App& command, PushCommand& options) {
+    push::Launcher& launcher = options.push.launcher;
     add_value(
         command, "--install-archive", launcher.install_archives, "FILE",
-        "Like --install, but hosts of its architecture get this archive of 'shoal portable'; repeatable")
+        "Install shoal, and use this archive of 'shoal portable' for hosts of its architecture; repeatable")
         ->check(not_empty());
     command.add_flag("--sudo", launcher.sudo,
                      "Run shoal as root on the hosts; sudo must not ask for a password");
@@ -49,14 +57,10 @@ void add_launch_options(CLI::App& command, PushCommand& options) {
         ->capture_default_str();
     add_value(command, "--ssh-option", launcher.ssh_options, "KEY=VALUE",
               "Pass this option to ssh, such as Port=2222 or User=deploy; repeatable");
-    add_value(
-        command, "--launcher", options.launcher, "PROGRAM",
-        "Start shoal with PROGRAM HOST COMMAND; the default is srun for nodes of the current Slurm job, "
-        "and ssh otherwise")
+    add_value(command, "--launcher", options.launcher, "PROGRAM",
+              "Start shoal with PROGRAM HOST COMMAND; the default is ssh, or srun in a push to nodes of the "
+              "current Slurm job")
         ->check(not_empty());
-    add_value(command, "--parallel", options.push.parallel, "N",
-              "Maximum number of launches in progress; the default is at least 64 for each core")
-        ->check(CLI::Range(std::size_t{1}, kMaxHosts));
     add_duration(command, "--connect-timeout", launcher.connect_timeout,
                  "Give up on a host where shoal has not started after this long");
 }

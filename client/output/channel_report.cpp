@@ -164,7 +164,7 @@ void print_followed(const remote::Replies<json>& replies, bool as_json) {
                  {"CHECK", Table::kLeft, 10, 0, true},
                  {"ON-SWITCH", Table::kLeft, 10, 0, true},
                  {"HEALTH", Table::kLeft, 10, 0, true},
-                 {"WHY", Table::kLeft, 12}});
+                 wrapped_column("WHY")});
     json all = json::array();
     for (const auto& [host, channels] : replies.answers) {
         for (const json& one : channels) {

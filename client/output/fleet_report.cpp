@@ -160,7 +160,7 @@ void show_fleet_rows(const remote::FleetReplies& fleet) {
                  {"LEFT", Table::kRight, 0, 5},
                  {"STATE", Table::kLeft, 5},
                  {"NAME", Table::kLeft, 12},
-                 {"ERROR", Table::kLeft, 12}});
+                 wrapped_column("ERROR")});
     for (const auto& reply : fleet) {
         if (reply.error) {
             table.add({reply.host, reply.site, "-", "-", "-", "-", "-", failure_word(*reply.error), "-", ""});

@@ -38,7 +38,7 @@ Table host_table(const json& hosts, std::int64_t now, bool only_attention) {
                  {"HEARD", Table::kRight},
                  {"LABELS", Table::kLeft, 6, 2, true},
                  {"ID", Table::kLeft, 0, 1, true},
-                 {"WHY", Table::kLeft, 20}});
+                 wrapped_column("WHY")});
     std::map<std::string, std::size_t> namesakes;
     for (const json& host : hosts) ++namesakes[text_cell(host, "name")];
     for (const json& host : hosts) {

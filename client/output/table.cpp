@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/text/printable.hpp"
 
@@ -30,6 +31,17 @@ std::vector<std::size_t> shrunk(std::vector<std::size_t> widths, const std::vect
         --widths[widest];
     }
     return widths;
+}
+
+/// Removes one line from the text, and breaks it after a word if that is possible.
+std::string take_line(std::string& text, std::size_t width) {
+    std::size_t end = front_columns(text, width).size();
+    if (const std::size_t blank = text.rfind(' ', end);
+        end < text.size() && blank != std::string::npos && blank > 0)
+        end = blank;
+    std::string line = text.substr(0, end);
+    text.erase(0, text.find_first_not_of(' ', std::max<std::size_t>(end, 1)));
+    return line;
 }
 
 }  // namespace
@@ -88,7 +100,15 @@ std::string Table::text(std::size_t width) const {
         text += (width > 0 ? fit(one, width) : one) + "\n";
     };
     add_line(titles);
-    for (const auto& row : rows_) add_line(row);
+    for (std::vector<std::string> rest : rows_) {
+        for (std::string& cell : rest) cell = printable(cell);
+        do {
+            std::vector<std::string> cells(rest.size());
+            for (const std::size_t i : shown)
+                cells[i] = columns_[i].wraps ? take_line(rest[i], widths[i]) : std::exchange(rest[i], {});
+            add_line(cells);
+        } while (std::ranges::any_of(shown, [&](std::size_t i) { return !rest[i].empty(); }));
+    }
     return text;
 }
 

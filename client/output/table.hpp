@@ -19,6 +19,7 @@ class Table {
         std::size_t least = 0;  ///< may be cut to this many columns of the terminal; 0: it may not
         int dispensable = 0;    ///< the higher, the sooner it is left out; 0: never
         bool optional = false;  ///< left out if all its cells are empty
+        bool wraps = false;     ///< its cells continue on further lines instead of being cut
     };
 
     /// The last column may always be cut.
@@ -36,6 +37,11 @@ class Table {
     std::vector<Column> columns_;
     std::vector<std::vector<std::string>> rows_;
 };
+
+/// For reasons, advice and other text that is useless if it is cut.
+inline Table::Column wrapped_column(std::string title, bool optional = false) {
+    return {std::move(title), Table::kLeft, 20, 0, optional, true};
+}
 
 /// The first column of a table about daemons. Rows of a single daemon have no host.
 inline Table::Column host_column() {

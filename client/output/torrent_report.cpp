@@ -106,7 +106,7 @@ Table torrent_table(const remote::Rows& rows, std::int64_t now) {
                  {"STATE", Table::kLeft, 5},
                  {"LABEL", Table::kLeft, 6, 1, true},
                  {"NAME", Table::kLeft, 12},
-                 {"ERROR", Table::kLeft, 12, 0, true}});
+                 wrapped_column("ERROR", true)});
     for (const remote::TorrentRow& row : rows)
         table.add({row.host, std::to_string(row.id), remote::percent_text(row.done), format_size(row.size),
                    remote::rate_text(row.rate_down), remote::rate_text(row.rate_up),

@@ -48,12 +48,9 @@ std::string subnet_zone(const std::vector<Card>& cards, const std::vector<Kernel
     // Hosts with the same cards must choose alike, in whatever order their kernels list them.
     const auto rank = [&](const Card& card) {
         const auto network = shared_network(card, routes);
-        const bool has_gateway = std::ranges::any_of(routes, [&](const KernelRoute& route) {
-            return route.prefix_bits == 0 && route.interface == card.device();
-        });
         return std::tuple(!card.selected, !network, !card.has_carrier, !card.physical,
                           network && network->prefix_bits == 0, -card.mbit, card.address.is_v6(),
-                          is_public(card.address), !has_gateway, card.address);
+                          is_public(card.address), !has_default_route(routes, card.device()), card.address);
     };
     const auto best = std::ranges::min_element(cards, {}, rank);
     const auto network =

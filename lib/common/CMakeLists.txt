@@ -11,6 +11,7 @@ add_library(shoal_common STATIC
   net/ip_address.cpp
   net/ip_network.cpp
   net/kernel_routes.cpp
+  net/resolve_name.cpp
   net/socket_address.cpp
   net/tcp_health.cpp
   posix/child_process.cpp

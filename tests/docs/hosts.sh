@@ -94,3 +94,24 @@ add_fast_network() {
     tc qdisc add dev lan root tbf rate 2mbit burst 16kb latency 20ms || return
     timeout 60 sh -c 'until ip link show eth1 | grep -q "state UP"; do sleep 0.1; done'
 }
+
+# Until end_user_session, `shoal` runs as the ordinary user `me`, and logs in with the real ssh and sshd. The hosts do not have shoal.
+begin_user_session() {
+    local add_user="mkdir -m 755 /run/sshd /run/me && cp -r $HOSTS_DIR/ssh /run/me/.ssh && chown -R 61234 /run/me &&
+        sed -i '1i me:*:61234:61234::/run/me:/bin/sh' /etc/passwd"
+    mkdir "$HOSTS_DIR/ssh" && ssh-keygen -q -t ed25519 -N '' -f "$HOSTS_DIR/ssh/id_ed25519" || return
+    sed 's/^/* /' "$HOSTS_DIR/ssh/id_ed25519.pub" >"$HOSTS_DIR/ssh/known_hosts"
+    for i in 1 2 3 4 5; do printf 'Host gpu%s\nHostName 10.0.0.1%s\n' "$i" "$i"; done >"$HOSTS_DIR/ssh/config"
+    for i in 1 2 3 4 5; do
+        ssh "gpu$i" "$add_user && /usr/sbin/sshd -f /dev/null -h /run/me/.ssh/id_ed25519 -o StrictModes=no -o AuthorizedKeysFile=.ssh/id_ed25519.pub" || return
+    done
+    sh -c "$add_user" && install -D -t /run/bin "$SHOAL_BIN"/shoal{,-tracker} && pushd /run/me >/dev/null || return
+    # shellcheck disable=SC2317,SC2329 # the transcript calls it
+    shoal() { setpriv --reuid 61234 --regid 61234 --clear-groups env -i HOME=/run/me USER=me PATH=/run/bin:/usr/bin:/bin shoal "$@"; }
+}
+
+end_user_session() {
+    local tracker=(/run/me/.local/state/shoal-tracker/*.pid)
+    shoal fleet leave --hosts 'gpu[1-5]' --delete-content && unset -f shoal && popd >/dev/null &&
+        kill "$(cat "${tracker[0]}")" && flock "${tracker[0]}" true
+}

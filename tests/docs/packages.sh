@@ -6,6 +6,7 @@
 cat >"$HOSTS_DIR/bin/systemctl" <<'SCRIPT'
 #!/bin/bash
 set -e
+case $* in "cat shoal.service" | "enable --now shoal.service") exit ;; esac
 [ "$*" = "restart shoal" ]
 [ ! -e /run/shoal.pid ] || kill "$(cat /run/shoal.pid)"
 exec 9>/run/shoal.lock
@@ -28,7 +29,7 @@ install_on_every_machine() {
     # The first three commands hide any installation on the machine that runs the test.
     local install="mount -t tmpfs none /var/lib && rm -rf /etc/systemd/system/shoal.service.d && rmdir /srv/shoal &&
         install -D -m 644 $SHOAL_ROOT/examples/shoal-daemon.toml /etc/shoal/daemon.toml &&
-        sh $SHOAL_ROOT/packaging/debian/shoal.postinst configure && systemctl restart shoal"
+        sh $SHOAL_ROOT/packaging/debian/shoal.postinst configure && systemctl restart shoal && mkdir -p /run/systemd/system"
     sh -c "$install" || return
     for i in 1 2 3 4 5; do ssh "gpu$i" "$install" || return; done
     shoal-tracker --db :memory: </dev/null >"$HOSTS_DIR/services.log" 2>&1 &

@@ -8,6 +8,7 @@ add_library(shoal_follow STATIC
   follow_view.cpp
   follower.cpp
   freed_space.cpp
+  host_summary.cpp
   item_exchange.cpp
   kept_releases.cpp
   linked_tree.cpp
@@ -20,7 +21,8 @@ add_library(shoal_follow STATIC
   release_readers.cpp
   release_request.cpp
   space_shortage.cpp
-  trusted_head.cpp)
+  trusted_head.cpp
+  unfollowed_releases.cpp)
 target_link_libraries(shoal_follow
   PUBLIC shoal_daemon shoal_session shoal_receive shoal_manifest shoal_client_channels
   PRIVATE shoal_warnings nlohmann_json::nlohmann_json)

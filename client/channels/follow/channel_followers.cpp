@@ -10,6 +10,7 @@
 #include "channel/release_item.hpp"
 #include "channel/wave.hpp"
 #include "client/channels/follow/follow_options.hpp"
+#include "client/channels/follow/host_summary.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/content/file_copy.hpp"
@@ -45,7 +46,7 @@ ChannelFollowers::ChannelFollowers(Engine& engine, client::Swarm& swarm, const f
       host_(store_.host_id(host_name_)),
       random_(std::move(random)),
       fleet_(std::move(fleet)),
-      http_(0, fleet_.authorizer()) {}
+      http_(fleet_.authorizer(), [this] { return host_summary(engine_, host_, host_name_); }) {}
 
 ChannelFollowers::~ChannelFollowers() = default;
 
@@ -96,12 +97,13 @@ bool ChannelFollowers::update_trackers(Followed& one) {
 }
 
 std::vector<int> ChannelFollowers::file_descriptors() const {
-    return {http_.file_descriptor(), hooks_.file_descriptor(), jobs_.file_descriptor()};
+    std::vector<int> all = http_.file_descriptors();
+    all.insert(all.end(), {hooks_.file_descriptor(), jobs_.file_descriptor()});
+    return all;
 }
 
 void ChannelFollowers::work(Time now) {
-    if (followed_.empty() && departures_.empty()) return;
-    for (const fetch::HttpLoop::News& news : http_.take()) {
+    for (const fetch::HttpLoop::News& news : http_.take(now)) {
         departures_.take(news, now);
         for (auto& [name, one] : followed_) take(one, news, now);
     }
@@ -128,9 +130,19 @@ void ChannelFollowers::work(Time now) {
         one.follower->look();
         report(one, now, false);
     }
+    http_.flush(now);
+}
+
+void ChannelFollowers::report_host(Time now) {
+    // This is sooner than a channel's own periodic report would be.
+    next_host_report_ =
+        now + std::chrono::duration_cast<Time::duration>(client::kReportInterval * (0.5 + 0.1 * random_()));
+    for (const std::string& tracker : fleet_.trackers({})) http_.report_host(tracker);
+    for (auto& [name, one] : followed_) one.reports->advance(now);
 }
 
 void ChannelFollowers::tick(Time now) {
+    if (now >= next_host_report_) report_host(now);
     for (auto& [name, one] : followed_) {
         update_trackers(one);
         for (const auto& feed : one.feeds) feed->tick(now);
@@ -141,6 +153,7 @@ void ChannelFollowers::tick(Time now) {
     }
     items_.tick(now);
     departures_.tick(now);
+    http_.flush(now);
 }
 
 void ChannelFollowers::report(Followed& one, Time now, bool all) {
@@ -303,6 +316,7 @@ void ChannelFollowers::follow(const FollowRequest& request) {
 void ChannelFollowers::stop(Followed& one) {
     one.leaving = true;
     one.follower->leave();
+    if (!one.follower->record().releases.all().empty()) store_.save_unfollowed(one.follower->record());
     items_.pass_on(one.follower->name(), {});
     one.package->cancel();
 }

@@ -16,9 +16,11 @@
 #include "client/channels/follow/follower.hpp"
 #include "client/channels/follow/item_exchange.hpp"
 #include "client/channels/follow/package_fetch.hpp"
+#include "client/channels/follow/unfollowed_releases.hpp"
 #include "client/channels/tracker_api/head_feed.hpp"
 #include "client/channels/tracker_api/host_reports.hpp"
 #include "client/channels/tracker_api/root_feed.hpp"
+#include "client/channels/tracker_api/tracker_links.hpp"
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
@@ -54,6 +56,10 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void follow(const FollowRequest& request) override;
     void unfollow(std::string_view channel) override;
     [[nodiscard]] std::vector<FollowView> followed() const override;
+    [[nodiscard]] HostView host() const override { return {host_, http_.report_failure()}; }
+    std::vector<UnfollowedRelease> clean(std::string_view channel, ReleaseDeletion deletion) override {
+        return clean_unfollowed(store_, channel, deletion);
+    }
     void say(std::string_view channel, std::vector<std::string> items) override;
     std::string take_bundle(const std::string& bytes, const std::string& content) override;
 
@@ -92,6 +98,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
     void replace_host_id();
+    /// Makes the periodic reports due: of the host itself, and of all channels.
+    void report_host(Time now);
     /// Listens again if the root or the fleet file names other trackers now.
     /// @return whether it does
     bool update_trackers(Followed& one);
@@ -129,7 +137,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     std::string instance_ = random_id();
     std::function<double()> random_;
     client::FleetAccess fleet_;
-    fetch::HttpLoop http_;
+    client::TrackerLinks http_;
+    Time next_host_report_{};
     HookRunner hooks_;
     client::FileJobs jobs_;
     std::int64_t last_job_ = 0;

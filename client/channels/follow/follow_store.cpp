@@ -32,6 +32,10 @@ std::string file_name(std::string_view channel, std::string_view ending) {
     return name.append(ending);
 }
 
+std::string unfollowed_name(const FollowRecord& record) {
+    return hex(channel::view(channel::sha256(record.folder))).append(FollowStore::kUnfollowed);
+}
+
 void remove_file(const fs::path& path) {
     std::error_code error;
     fs::remove(path, error);
@@ -46,11 +50,11 @@ FollowStore::FollowStore(const fs::path& state_folder) : folder_(state_folder / 
     ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
 }
 
-std::vector<FollowRecord> FollowStore::load() const {
+std::vector<FollowRecord> FollowStore::load(std::string_view extension) const {
     std::vector<FollowRecord> records;
     for (const std::string& name : list_directory(folder_)) {
         const fs::path file = folder_ / name;
-        if (file.extension() != ".json") continue;
+        if (file.extension() != extension) continue;
         try {
             records.push_back(read_follow_record(read_file(file, kMostBytes)));
         } catch (const std::exception& failure) {
@@ -71,6 +75,19 @@ void FollowStore::remove(std::string_view channel) const {
     remove_file(folder_ / file_name(channel, ".json"));
     remove_hooks(channel);
     sync_folder(folder_);
+}
+
+void FollowStore::save_unfollowed(const FollowRecord& record) const {
+    try {
+        write_file_atomically(folder_ / unfollowed_name(record), write_record(record), Overwrite::kYes, 0640);
+    } catch (const Error& failure) {
+        log::warning("'shoal clean' will not find these releases",
+                     {{"directory", record.folder}, {"why", failure.what()}});
+    }
+}
+
+void FollowStore::forget_unfollowed(const FollowRecord& record) const {
+    remove_file(folder_ / unfollowed_name(record));
 }
 
 FollowHooks FollowStore::hooks(std::string_view channel) const {

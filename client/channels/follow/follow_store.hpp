@@ -19,7 +19,12 @@ class FollowStore {
     explicit FollowStore(const std::filesystem::path& state_folder);
 
     /// By name.
-    [[nodiscard]] std::vector<FollowRecord> load() const;
+    [[nodiscard]] std::vector<FollowRecord> load(std::string_view extension = ".json") const;
+    /// The records of directories that a channel has used, until their releases are deleted.
+    static constexpr std::string_view kUnfollowed = ".unfollowed";
+    /// A failure is only logged.
+    void save_unfollowed(const FollowRecord& record) const;
+    void forget_unfollowed(const FollowRecord& record) const;
     void save(std::string_view channel, const FollowRecord& record) const;
     void remove(std::string_view channel) const;
 

@@ -58,6 +58,7 @@ class ReleaseFolders {
     [[nodiscard]] std::filesystem::path hide(std::string_view release) const;
     /// What a daemon that was killed has left hidden.
     [[nodiscard]] std::vector<std::filesystem::path> hidden() const;
+    void remove_stale_markers() const;
 
   private:
     void point_link_to(std::string_view content) const;
@@ -71,7 +72,6 @@ class ReleaseFolders {
     /// Where the name of a tree's release is recorded.
     [[nodiscard]] std::filesystem::path tree_marker(const std::filesystem::path& tree) const;
     void mark_tree(const std::filesystem::path& tree, const std::string& release) const;
-    void remove_stale_markers() const;
 
     std::filesystem::path folder_;
     Placement placement_;

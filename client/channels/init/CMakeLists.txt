@@ -1,2 +1,2 @@
-add_library(shoal_init STATIC fleet_setup.cpp)
+add_library(shoal_init STATIC fleet_setup.cpp tracker_address.cpp)
 target_link_libraries(shoal_init PUBLIC shoal_client_fleet PRIVATE shoal_publish shoal_warnings)

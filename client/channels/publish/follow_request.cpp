@@ -157,6 +157,15 @@ remote::Replies<json> follow_channel(const FollowOptions& options) {
     });
 }
 
+json delete_unfollowed(remote::Rpc& daemon, const std::string& name) {
+    json releases = daemon.call("channel-clean", {{"name", name}, {"delete", "all"}}).at("releases");
+    for (const json& one : releases)
+        if (const std::string kept = one.at("kept"); !kept.empty())
+            throw Error(ExitCode::kFileSystem, one.at("path").get<std::string>(),
+                        "is not deleted, because " + kept, "run this command again afterwards");
+    return releases;
+}
+
 ChannelRequest import_request(const fs::path& path, const fs::path& content, const remote::RpcTargets& rpc,
                               const FleetAccess& fleet) {
     const std::string bytes = load_bundle(path, fleet);

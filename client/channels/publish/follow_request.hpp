@@ -37,6 +37,11 @@ struct ChannelRequest {
 /// state directory first, and taken back if the call fails. Throws Error.
 remote::Replies<nlohmann::json> follow_channel(const FollowOptions& options);
 
+/// Deletes the releases that an unfollowed channel has left, and returns their list. Throws Error if one is
+/// in use.
+/// @param name  empty: of all such channels
+nlohmann::json delete_unfollowed(remote::Rpc& daemon, const std::string& name);
+
 /// For channel-import, with which a daemon validates a bundle as if a tracker had sent it. Throws Error.
 /// @param path  of what export_channel() has written, or an http(s) URL
 /// @param content  of the release, on the daemon's machine; empty: it comes from peers

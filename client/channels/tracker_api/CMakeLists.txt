@@ -7,6 +7,7 @@ add_library(shoal_client_channels STATIC
   rollout_waves.cpp
   root_feed.cpp
   said_head.cpp
+  tracker_links.cpp
   watcher_heartbeat.cpp)
 target_link_libraries(shoal_client_channels
   PUBLIC shoal_channel shoal_client_fleet

@@ -106,6 +106,11 @@ void HostReports::tell(const HostReport& report, Time now) {
     }
 }
 
+void HostReports::advance(Time now) {
+    for (Tracker& tracker : trackers_)
+        if (tracker.status == kTaken && tracker.pause == kReportInterval) tracker.again_at = now;
+}
+
 void HostReports::repeat_to(std::size_t tracker) {
     trackers_.at(tracker).again_at = {};
     trackers_.at(tracker).uploaded.reset();

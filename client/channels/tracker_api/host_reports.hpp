@@ -62,6 +62,8 @@ class HostReports {
     /// Whether tell() would send a report even if nothing has changed.
     [[nodiscard]] bool is_due(Time now) const;
     void tell(const HostReport& report, Time now);
+    /// Makes the next periodic report due now, so that those of all channels travel together.
+    void advance(Time now);
     /// Makes the next report due at once, for a tracker that may have been restarted.
     void repeat_to(std::size_t tracker);
     /// Sends a release to each tracker that has asked for one in answer to a report.

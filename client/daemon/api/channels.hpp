@@ -76,6 +76,20 @@ struct FollowView {
     std::int64_t root_expires = 0;   ///< Unix seconds
 };
 
+enum class ReleaseDeletion { kNone, kOld, kAll };
+
+struct UnfollowedRelease {
+    std::string channel;
+    std::string path;
+    std::string kept{};  ///< why it is not to be deleted; empty: nothing needs it
+};
+
+/// This host as the trackers know it.
+struct HostView {
+    std::string id;
+    std::string report_failure;  ///< empty: a tracker has accepted its last report
+};
+
 /// The channels that this machine follows, as the control protocol sees them. Called from one thread. What
 /// cannot be done is an Error whose text the user reads.
 class Channels {
@@ -87,6 +101,10 @@ class Channels {
     /// Its releases stay where they are, and are served no more.
     virtual void unfollow(std::string_view channel) = 0;
     [[nodiscard]] virtual std::vector<FollowView> followed() const = 0;  ///< by name
+    [[nodiscard]] virtual HostView host() const = 0;
+    /// Returns the releases that unfollowed channels have left, including those that it deletes.
+    /// @param channel  empty: all of them
+    virtual std::vector<UnfollowedRelease> clean(std::string_view channel, ReleaseDeletion deletion) = 0;
 
     /// What a publisher on this machine has signed, as mutable items of BEP 44: it goes to the DHT and to
     /// peers.

@@ -76,6 +76,7 @@ struct SessionTotals {
 };
 
 struct SessionStats {
+    std::string problem;  ///< of the state directory, or of a torrent that is no release; empty: none
     int torrents = 0;
     int paused = 0;
     int active = 0;

@@ -76,6 +76,25 @@ json channel_unfollow(Channels& channels, const json& arguments) {
     return nullptr;
 }
 
+json channel_clean(Channels& channels, const json& arguments) {
+    const std::string which = text_argument(arguments, "delete").value_or("none");
+    if (which != "none" && which != "old" && which != "all")
+        throw Error(ExitCode::kUsage, "delete", "must be none, old or all");
+    const ReleaseDeletion deletion = which == "all"   ? ReleaseDeletion::kAll
+                                     : which == "old" ? ReleaseDeletion::kOld
+                                                      : ReleaseDeletion::kNone;
+    json list = json::array();
+    for (const UnfollowedRelease& one :
+         channels.clean(text_argument(arguments, "name").value_or(""), deletion))
+        list.push_back({{"channel", one.channel}, {"path", one.path}, {"kept", one.kept}});
+    return {{"releases", std::move(list)}};
+}
+
+json host_get(Channels& channels, const json&) {
+    const HostView host = channels.host();
+    return {{"id", host.id}, {"reportFailure", host.report_failure}};
+}
+
 json channel_say(Channels& channels, const json& arguments) {
     std::vector<std::string> items;
     for (const std::string& text : texts_argument(arguments, "items").value_or(std::vector<std::string>())) {
@@ -102,11 +121,11 @@ json channel_get(Channels& channels, const json&) {
 }  // namespace
 
 ChannelMethod find_channel_method(const std::string& name) {
-    static const std::unordered_map<std::string, ChannelMethod> table{{"channel-follow", channel_follow},
-                                                                      {"channel-unfollow", channel_unfollow},
-                                                                      {"channel-say", channel_say},
-                                                                      {"channel-import", channel_import},
-                                                                      {"channel-get", channel_get}};
+    static const std::unordered_map<std::string, ChannelMethod> table{
+        {"channel-follow", channel_follow}, {"channel-unfollow", channel_unfollow},
+        {"channel-clean", channel_clean},   {"host-get", host_get},
+        {"channel-say", channel_say},       {"channel-import", channel_import},
+        {"channel-get", channel_get}};
     const auto found = table.find(name);
     return found == table.end() ? nullptr : found->second;
 }

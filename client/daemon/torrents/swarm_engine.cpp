@@ -391,7 +391,13 @@ void SwarmEngine::change_session(const SessionChange& change) {
 SessionStats SwarmEngine::stats() const {
     SessionStats stats;
     stats.torrents = static_cast<int>(parts_.torrents.size());
-    for (const auto& [number, torrent] : parts_.torrents) stats.paused += torrent->activity.paused ? 1 : 0;
+    stats.problem = state_trouble();
+    for (const auto& [number, torrent] : parts_.torrents) {
+        stats.paused += torrent->activity.paused ? 1 : 0;
+        if (stats.problem.empty() && torrent->trouble == TroubleKind::kLocal &&
+            torrent->record.role != TorrentRole::kRelease)
+            stats.problem = torrent->record.name + ": " + torrent->trouble_text;
+    }
     const Rates rates = parts_.traffic.rates();
     stats.rate_down = rates.down;
     stats.rate_up = rates.up;

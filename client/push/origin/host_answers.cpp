@@ -84,14 +84,7 @@ bool HostAnswers::send_content(std::size_t host, HostStatus& status, Awaited wha
 
 bool HostAnswers::send_program(std::size_t host, const std::string& system, Awaited what,
                                std::optional<Failed>& failure) try {
-    if (what == Awaited::kArchive) {
-        const RelayPayload* const archive = installer_.archive(system);
-        if (archive != nullptr) broadcasts_.send_payload(host, *archive);
-        return archive != nullptr;
-    }
-    const SharedBytes* const id = installer_.program_id(system);
-    if (id != nullptr) connections_[host]->send(*id);
-    return id != nullptr;
+    return installer_.send(what == Awaited::kArchive, system, host, connections_, broadcasts_);
 } catch (const Error&) {
     // Without --install, the other hosts do not depend on the search for an installed copy.
     if (what == Awaited::kProgramId) failure = launches_.missing_program(host);

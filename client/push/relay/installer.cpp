@@ -24,7 +24,8 @@ RelayPayload archive_payload(PortableArchive archive) {
 
 }  // namespace
 
-Installer::Installer(const std::vector<std::string>& archives, const WakeEvent& wake) : wake_(wake) {
+Installer::Installer(const std::vector<std::string>& archives, const WakeEvent& wake, ArchiveContent content)
+    : wake_(wake), content_(content) {
     for (const std::string& path : archives) {
         ArchiveFile file = read_archive_file(path);
         Answers& answers = systems_["Linux " + file.machine];
@@ -62,13 +63,25 @@ const Value* Installer::prepare(Answer<Value>& answer, Work work) {
     return answer.value ? &*answer.value : nullptr;
 }
 
+bool Installer::send(bool whole_archive, const std::string& system, std::size_t host,
+                     const HostConnections& connections, Broadcasts& broadcasts) {
+    if (whole_archive) {
+        const RelayPayload* const payload = archive(system);
+        if (payload != nullptr) broadcasts.send_payload(host, *payload);
+        return payload != nullptr;
+    }
+    const SharedBytes* const id = program_id(system);
+    if (id != nullptr) connections[host]->send(*id);
+    return id != nullptr;
+}
+
 const SharedBytes* Installer::program_id(const std::string& system) {
     return prepare(systems_.at(system).program_id, [] { return shared_bytes(running_program_id() + "\n"); });
 }
 
 const RelayPayload* Installer::archive(const std::string& system) {
     return prepare(systems_.at(system).archive,
-                   [] { return archive_payload(portable_archive(ArchiveContent::kShoalOnly)); });
+                   [content = content_] { return archive_payload(portable_archive(content)); });
 }
 
 }  // namespace shoal::client::push

@@ -190,8 +190,12 @@ std::string read_private_text(const std::filesystem::path& path) {
 
 }  // namespace
 
+FleetFile parse_fleet_file(const std::string& text, const std::string& name) {
+    return FleetFileParser(name).parse(text);
+}
+
 FleetFile read_fleet_file(const std::filesystem::path& path) {
-    return FleetFileParser(path.string()).parse(read_private_text(path));
+    return parse_fleet_file(read_private_text(path), path);
 }
 
 std::string fleet_file_text(const FleetFile& file) {

@@ -40,6 +40,8 @@ struct FleetFile {
 /// Throws Error: kFileSystem, or kUsage for wrong permissions and, with the line number, for wrong content.
 /// No message quotes the content.
 FleetFile read_fleet_file(const std::filesystem::path& path);
+/// @param name  for messages
+FleetFile parse_fleet_file(const std::string& text, const std::string& name);
 std::string fleet_file_text(const FleetFile& file);
 
 /// Returns "http://HOST:PORT/announce" for such a URL with or without its path, and nothing for other text.

@@ -1,6 +1,7 @@
 #include "common/fleet/watched_fleet.hpp"
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <string>
@@ -8,13 +9,35 @@
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/user_directories.hpp"
 
 namespace shoal::fleet {
 
+namespace {
+
+/// Empty for root, whose HOME may be that of another user, and for a user without a home.
+std::filesystem::path user_fleet_path() {
+    const std::filesystem::path configuration =
+        ::geteuid() == 0 ? "" : user_directory("XDG_CONFIG_HOME", ".config");
+    return configuration.empty() ? "" : configuration / "shoal" / kFileName;
+}
+
+}  // namespace
+
+std::filesystem::path default_fleet_path() {
+    const std::filesystem::path own = user_fleet_path();
+    return ::access(own.c_str(), F_OK) == 0 ? own : std::filesystem::path(kDefaultDirectory) / kFileName;
+}
+
+std::filesystem::path writable_fleet_path() {
+    const std::filesystem::path usual = default_fleet_path();
+    const std::filesystem::path own = user_fleet_path();
+    return own.empty() || ::access(usual.parent_path().c_str(), W_OK) == 0 ? usual : own;
+}
+
 WatchedFleet::WatchedFleet(const std::filesystem::path& option) {
     if (option == "none") return;
-    path_ = option.empty() ? std::filesystem::path(kDefaultDirectory) / kFileName
-                           : std::filesystem::absolute(option);
+    path_ = option.empty() ? default_fleet_path() : std::filesystem::absolute(option);
     if (option.empty() && !file_exists()) return;
     const Lock lock(mutex_);
     seen_ = stamp();

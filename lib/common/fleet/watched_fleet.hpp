@@ -11,8 +11,13 @@
 namespace shoal::fleet {
 
 inline constexpr const char* kOptionHelp =
-    "Use this fleet file, which keeps outsiders out; 'none' uses no file; default: /etc/shoal/fleet.toml, if "
-    "it exists";
+    "Use this fleet file, which keeps outsiders out; 'none' uses no file; default: "
+    "~/.config/shoal/fleet.toml or /etc/shoal/fleet.toml, if one exists";
+
+/// Returns the user's own fleet file if that exists, and otherwise the machine's.
+std::filesystem::path default_fleet_path();
+/// Returns where this user puts a new fleet file: with the machine's if that is permitted.
+std::filesystem::path writable_fleet_path();
 
 /// The current content of a fleet file. Once it has a fleet, it never returns to having none. Thread-safe.
 class WatchedFleet {

@@ -1,5 +1,6 @@
 #include "common/net/kernel_routes.hpp"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
@@ -55,6 +56,12 @@ std::vector<KernelRoute> parse_routes(const std::string& v4, const std::string& 
         add(row[9], IpAddress::v6(bytes), route_number(row[1]));
     }
     return routes;
+}
+
+bool has_default_route(const std::vector<KernelRoute>& routes, const std::string& interface) {
+    return std::ranges::any_of(routes, [&](const KernelRoute& route) {
+        return route.prefix_bits == 0 && route.interface == interface;
+    });
 }
 
 std::vector<KernelRoute> kernel_routes() {

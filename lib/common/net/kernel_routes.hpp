@@ -19,4 +19,6 @@ std::vector<KernelRoute> parse_routes(const std::string& v4, const std::string& 
 /// Returns the routes of this network namespace, or none without /proc.
 std::vector<KernelRoute> kernel_routes();
 
+bool has_default_route(const std::vector<KernelRoute>& routes, const std::string& interface);
+
 }  // namespace shoal

@@ -18,6 +18,8 @@ class FakeChannels : public Channels {
     void follow(const FollowRequest& request) override { requests.push_back(request); }
     void unfollow(std::string_view channel) override { left.emplace_back(channel); }
     std::vector<FollowView> followed() const override { return views; }
+    HostView host() const override { return {}; }
+    std::vector<UnfollowedRelease> clean(std::string_view, ReleaseDeletion) override { return {}; }
     void say(std::string_view, std::vector<std::string>) override {}
     std::string take_bundle(const std::string&, const std::string&) override { return {}; }
 };

@@ -26,6 +26,8 @@ HOME = "/run/home"
 TMPDIR = "/run/tmp"
 BIN = "/run/bin"
 PATH = f"{BIN}:/usr/bin:/bin"
+USER = "ordinary"  # an account without privileges, which has the same HOME
+_USER_ID = 61234
 
 # Process 1 of a host. It reaps orphans, and the kernel kills the host's other processes when its input ends.
 _INIT = """
@@ -119,6 +121,12 @@ class SshHost:
     def install_shoal(self):
         (self.directory / "bin" / "shoal").symlink_to(os.path.abspath(program("shoal")))
 
+    def hand_to_user(self, *programs):
+        """Makes USER the owner of the host's directories. The `programs` are copied, because it may be unable to reach the build."""
+        for name in programs:
+            shutil.copy(program(name), self.directory / "bin")
+        run([tool("chown"), "-R", _USER_ID, *(self.directory / name for name in ("home", "disk", "tmp"))]).check_returncode()
+
     def start_sshd(self):
         self.sshd = Background([tool("sshd"), "-D", "-e", "-f", f"{HOME}/.ssh/sshd_config"], self.directory / "sshd.log", self)
         self.daemons.append(self.sshd)
@@ -183,11 +191,17 @@ class Cluster:
         self._stack.close()
 
 
+def as_user(*args):
+    """The command line that runs `args` as USER, with the variables of a login."""
+    return [tool("setpriv"), f"--reuid={_USER_ID}", f"--regid={_USER_ID}", "--clear-groups", tool("env"), "-i", f"HOME={HOME}",
+            f"USER={USER}", f"TMPDIR={TMPDIR}", f"PATH={PATH}:{HOME}/.local/bin", *args]
+
+
 def write_accounts(etc, addresses):
     """Creates the directory `etc`, with the files that replace those of /etc. `addresses` is by host name."""
     etc.mkdir(parents=True)
     users = [line for line in pathlib.Path("/etc/passwd").read_text().splitlines(True) if not line.startswith("root:")]
-    (etc / "passwd").write_text("".join([f"root:*:0:0:root:{HOME}:/bin/sh\n", *users]))
+    (etc / "passwd").write_text("".join([f"root:*:0:0:root:{HOME}:/bin/sh\n", f"{USER}:*:{_USER_ID}:{_USER_ID}::{HOME}:/bin/sh\n", *users]))
     (etc / "shadow").touch()  # sshd refuses an account that is locked there
     (etc / "nsswitch.conf").write_text("passwd: files\ngroup: files\nhosts: files\n")
     (etc / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{address} {name}\n" for name, address in addresses.items()))

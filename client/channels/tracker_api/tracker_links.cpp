@@ -1,0 +1,203 @@
+#include "client/channels/tracker_api/tracker_links.hpp"
+
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
+
+namespace shoal::client {
+
+namespace {
+
+constexpr std::size_t kMaxMergedBytes = 4 << 20;
+constexpr std::chrono::minutes kUnmergedFor{1};
+
+/// An older tracker, or a proxy in front of one, refuses the route itself.
+bool refuses_route(const TrackerLinks::News& news) {
+    return news.over && !news.error && news.head.status >= 400 && news.head.status != 401 &&
+           news.head.status <= 501;
+}
+
+fetch::HttpRequest hosts_request(const std::string& server, const std::string& query,
+                                 const nlohmann::json& body) {
+    fetch::HttpRequest request = fetch::TrackerApi{server}.request("POST", "hosts" + query);
+    request.body = dump_json(body);
+    request.headers = {"Content-Type: application/json"};
+    return request;
+}
+
+TrackerLinks::News news_for(fetch::HttpRequests::Id id, TrackerLinks::News news, std::string body) {
+    news.id = id;
+    news.body = std::move(body);
+    return news;
+}
+
+}  // namespace
+
+TrackerLinks::TrackerLinks(const fetch::Authorize& authorize, std::function<nlohmann::json()> describe_host)
+    : describe_host_(std::move(describe_host)),
+      direct_{fetch::HttpLoop(0, authorize)},
+      limited_{fetch::HttpLoop(1, authorize)} {}
+
+bool TrackerLinks::merge(fetch::HttpRequest& request, std::string_view query,
+                         std::map<Id, Merged> Link::*into) {
+    constexpr std::string_view kChannels = "/api/v1/channels/";
+    const std::string url = request.url;
+    const std::size_t path = url.find(kChannels);
+    if (path == std::string::npos || !url.ends_with(query)) return false;
+    Link& link = links_[url.substr(0, path)];
+    const std::size_t name = path + kChannels.size();
+    (link.*into)[last_] = {url.substr(name, url.size() - query.size() - name), std::move(request)};
+    if (into == &Link::listeners) link.has_new_listener = true;
+    return true;
+}
+
+TrackerLinks::Id TrackerLinks::ask(fetch::HttpRequest request, std::size_t most) {
+    ++last_;
+    if (!merge(request, "?host", &Link::reports))
+        limited_.callers[limited_.http.ask(std::move(request), most)] = last_;
+    return last_;
+}
+
+TrackerLinks::Id TrackerLinks::listen(fetch::HttpRequest request) {
+    ++last_;
+    if (!merge(request, "?events", &Link::listeners))
+        direct_.callers[direct_.http.listen(std::move(request))] = last_;
+    return last_;
+}
+
+void TrackerLinks::cancel(Id id) {
+    for (auto& [server, link] : links_) {
+        link.listeners.erase(id);
+        link.reports.erase(id);
+    }
+    for (Loop* const loop : {&direct_, &limited_}) {
+        std::erase_if(loop->callers, [&](const auto& caller) {
+            if (caller.second == id) loop->http.cancel(caller.first);
+            return caller.second == id;
+        });
+    }
+}
+
+void TrackerLinks::report_host(const std::string& announce_url) {
+    links_[fetch::TrackerApi{announce_url}.server()].report_is_due = true;
+}
+
+std::string TrackerLinks::report_failure() const {
+    for (const auto& [server, link] : links_)
+        if (link.failure.empty()) return {};
+    return links_.empty() ? "it knows no tracker" : links_.begin()->second.failure;
+}
+
+void TrackerLinks::flush(Time now) {
+    for (auto& [server, link] : links_) {
+        if (now < link.unmerged_until) {
+            for (auto& [id, one] : std::exchange(link.listeners, {}))
+                direct_.callers[direct_.http.listen(std::move(one.request))] = id;
+            for (auto& [id, one] : std::exchange(link.reports, {}))
+                direct_.callers[direct_.http.ask(std::move(one.request), kMaxMergedBytes)] = id;
+            link.report_is_due = false;
+        }
+        if (std::exchange(link.has_new_listener, false) || link.listeners.empty()) open_stream(server, link);
+        if (link.request == 0 && (link.report_is_due || !link.reports.empty())) send_reports(server, link);
+    }
+}
+
+void TrackerLinks::open_stream(const std::string& server, Link& link) {
+    if (link.stream != 0) direct_.http.cancel(std::exchange(link.stream, 0));
+    link.events.clear();
+    std::vector<std::string> names;
+    for (const auto& [id, one] : link.listeners) names.push_back(one.channel);
+    if (!names.empty()) link.stream = direct_.http.listen(hosts_request(server, "?events", names));
+}
+
+void TrackerLinks::send_reports(const std::string& server, Link& link) {
+    constexpr std::size_t kMaxReports = 100;  // well within a tracker's limit for a body
+    nlohmann::json body = describe_host_();
+    for (const auto& [id, one] : link.reports) {
+        if (link.batch.size() == kMaxReports) break;
+        link.batch.push_back(id);
+        body["reports"].push_back({{"channel", one.channel}, {"body", one.request.body}});
+    }
+    fetch::HttpRequest request = hosts_request(server, "", body);
+    request.timeout = std::chrono::seconds(10);
+    link.request = direct_.http.ask(std::move(request), kMaxMergedBytes);
+    link.report_is_due = false;
+}
+
+std::vector<TrackerLinks::News> TrackerLinks::take(Time now) {
+    std::vector<News> all;
+    for (Loop* const loop : {&direct_, &limited_}) {
+        for (News& news : loop->http.take()) {
+            if (const auto caller = loop->callers.find(news.id); caller != loop->callers.end()) {
+                news.id = caller->second;
+                if (news.over) loop->callers.erase(caller);
+                all.push_back(std::move(news));
+                continue;
+            }
+            for (auto& [server, link] : links_) {
+                if (loop == &direct_ && news.id == link.stream) take_events(link, news, now, all);
+                if (loop == &direct_ && news.id == link.request) take_answers(link, news, now, all);
+            }
+        }
+    }
+    return all;
+}
+
+void TrackerLinks::take_events(Link& link, const News& news, Time now, std::vector<News>& all) {
+    constexpr std::string_view kBegin = "event: heads\ndata: ";
+    link.events += news.body;
+    for (std::size_t end = 0; (end = link.events.find("\n\n")) != std::string::npos;
+         link.events.erase(0, end + 2)) {
+        if (!link.events.starts_with(kBegin)) continue;
+        const nlohmann::json heads =
+            try_parse_json(std::string_view(link.events).substr(kBegin.size(), end - kBegin.size()));
+        std::erase_if(link.listeners, [&](const auto& listener) {
+            const auto head = heads.find(listener.second.channel);
+            if (head == heads.end()) return false;
+            News& own = all.emplace_back(
+                news_for(listener.first, {}, "event: head\ndata: " + dump_json(*head) + "\n\n"));
+            if (!head->is_null()) return false;
+            own.head.status = 404;
+            own.head.reason = "404 Not Found";
+            return own.over = true;
+        });
+    }
+    if (link.events.size() > kMaxMergedBytes) link.events.clear();
+    if (!news.over) return;
+    link.stream = 0;
+    if (refuses_route(news))
+        link.unmerged_until = now + kUnmergedFor;
+    else
+        for (const auto& [id, one] : std::exchange(link.listeners, {})) all.push_back(news_for(id, news, {}));
+}
+
+void TrackerLinks::take_answers(Link& link, const News& news, Time now, std::vector<News>& all) {
+    link.request = 0;
+    link.failure = news.error                ? news.error->what()
+                   : news.head.status == 200 ? ""
+                                             : "the tracker answers " + news.head.reason;
+    const std::vector<Id> batch = std::exchange(link.batch, {});
+    if (refuses_route(news)) {
+        link.failure += ": upgrade shoal-tracker";
+        link.unmerged_until = now + kUnmergedFor;
+        return;
+    }
+    const nlohmann::json body = try_parse_json(news.body);
+    for (std::size_t at = 0; at < batch.size(); ++at) {
+        if (link.reports.erase(batch[at]) == 0) continue;
+        News& own = all.emplace_back(news_for(batch[at], news, {}));
+        if (!link.failure.empty()) continue;
+        try {
+            body.at("answers").at(at).at("body").get_to(own.body);
+            body.at("answers").at(at).at("status").get_to(own.head.status);
+        } catch (const nlohmann::json::exception&) {
+            own.error = Error(ExitCode::kFailed, "the tracker", "its answer to a report is malformed");
+        }
+    }
+}
+
+}  // namespace shoal::client

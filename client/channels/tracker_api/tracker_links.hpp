@@ -1,0 +1,79 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "common/fetch/http_loop.hpp"
+
+namespace shoal::client {
+
+/// Carries the requests of all followed channels over few connections. For each tracker, it merges the
+/// HeadFeeds' streams into one, and sends the HostReports together with the host's own report. Each caller
+/// still gets the answers that its own request would have got. A tracker without /api/v1/hosts gets the
+/// requests as they are.
+class TrackerLinks final : public fetch::HttpRequests {
+  public:
+    using News = fetch::HttpLoop::News;
+    using Time = std::chrono::steady_clock::time_point;
+
+    /// @param describe_host  returns the host's own report
+    TrackerLinks(const fetch::Authorize& authorize, std::function<nlohmann::json()> describe_host);
+
+    Id ask(fetch::HttpRequest request, std::size_t most) override;
+    Id listen(fetch::HttpRequest request) override;
+    void cancel(Id id) override;
+
+    /// Makes flush() send the host's own report to this tracker, even if no channel has one.
+    void report_host(const std::string& announce_url);
+    /// Sends what has been asked for since the last call.
+    void flush(Time now);
+    std::vector<News> take(Time now);
+
+    [[nodiscard]] std::vector<int> file_descriptors() const {
+        return {direct_.http.file_descriptor(), limited_.http.file_descriptor()};
+    }
+    /// Returns why no tracker has accepted the host's last report, or nothing if one has.
+    [[nodiscard]] std::string report_failure() const;
+
+  private:
+    struct Loop {
+        fetch::HttpLoop http;
+        std::map<Id, Id> callers{};  ///< of requests that were passed on, by the loop's id
+    };
+    struct Merged {
+        std::string channel;
+        fetch::HttpRequest request;
+    };
+    struct Link {
+        std::map<Id, Merged> listeners;
+        std::map<Id, Merged> reports;  ///< until they are answered
+        std::vector<Id> batch;         ///< those in the request that is in flight
+        Id stream = 0;
+        Id request = 0;
+        std::string events;  ///< what has arrived of the next one
+        bool has_new_listener = false;
+        bool report_is_due = false;
+        Time unmerged_until{};
+        std::string failure = "no tracker has answered yet";
+    };
+
+    /// Returns false unless the URL is that of a channel, with this query.
+    bool merge(fetch::HttpRequest& request, std::string_view query, std::map<Id, Merged> Link::*into);
+    void open_stream(const std::string& server, Link& link);
+    void send_reports(const std::string& server, Link& link);
+    static void take_events(Link& link, const News& news, Time now, std::vector<News>& all);
+    static void take_answers(Link& link, const News& news, Time now, std::vector<News>& all);
+
+    std::function<nlohmann::json()> describe_host_;
+    Loop direct_;                        ///< for streams and reports, which must not wait
+    Loop limited_;                       ///< for roots and manifests
+    std::map<std::string, Link> links_;  ///< by SCHEME://AUTHORITY
+    Id last_ = 0;
+};
+
+}  // namespace shoal::client
