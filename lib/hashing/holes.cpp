@@ -35,12 +35,23 @@ bool HoleFinder::is_hole(std::uint64_t offset, std::uint64_t bytes) {
         const std::uint64_t part = std::min(end, content_.offset(file + 1)) - offset;
         if (!content_.files()[file].pad) {
             open(file);
-            if (sparse_.get() < 0 || !hashing::is_hole(sparse_.get(), offset - content_.offset(file), part))
-                return false;
+            if (sparse_.get() < 0 || !is_in_hole(offset - content_.offset(file), part)) return false;
         }
         offset += part;
     }
     return true;
+}
+
+bool HoleFinder::is_in_hole(std::uint64_t offset, std::uint64_t bytes) {
+    if (offset < known_.hole || offset >= known_.end) {
+        const off_t data = ::lseek(sparse_.get(), static_cast<off_t>(offset), SEEK_DATA);
+        if (data < 0 && errno != ENXIO) return false;
+        const off_t end =
+            data < 0 ? ::lseek(sparse_.get(), 0, SEEK_END) : ::lseek(sparse_.get(), data, SEEK_HOLE);
+        if (end < 0) return false;
+        known_ = {offset, static_cast<std::uint64_t>(data < 0 ? end : data), static_cast<std::uint64_t>(end)};
+    }
+    return offset + bytes <= known_.data;
 }
 
 bool HoleFinder::is_missing(std::uint64_t offset, std::uint64_t bytes) {
@@ -55,6 +66,7 @@ void HoleFinder::open(std::size_t file) {
     file_ = file;
     sparse_.close();
     missing_ = false;
+    known_ = {};
     const ContentFile& wanted = content_.files()[file];
     if (wanted.size < kMinSparseFile) return;
     struct stat status {};

@@ -30,11 +30,19 @@ class HoleFinder {
 
   private:
     void open(std::size_t file);
+    /// The same for a range of the open file.
+    bool is_in_hole(std::uint64_t offset, std::uint64_t bytes);
 
     const Content& content_;
     std::optional<std::size_t> file_;
     FileDescriptor sparse_;  ///< open only if `file_` may have holes
     bool missing_ = false;
+    /// The result of the last search: a hole, which may be empty, and the data that follows it.
+    struct Extents {
+        std::uint64_t hole = 0;
+        std::uint64_t data = 0;
+        std::uint64_t end = 0;
+    } known_;
 };
 
 }  // namespace shoal::hashing
