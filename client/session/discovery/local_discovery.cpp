@@ -23,6 +23,8 @@ namespace lt = libtorrent;
 
 namespace {
 
+constexpr std::size_t kHashesPerPacket = 20;  // they fit into the minimum MTU of IPv6
+
 /// Announces a torrent whenever it becomes ready for peers.
 class LsdTrigger : public lt::torrent_plugin {
   public:
@@ -60,7 +62,7 @@ void LocalDiscovery::announce(const lt::torrent_handle& torrent) {
     // Plugins are called before the torrent's state changes.
     boost::asio::post(session_.get_context(), [this, self = shared_from_this(), torrent] {
         constexpr std::size_t kMaxRepeats = 32;  // thousands of torrents may start together
-        send(torrent, links_);
+        send({torrent}, links_);
         std::erase_if(repeats_, [&](const auto& repeat) { return repeat.second == torrent; });
         for (const int seconds : {2, 6})
             repeats_.emplace(Clock::now() + std::chrono::seconds(seconds), torrent);
@@ -89,13 +91,19 @@ void LocalDiscovery::on_alert(const lt::alert* alert) {
 void LocalDiscovery::on_tick() {
     const Clock::time_point now = Clock::now();
     update_links();
+    std::vector<lt::torrent_handle> due;
     while (!repeats_.empty() && repeats_.begin()->first <= now)
-        send(repeats_.extract(repeats_.begin()).mapped(), links_);
-    if (torrents_.empty() || now - last_periodic_ < interval_ / std::ssize(torrents_)) return;
-    last_periodic_ = now;
-    torrents_.push_back(torrents_.front());
-    torrents_.pop_front();
-    send(torrents_.back(), links_);
+        due.push_back(repeats_.extract(repeats_.begin()).mapped());
+    const std::size_t batch = std::min(torrents_.size(), kHashesPerPacket);
+    if (batch > 0 && (now - last_periodic_) * torrents_.size() >= interval_ * batch) {
+        last_periodic_ = now;
+        for (std::size_t count = 0; count < batch; ++count) {
+            due.push_back(torrents_.front());
+            torrents_.pop_front();
+            torrents_.push_back(due.back());
+        }
+    }
+    send(due, links_);
 }
 
 void LocalDiscovery::abort() {
@@ -157,23 +165,33 @@ void LocalDiscovery::update_links() {
         opened.push_back(link);
     }
     for (const Link& link : old) link.sockets->close();
-    for (const lt::torrent_handle& torrent : torrents_) send(torrent, opened);
+    if (!opened.empty()) send({torrents_.begin(), torrents_.end()}, opened);
 }
 
-void LocalDiscovery::send(const lt::torrent_handle& torrent, const std::vector<Link>& links) const {
+void LocalDiscovery::send(const std::vector<lt::torrent_handle>& torrents, const std::vector<Link>& links) {
     if (links.empty()) return;
-    unless_removed([&] {
-        if (is_private_torrent(torrent) || !is_ready_for_peers(torrent.status({}))) return;
-        // Some clients read only one info-hash of a packet.
-        torrent.info_hashes().for_each([&](const lt::sha1_hash& hash, lt::protocol_version) {
-            LsdMessage message{.cookie = cookie_};
-            std::copy(hash.begin(), hash.end(), message.info_hashes.emplace_back().begin());
-            for (const Link& link : links) {
-                message.port = link.port;
-                if (link.announces) link.sockets->send(message);
-            }
+    decltype(LsdMessage::info_hashes) hashes;
+    for (const lt::torrent_handle& torrent : torrents)
+        unless_removed([&] {
+            if (is_private_torrent(torrent) || !is_ready_for_peers(torrent.status({}))) return;
+            torrent.info_hashes().for_each([&](const lt::sha1_hash& hash, lt::protocol_version) {
+                std::copy(hash.begin(), hash.end(), hashes.emplace_back().begin());
+            });
         });
-    });
+    // Some clients read only one info-hash of a packet. A few therefore get a packet each, and many take
+    // turns in the first place.
+    constexpr std::size_t kMaxSingleHashes = 4;
+    const std::size_t each = hashes.size() <= kMaxSingleHashes ? 1 : kHashesPerPacket;
+    if (each > 1) ++rotation_;
+    for (std::size_t first = 0; first < hashes.size(); first += each) {
+        LsdMessage message{.cookie = cookie_};
+        for (std::size_t index = first; index < std::min(first + each, hashes.size()); ++index)
+            message.info_hashes.push_back(hashes[(index + (each > 1 ? rotation_ : 0)) % hashes.size()]);
+        for (const Link& link : links) {
+            message.port = link.port;
+            if (link.announces) link.sockets->send(message);
+        }
+    }
 }
 
 void LocalDiscovery::add_peer(const IpAddress& sender, const LsdMessage& message) {

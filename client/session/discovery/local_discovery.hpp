@@ -26,7 +26,7 @@ struct LsdMessage;
 class LocalDiscovery : public libtorrent::plugin, public std::enable_shared_from_this<LocalDiscovery> {
   public:
     /// @param interval  between two announces of a torrent; longer where that would need more than one
-    ///                  announce a second
+    ///                  packet a second
     explicit LocalDiscovery(std::chrono::seconds interval);
 
     /// Announces the torrent at once and repeats that twice, unless it is private, paused or being checked.
@@ -51,7 +51,7 @@ class LocalDiscovery : public libtorrent::plugin, public std::enable_shared_from
 
     [[nodiscard]] std::vector<Link> wanted_links() const;
     void update_links();
-    void send(const libtorrent::torrent_handle& torrent, const std::vector<Link>& links) const;
+    void send(const std::vector<libtorrent::torrent_handle>& torrents, const std::vector<Link>& links);
     void add_peer(const IpAddress& sender, const LsdMessage& message);
 
     const std::chrono::seconds interval_;
@@ -62,6 +62,7 @@ class LocalDiscovery : public libtorrent::plugin, public std::enable_shared_from
     std::vector<Link> links_;
     std::deque<libtorrent::torrent_handle> torrents_;  ///< in the order of their next periodic announces
     std::multimap<Clock::time_point, libtorrent::torrent_handle> repeats_;
+    std::size_t rotation_ = 0;  ///< of the info-hashes in a packet
     Clock::time_point next_update_{};
     Clock::time_point last_periodic_ = Clock::now();
 };
