@@ -125,7 +125,9 @@ void ChannelFollowers::work(Time now) {
     }
     for (auto& [name, one] : followed_) {
         // The release may have come by another route, or be wanted no longer.
-        if (!one.follower->asks_for(one.package->release())) one.package->cancel();
+        if (!one.follower->asks_for(one.package->release()) &&
+            !one.follower->compares_with(one.package->release()))
+            one.package->cancel();
         take_package(one, one.package->poll(now));
         one.follower->look();
         report(one, now, false);
@@ -257,6 +259,8 @@ void ChannelFollowers::help(Followed& one) {
 
 void ChannelFollowers::take_package(Followed& one, const std::optional<PackageFetch::Result>& result) {
     if (!result) return;
+    if (result->failure.empty() && one.follower->compares_with(one.package->release()))
+        return one.follower->compare_with(result->package, result->source);
     if (result->failure.empty()) return one.follower->take_package(result->package, result->source);
     one.follower->package_failed(result->failure);
     help(one);

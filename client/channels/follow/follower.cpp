@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/channels/follow/follow_view.hpp"
+#include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/free_space.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "common/base/log.hpp"
@@ -297,10 +298,31 @@ bool Follower::poll_download() {
         space_.end();
         calls_.changed(*this);
     }
+    if (const auto due = assignment().due();
+        begun_ && due && due != begun_ && due != compared_ && fetch_.lasting_bytes() > 0) {
+        compared_ = due;
+        calls_.ask_for_release(*this, *due);
+    }
     // A correction should not wait long for the release that it replaces. Skipping only once still ensures
     // progress.
     return begun_ &&
            (!is_advancing(*begun_) || (fetch_.is_far_from_done() && !std::exchange(skipped_, true)));
+}
+
+void Follower::compare_with(std::string_view package, std::string_view source) {
+    // Each release that takes over is smaller by this factor, so that one of them completes.
+    constexpr std::uint64_t kFarSmaller = 4;
+    try {
+        const channel::SignedRelease next =
+            channel::read_package(package, root(), client::kMaxManifestOfRelease, source,
+                                  channel::ChunkIndexIs::kOptional)
+                .release;
+        if (next.name() == assignment().due() &&
+            static_cast<std::uint64_t>(next.release.size) < fetch_.lasting_bytes() / kFarSmaller)
+            guarded([this] { move_to_head(); });
+    } catch (const Error& failure) {
+        log::warning("release refused", {{"channel", name()}, {"why", failure.what()}});
+    }
 }
 
 void Follower::handle_stalled_download() {

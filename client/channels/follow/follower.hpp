@@ -82,6 +82,12 @@ class Follower {
     [[nodiscard]] bool asks_for(const channel::ReleaseName& name) const { return fetch_.asks_for(name); }
     /// @param content  what to start from in place of the current release; empty: that
     void take_package(std::string_view bytes, std::string_view source, const std::string& content = {});
+    /// Whether it wants that release's size, to compare it with the download that is under way.
+    [[nodiscard]] bool compares_with(const channel::ReleaseName& name) const {
+        return begun_ && compared_ == name && !fetch_.asks();
+    }
+    /// Abandons the download if the package's release is far smaller than the rest of it.
+    void compare_with(std::string_view package, std::string_view source);
     void package_failed(const std::string& why) { fetch_.package_failed(why); }
     /// Without a manifest, where no tracker gives one: that comes from peers (BEP 9).
     /// @param peers  "HOST:PORT" of who may have it
@@ -165,6 +171,7 @@ class Follower {
     bool trouble_lasts_ = false;
     bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data
     bool skipped_ = false;     ///< a long download was abandoned, and none has ended since
+    std::optional<channel::ReleaseName> compared_;  ///< see compares_with()
     bool unsaved_ = false;
     bool overtaken_ = false;  ///< a new head came, and drop_overtaken() is still to be done
     std::int64_t again_at_ = 0;

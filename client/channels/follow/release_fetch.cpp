@@ -75,6 +75,12 @@ bool ReleaseFetch::is_far_from_done() const {
     return fetching != nullptr && fetching->far_from_done;
 }
 
+std::uint64_t ReleaseFetch::lasting_bytes() const {
+    const auto* const fetching = std::get_if<Fetching>(&state_);
+    return fetching != nullptr && fetching->rate > 0 && fetching->left > 2 * fetching->rate ? fetching->left
+                                                                                            : 0;
+}
+
 bool ReleaseFetch::is_unserved() const {
     const auto* const fetching = std::get_if<Fetching>(&state_);
     return fetching != nullptr && fetching->unserved;
@@ -254,6 +260,7 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
     fetching.stalled =
         torrent.state == TorrentState::kStopped || std::abs(now - fetching.fed_at) >= kPatience;
     fetching.unserved = fetching.downloads && std::abs(now - fetching.fed_at) >= kStallTime;
+    fetching.rate = torrent.rate_down;
     constexpr std::int64_t kRateSettles = 8;  // seconds
     constexpr std::uint64_t kSoon = 30;       // seconds
     fetching.far_from_done = now - torrent.started_at >= kRateSettles && torrent.rate_down > 0 &&

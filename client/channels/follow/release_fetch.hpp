@@ -44,6 +44,8 @@ class ReleaseFetch {
     [[nodiscard]] bool is_advancing(const channel::ReleaseName& name) const;
     /// Whether its rate shows that the download needs more than half a minute yet.
     [[nodiscard]] bool is_far_from_done() const;
+    /// Returns the bytes that the download lacks, or 0 if it ends within two seconds or has no rate yet.
+    [[nodiscard]] std::uint64_t lasting_bytes() const;
     /// Whether nothing has arrived for a while.
     [[nodiscard]] bool is_unserved() const;
     /// Whether its torrent has a local error, and had one in the attempt before too.
@@ -96,6 +98,7 @@ class ReleaseFetch {
         bool stalled = false;
         bool downloads = false;
         bool far_from_done = false;
+        std::uint64_t rate = 0;  ///< bytes a second
         bool unserved = false;
         int failures = 0;
     };
