@@ -105,6 +105,10 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
     add_rate(command, "--limit-up", options.profile.limit_up, "Maximum upload rate")->group(network);
     add_rate(command, "--limit-down", options.profile.limit_down, "Maximum download rate")->group(network);
     command
+        .add_flag("--yield", options.profile.yields,
+                  "Slow down while other programs need the link, the processor or the disk")
+        ->group(network);
+    command
         .add_option("--network-threads", options.profile.network_threads,
                     "Divide large torrents between this many network threads; the default depends on the "
                     "cores and the link speed")

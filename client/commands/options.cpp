@@ -98,7 +98,8 @@ void add_priority_option(CLI::App& command, std::optional<int>& priority) {
                 const auto& words = remote::priority_words();
                 priority = static_cast<int>(std::find(words.begin(), words.end(), word) - words.begin()) - 1;
             },
-            "Queue priority (high, normal or low); queued torrents with a higher priority start first")
+            "Priority (high, normal or low); torrents with a higher one start first, and their origin sends "
+            "them first")
         ->type_name("WORD")
         ->check(known_word("priority", remote::priority_words()));
 }

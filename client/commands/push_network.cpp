@@ -22,15 +22,15 @@ void choose_network(const PushCommand& command, push::PushOptions& options) {
                        profile.first_extra_port, profile.peers_from};
     options.network.zone = profile.zone;
     options.network.tls = command.tls.value_or(false);
+    options.network.yields = profile.yields;
     options.network.automatic_tls = !command.tls && profile.encryption != Encryption::kOff;
 }
 
 /// A push finds its own peers and has its own key, so only some of the common options apply.
 void add_push_network_options(CLI::App& command, PushCommand& options) {
     const std::set<std::string> kept{
-        "--profile",     "--listen",     "--limit-up",   "--limit-down", "--network-threads",
-        "--extra-ports", "--peers-from", "--encryption", "--zone",       "--json",
-        "--quiet"};
+        "--profile",    "--listen",     "--limit-up", "--limit-down", "--network-threads", "--extra-ports",
+        "--peers-from", "--encryption", "--zone",     "--json",       "--quiet",           "--yield"};
     const std::size_t before = command.get_options().size();
     add_common_options(command, options.common);
     const std::vector<CLI::Option*> all = command.get_options();

@@ -28,7 +28,7 @@ void LinkWindow::leave(TorrentId torrent) {
         ended({torrent, last.peer, last.index});
     }
     torrents_.erase(torrent);
-    line_.erase(torrent);
+    set_wanting(torrent, false, {}, {});
     held_.erase(torrent);
     to_tell_.erase(torrent);
 }
@@ -42,7 +42,7 @@ LinkWindow::TorrentId LinkWindow::to_the_back(TorrentId torrent) {
         map.insert(std::move(entry));
     };
     rename(torrents_);
-    rename(line_);
+    set_wanting(torrent, false, {}, {});
     rename(places_);
     if (held_.erase(torrent) > 0) held_.insert(last);
     if (to_tell_.erase(torrent) > 0) to_tell_.insert(last);
@@ -58,12 +58,14 @@ void LinkWindow::forget_if_unused(HostId host) {
     if (hosts_[host].peers == 0 && hosts_[host].pieces == 0) hosts_.erase(host);
 }
 
-void LinkWindow::set_wanting(TorrentId torrent, bool wants, TimePoint now) {
-    if (wants) {
-        line_.try_emplace(torrent, now);
-    } else {
+void LinkWindow::set_wanting(TorrentId torrent, bool wants, Rank rank, TimePoint now) {
+    if (!wants && !line_.contains(torrent)) return;
+    Waiting& waiting = line_.try_emplace(torrent, Waiting{rank, now}).first->second;
+    if (!wants || waiting.rank != rank) order_.erase({std::exchange(waiting.rank, rank), torrent});
+    if (wants)
+        order_.insert({rank, torrent});
+    else
         line_.erase(torrent);
-    }
 }
 
 void LinkWindow::serve(TimePoint now) {
@@ -80,9 +82,9 @@ void LinkWindow::serve(TimePoint now) {
 
 bool LinkWindow::serve_one(Torrent::Hosts hosts, TimePoint now) {
     refused_ = false;
-    for (auto next = line_.begin(); next != line_.end();) {
+    for (auto next = order_.begin(); next != order_.end();) {
         // Its turn may take it out of the line.
-        const TorrentId torrent = (next++)->first;
+        const TorrentId torrent = (next++)->second;
         if (!torrents_.at(torrent)->full(now)) {
             if (give_turn(torrent, hosts, now)) return true;
             continue;
@@ -96,7 +98,7 @@ bool LinkWindow::serve_one(Torrent::Hosts hosts, TimePoint now) {
 
 bool LinkWindow::give_turn(TorrentId torrent, Torrent::Hosts hosts, TimePoint now) {
     if (!torrents_.at(torrent)->hand_out_one(hosts, now)) return false;
-    if (const auto waiting = line_.find(torrent); waiting != line_.end()) waiting->second = now;
+    if (const auto waiting = line_.find(torrent); waiting != line_.end()) waiting->second.since = now;
     to_tell_.insert(torrent);
     return true;
 }
@@ -107,13 +109,14 @@ void LinkWindow::tick(TimePoint now) {
     serve(now);
     auto longest = line_.end();
     for (auto one = line_.begin(); one != line_.end(); ++one) {
-        if (!places_.contains(one->first) && (longest == line_.end() || one->second < longest->second))
+        if (!places_.contains(one->first) &&
+            (longest == line_.end() || one->second.since < longest->second.since))
             longest = one;
     }
-    if (longest == line_.end() || now - longest->second < kProbeInterval) return;
+    if (longest == line_.end() || now - longest->second.since < kProbeInterval) return;
     // Where a piece takes minutes, one more each second would be hundreds.
     if (others(longest->first, now).unsent >= 2 * size()) return;
-    longest->second = now;  // also where it has nothing for anybody: the next one is to try then
+    longest->second.since = now;  // also where it has nothing for anybody: the next one is to try then
     give_turn(longest->first, Torrent::Hosts::kAny, now);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -18,7 +19,7 @@ namespace shoal::policy {
 /// With a window each, fifty torrents would split the link over hundreds of pieces. Every piece would arrive
 /// late, and no torrent would be complete before the end. So they share one:
 ///
-/// - A free place goes to the oldest torrent that can use it: the one that a peer asked for first.
+/// - A free place goes to the torrent with the lowest Rank that can use it, and of equal ones to the oldest.
 /// - Hosts that have less than their part of the window come first, over all torrents.
 /// - The rarest pieces come first. A torrent of which the swarm has every piece stays hidden while other
 ///   torrents wait (see crowded), because its peers can serve each other.
@@ -31,6 +32,13 @@ class LinkWindow {
   public:
     /// In the order of joining.
     using TorrentId = std::uint64_t;
+
+    /// Torrents with a lower one are served first.
+    struct Rank {
+        int negated_priority = 0;
+        int size_class = 0;  ///< the binary logarithm of the bytes that it has left to send
+        auto operator<=>(const Rank&) const = default;
+    };
 
     /// What the window asks of a torrent that has joined.
     class Torrent {
@@ -66,14 +74,15 @@ class LinkWindow {
     TorrentId join(Torrent& torrent, const Window& fresh);
     /// With all its pieces. Its peers leave by themselves.
     void leave(TorrentId torrent);
-    /// It is the youngest from now on, and keeps its pieces. Not from within serve().
+    /// It is the youngest from now on, keeps its pieces, and has to call set_wanting() again. Not from within
+    /// serve().
     /// @return its new number
     [[nodiscard]] TorrentId to_the_back(TorrentId torrent);
     void peer_joined(HostId host) { ++hosts_[host].peers; }
     void peer_left(HostId host);
 
     /// @param wants  it has pieces that nobody has, and peers to give them to
-    void set_wanting(TorrentId torrent, bool wants, TimePoint now);
+    void set_wanting(TorrentId torrent, bool wants, Rank rank, TimePoint now);
     /// It would show everything to its peers, but the link is crowded.
     void hold(TorrentId torrent) { held_.insert(torrent); }
     /// Gives away the places that are free.
@@ -106,6 +115,10 @@ class LinkWindow {
         TimePoint since;
         bool sent = false;
     };
+    struct Waiting {
+        Rank rank;
+        TimePoint since;  ///< its last turn
+    };
     struct Host {
         std::uint32_t peers = 0;
         std::uint32_t pieces = 0;
@@ -123,7 +136,8 @@ class LinkWindow {
     Window window_{0};
     TorrentId next_id_ = 0;
     std::unordered_map<TorrentId, Torrent*> torrents_;
-    std::map<TorrentId, TimePoint> line_;             ///< who wants places, and since when it got none
+    std::map<TorrentId, Waiting> line_;               ///< the torrents that want places
+    std::set<std::pair<Rank, TorrentId>> order_;      ///< the same, in the order of their turns
     std::map<TorrentId, std::vector<Place>> places_;  ///< only of torrents that have some
     std::unordered_map<HostId, Host> hosts_;
     std::set<TorrentId> held_;

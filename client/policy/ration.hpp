@@ -31,6 +31,8 @@ struct RationOptions {
     /// Returns whether this origin is still reading blocks that the peer has requested. Such a delay is no
     /// stall of the peer. Null: it never is.
     std::function<bool(PeerId)> reads_for{};
+    /// Of the torrents on a link, those with the highest priority are served first. Null stands for 0.
+    std::function<int()> priority{};
 };
 
 /// Why one origin and a thousand leechers need this: with a plain seed the leechers ask it for pieces that

@@ -1,6 +1,8 @@
 #include "client/policy/ration_state.hpp"
 
+#include <bit>
 #include <functional>
+#include <limits>
 #include <set>
 #include <utility>
 
@@ -116,6 +118,7 @@ void Ration::State::learn(Peer& peer, PieceIndex piece, TimePoint now) {
 
 void Ration::State::finish(Peer& peer, const HandOut& out, TimePoint now) {
     ++finished_;
+    demoted_ = false;
     ++peer.finished;
     peer.stalls = 0;
     if (peer.standard) return;
@@ -261,8 +264,15 @@ void Ration::State::go_on(TimePoint now) {
     release_when_done(now);
 }
 
+LinkWindow::Rank Ration::State::rank() const {
+    if (demoted_) return {std::numeric_limits<int>::max(), 0};
+    const std::uint64_t left = std::uint64_t{layout_.pieces - book_.safe_count()} * layout_.size_of(0);
+    return {options_.priority ? -options_.priority() : 0,
+            std::numeric_limits<std::uint64_t>::digits - std::countl_zero(left)};
+}
+
 void Ration::State::hand_out_more(TimePoint now) {
-    link_->set_wanting(id_, book_.any_left() && roster_.eligible() > 0, now);
+    link_->set_wanting(id_, book_.any_left() && roster_.eligible() > 0, rank(), now);
     link_->serve(now);
 }
 
@@ -278,7 +288,7 @@ bool Ration::State::hand_out_one(Hosts hosts, TimePoint now) {
         const auto piece = book_.next([&](PieceIndex p) { return bool{peer->has[p]}; });
         if (!piece) continue;
         hand_out(*peer, *piece, now);
-        link_->set_wanting(id_, book_.any_left(), now);
+        link_->set_wanting(id_, book_.any_left(), rank(), now);
         return true;
     }
     return false;
@@ -348,7 +358,7 @@ void Ration::State::give_up_when_stuck(TimePoint now) {
 
 void Ration::State::release(TimePoint now) {
     released = true;
-    link_->set_wanting(id_, false, now);
+    link_->set_wanting(id_, false, {}, now);
     for (auto& [id, peer] : roster_.all()) {
         // From now on no HAVE is looked at.
         for (const HandOut& out : peer.hand_outs) link_->ended({id_, id, out.piece});
@@ -380,6 +390,7 @@ void Ration::State::leave(PeerId id, TimePoint now) {
     // Peers that come and go could keep the whole window for this torrent, and never take a piece.
     if (abandoned_ >= window()) {
         abandoned_ = 0;
+        demoted_ = true;
         id_ = link_->to_the_back(id_);
     }
     // Two complete hosts hang up on each other. Whoever has all of it goes on serving the others.

@@ -77,6 +77,7 @@ class Ration::State final : private LinkWindow::Torrent {
     /// Nothing of it has moved for as long as a whole piece takes. Its peer keeps it, but another piece may
     /// use the link meanwhile.
     [[nodiscard]] bool is_late(const Peer& peer, const HandOut& out, TimePoint now) const;
+    [[nodiscard]] LinkWindow::Rank rank() const;
     void hand_out_more(TimePoint now);
     bool hand_out_one(Hosts hosts, TimePoint now) override;
     void end_hold(TimePoint now) override { release_when_done(now); }
@@ -120,6 +121,7 @@ class Ration::State final : private LinkWindow::Torrent {
     std::uint64_t finished_ = 0;
     std::uint32_t taken_back_ = 0;
     std::uint32_t abandoned_ = 0;  ///< pieces whose peers left, since the torrent took its place in the line
+    bool demoted_ = false;         ///< it lost its place for that reason, and no piece has arrived since
     std::uint64_t haves_ = 0;      ///< heard of shoal peers
     std::uint64_t bytes_sent_ = 0;
     std::array<double, 15> recent_seconds_{};  ///< from hand-out to HAVE, of the last few pieces

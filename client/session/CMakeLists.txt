@@ -72,6 +72,8 @@ add_library(shoal_session_plugins STATIC
   small_torrents/upload_queue.cpp
   transport/crossed_connections.cpp
   transport/no_delay.cpp
+  transport/yielding_sockets.cpp
+  wire/tcp_state.cpp
   transport/own_address.cpp
   transport/plain_handshake.cpp
   transport/request_batches.cpp
@@ -85,8 +87,8 @@ if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_plugins PRIVATE -fno-sanitize=vptr)
   target_compile_options(shoal_session_private PRIVATE -fno-sanitize=vptr)
 endif()
-# It needs the kernel's own TCP header, which clashes with the C library's.
-set_source_files_properties(fanout/receive_window.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# They need the kernel's own TCP header, which clashes with the C library's.
+set_source_files_properties(fanout/receive_window.cpp wire/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_library(shoal_session STATIC
   abuse/metadata_limit.cpp

@@ -88,10 +88,6 @@ void set_rates(pack& s, const SessionProfile& profile) {
     s.set_int(pack::download_rate_limit, native_rate(profile.limit_down));
     // Limits say what the content may use; a few percent of headers on top surprise nobody.
     s.set_bool(pack::rate_limit_ip_overhead, false);
-    if (profile.limit_up != 0 || profile.limit_down != 0) {
-        // Quotas are dealt out a tick: at 500 ms a limited transfer moves in visible bursts.
-        s.set_int(pack::tick_interval, 100);
-    }
 }
 
 void set_requests(pack& s, const NetworkProfile& network) {
@@ -218,6 +214,7 @@ pack make_settings(const SessionProfile& profile, const NetworkProfile& network)
     set_identity(s);
     set_listening(s, profile, interface_addresses());
     set_transport(s, network);
+    if (profile.yields) s.set_int(pack::peer_dscp, kLowerEffort);
     set_encryption(s, profile.encryption);
     // Trackers are named by the user, so the filter is for peers alone.
     s.set_bool(pack::apply_ip_filter_to_trackers, false);
@@ -248,7 +245,7 @@ lt::session_params make_stripe_params(SessionProfile profile, int index, int cou
     network.utp = network.map_ports = false;
     pack s = make_settings(profile, network);
     s.set_bool(pack::enable_incoming_utp, false);
-    s.set_int(pack::tick_interval, 100);  // see set_rates(); a limit may be set later
+    s.set_int(pack::tick_interval, kLimitedTickMs);
     s.set_int(pack::hashing_threads, 2);
     // These links are fast, so more may wait to be sent. Each wake-up then moves four times as much.
     s.set_int(pack::send_buffer_low_watermark, kMiB / 2);

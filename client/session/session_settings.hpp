@@ -13,6 +13,9 @@
 /// Inside client/session only: the one place where a profile becomes libtorrent's settings.
 namespace shoal::client {
 
+/// libtorrent grants quota once a tick. With its default of 500 ms, a transfer reaches a third of its limit.
+inline constexpr int kLimitedTickMs = 100;
+
 /// @param refused  see UtpRefusal
 /// @param members  null if the session is open to everyone
 libtorrent::session_params make_session_params(const SessionProfile& profile,

@@ -49,6 +49,11 @@ class SessionTorrents {
     /// Of one that is not dormant.
     [[nodiscard]] const lt::torrent_handle& at(TorrentId id) const { return torrents_.at(id).handle; }
     [[nodiscard]] std::optional<TorrentId> id_of(const lt::torrent_handle& torrent) const;
+    /// Returns null for one that is dormant.
+    [[nodiscard]] const lt::torrent_handle* find_awake(TorrentId id) const {
+        const auto found = torrents_.find(id);
+        return found != torrents_.end() && found->second.handle.is_valid() ? &found->second.handle : nullptr;
+    }
     [[nodiscard]] std::size_t awake() const { return ids_.size(); }
     /// After it was removed from libtorrent's session.
     void forget(TorrentId id);

@@ -47,6 +47,7 @@ Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::ato
       network_(network_profile(profile.network)),
       zone_(std::make_shared<OwnZone>(find_zone(profile))),
       members_(profile.membership ? std::make_shared<MemberKeys>(profile.membership) : nullptr),
+      yielding_(profile.yields ? std::make_shared<YieldingSockets>() : nullptr),
       fan_out_(fan_out_options(profile, network_, zone_)),
       stripes_(start_stripe_sessions()),
       main_(start_main(refused)) {
@@ -57,6 +58,14 @@ Sessions::Sessions(const SessionProfile& profile, const std::shared_ptr<std::ato
     if (network_.trusts_manifests && !profile_.peers_from.empty())
         main_.add_extension(allowed_addresses(profile_, cards_));
     if (stripes_) stripes_->attach(main_, disk_);
+    if (profile.limit_down != 0 || profile.limit_up != 0) prepare_for_limits();
+}
+
+void Sessions::prepare_for_limits() {
+    if (std::exchange(has_short_tick_, true)) return;
+    lt::settings_pack settings;
+    settings.set_int(lt::settings_pack::tick_interval, kLimitedTickMs);
+    main_.apply_settings(std::move(settings));
 }
 
 void Sessions::add_member_tls(lt::session_params& params) {
@@ -105,6 +114,9 @@ void Sessions::add_plugins(lt::session& session) const {
     session.set_ip_filter(filter_for(profile_.peers_from));
     add_torrent_plugins(session, network_, profile_.encryption, news_);
     session.add_extension(internals::keep_pending_handshakes());
+    if (yielding_)
+        session.add_extension(
+            [one = yielding_](const lt::torrent_handle&, lt::client_data_t) { return one; });
     session.add_extension(
         [one = card_traffic_](const lt::torrent_handle&, lt::client_data_t) { return one; });
 }

@@ -20,6 +20,7 @@
 #include "client/session/paths/host_cards.hpp"
 #include "client/session/stripes/stripe_sessions.hpp"
 #include "client/session/torrent_plugins.hpp"
+#include "client/session/transport/yielding_sockets.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "client/swarm/zone_traffic.hpp"
 
@@ -45,6 +46,8 @@ class Sessions {
     [[nodiscard]] ZoneTraffic zone_traffic() const;
     /// See zone_tag.hpp; empty without a zone.
     [[nodiscard]] std::string zone_tag() const { return zone_->tag(); }
+    /// Shortens the tick, which a session without rate limits does not need.
+    void prepare_for_limits();
     [[nodiscard]] const FanOut& fan_out() const { return fan_out_; }
     [[nodiscard]] const PluginNews& news() const { return news_; }
     [[nodiscard]] const disk::DiskTimes& disk_times() const { return *disk_times_; }
@@ -99,6 +102,8 @@ class Sessions {
     std::shared_ptr<RefusedPeers> refused_peers_ = std::make_shared<RefusedPeers>(profile_.peers_from);
     std::shared_ptr<disk::DiskTimes> disk_times_ = std::make_shared<disk::DiskTimes>();
     std::shared_ptr<disk::Disk*> disk_;
+    bool has_short_tick_ = false;
+    std::shared_ptr<YieldingSockets> yielding_;  ///< null unless the profile yields
     FanOut fan_out_;
     PluginNews news_;
     std::map<std::string, Clock::time_point> blocked_;

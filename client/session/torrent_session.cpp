@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <exception>
+#include <future>
 #include <iterator>
 #include <libtorrent/add_torrent_params.hpp>
 #include <libtorrent/alert.hpp>
@@ -42,6 +43,7 @@
 #include "client/swarm/network_profile.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/low_priority.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/posix/wake_event.hpp"
 
@@ -83,7 +85,7 @@ class TorrentSession final : public Swarm {
         if (spec.dormant && profile_.idle_patience().count() > 0 && IdleTorrents::may_stay_out(params)) {
             const TorrentId id = torrents_.add_dormant(params, spec.read_manifest);
             told_.emplace_back(BecameDormant{id});
-            record_limits(id, {spec.limit_down, spec.limit_up});
+            record_limits(id, {spec.limit_down, spec.limit_up, spec.priority});
             return id;
         }
         const std::shared_ptr<lt::torrent_info> info = params.ti;
@@ -103,7 +105,7 @@ class TorrentSession final : public Swarm {
         if (info) show_certificate(handle, *info, profile_);
         for (const Endpoint& peer : spec.peers) handle.connect_peer(to_libtorrent(peer));
         const TorrentId id = torrents_.add(handle, spec.read_manifest);
-        record_limits(id, {spec.limit_down, spec.limit_up});
+        record_limits(id, {spec.limit_down, spec.limit_up, spec.priority});
         if (!spec.peers.empty() && info) with_named_peers_.insert(id);
         if (!spec.peers.empty() && !info) dial_now(handle);
         dial_for_all();
@@ -165,6 +167,7 @@ class TorrentSession final : public Swarm {
         poll_layers(events);
         sessions_.update_ip_filter();
         finder_.step(events);
+        restore_priorities();
         for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
             stripes->step({profile_.limit_down, profile_.limit_up},
@@ -234,8 +237,8 @@ class TorrentSession final : public Swarm {
 
     void request_activity() override { session_.post_torrent_updates({}); }
 
-    void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up) override {
-        record_limits(torrent, {down, up});
+    void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up, int priority) override {
+        record_limits(torrent, {down, up, priority});
         const bool dormant = torrents_.change_dormant(torrent, [&](DormantTorrent& one) {
             one.limit_down = native_rate(down);
             one.limit_up = native_rate(up);
@@ -255,6 +258,7 @@ class TorrentSession final : public Swarm {
     void limit_session(std::uint64_t down, std::uint64_t up, int peers) override {
         profile_.limit_down = down;
         profile_.limit_up = up;
+        if (down != 0 || up != 0) sessions_.prepare_for_limits();
         lt::settings_pack settings;
         settings.set_int(lt::settings_pack::download_rate_limit, native_rate(down));
         settings.set_int(lt::settings_pack::upload_rate_limit, native_rate(up));
@@ -441,7 +445,19 @@ class TorrentSession final : public Swarm {
 
     void record_limits(TorrentId id, RateLimits limits) {
         limits_.erase(id);
-        if (limits.any()) limits_.emplace(id, limits);
+        if (limits.any() || limits.priority != 0) limits_.emplace(id, limits);
+        if (limits.any()) sessions_.prepare_for_limits();
+        if (const auto* const awake = torrents_.find_awake(id))
+            sessions_.fan_out().set_priority(awake->info_hashes(), limits.priority);
+    }
+
+    /// A dormant torrent comes back without its priority.
+    void restore_priorities() {
+        if (Clock::now() < next_priorities_) return;
+        next_priorities_ = Clock::now() + std::chrono::seconds(1);
+        for (const auto& [id, limits] : limits_)
+            if (const auto* const awake = torrents_.find_awake(id))
+                sessions_.fan_out().set_priority(awake->info_hashes(), limits.priority);
     }
 
     [[nodiscard]] RateLimits limits_of(TorrentId id) const {
@@ -483,7 +499,8 @@ class TorrentSession final : public Swarm {
     SessionProfile profile_;
     const NetworkProfile& network_;
     std::map<TorrentId, RateLimits> limits_;  ///< of torrents that have any; stripes get a part of them
-    std::set<TorrentId> with_named_peers_;    ///< until their files are checked
+    Clock::time_point next_priorities_{};
+    std::set<TorrentId> with_named_peers_;  ///< until their files are checked
     std::set<TorrentId> unapproved_;
     std::multimap<lt::info_hash_t, TorrentId> deleting_;
     LayerWaits layer_waits_;
@@ -505,7 +522,12 @@ std::unique_ptr<Swarm> open_swarm(const SessionProfile& profile) {
     const bool any_port =
         std::ranges::all_of(profile.listen, [](const Endpoint& one) { return one.port == 0; });
     for (int tries = 1;; ++tries) {
-        auto session = std::make_unique<TorrentSession>(profile);
+        // The session's threads inherit the priority of the thread that creates it. The user's hooks must
+        // not.
+        auto session = std::async(profile.yields ? std::launch::async : std::launch::deferred, [&profile] {
+                           if (profile.yields) lower_thread_priority();
+                           return std::make_unique<TorrentSession>(profile);
+                       }).get();
         if (!any_port || tries == kMaxTries || !session->found_port_taken()) return session;
     }
 }

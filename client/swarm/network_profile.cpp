@@ -10,7 +10,6 @@ namespace {
 
 constexpr int kKiB = 1 << 10;
 constexpr int kBestEffort = 0x00;
-constexpr int kLowerEffort = 0x04;  // RFC 8622
 
 // "libtorrent's" is the default of libtorrent 2.0.8, made for public swarms and home routers.
 constexpr NetworkProfile kFleet{

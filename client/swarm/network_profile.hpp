@@ -6,6 +6,8 @@
 
 namespace shoal::client {
 
+inline constexpr int kLowerEffort = 0x04;  ///< the traffic class of RFC 8622
+
 /// Where a session runs: the one choice that stands for all the numbers below.
 enum class Network {
     kFleet,    ///< one data centre: milliseconds, no loss, every machine is ours

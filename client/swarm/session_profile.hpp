@@ -36,6 +36,7 @@ struct SessionProfile {
     bool socket_for_each_address = false;
     std::uint64_t limit_up = 0;    ///< bytes a second for everything; 0: no limit
     std::uint64_t limit_down = 0;  ///< bytes a second for everything; 0: no limit
+    bool yields = false;           ///< leaves the link, the processor and the disk to other programs
     /// Sessions between which a large torrent is divided, each with a network thread. 0: see
     /// network_threads.hpp. With 1, everything runs in one session.
     int network_threads = 0;

@@ -87,7 +87,8 @@ class Swarm {
 
     /// Brings ActivityChanged, which costs nothing for torrents that did not change.
     virtual void request_activity() = 0;
-    virtual void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up) = 0;
+    /// @param priority  see TorrentSpec
+    virtual void limit(TorrentId torrent, std::uint64_t down, std::uint64_t up, int priority) = 0;
     /// @param peers  all connections, whoever dialled; it dials until it has the profile's share of them
     virtual void limit_peers(TorrentId torrent, int peers) = 0;
     virtual void limit_session(std::uint64_t down, std::uint64_t up, int peers) = 0;

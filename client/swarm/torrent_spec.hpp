@@ -45,6 +45,7 @@ struct TorrentSpec {
     std::vector<std::int8_t> file_choices;  ///< see Swarm::choose_files; empty: all normal
     std::uint64_t limit_down = 0;           ///< see Swarm::limit
     std::uint64_t limit_up = 0;
+    int priority = 0;    ///< an origin sends torrents with a higher one first
     int peer_limit = 0;  ///< see Swarm::limit_peers; 0: as many as the network's profile says
     /// Gives `manifest` again, from any thread. With it the torrent may become dormant, see
     /// SessionProfile::dormant_after.

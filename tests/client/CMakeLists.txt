@@ -6,6 +6,7 @@ shoal_unit_test(policy_tests
     policy/have_turns_test.cpp
     policy/leecher_test.cpp
     policy/link_window_test.cpp
+    policy/yielding_rate_test.cpp
     policy/parts_test.cpp
     policy/places_test.cpp
     policy/rarest_first_test.cpp

@@ -61,7 +61,14 @@ bool ReleaseContent::hand_over(const std::string& channel, const SeedingOptions&
             if (seed_.snapshot && served_in_ == seed_.snapshot->folder()) seed_.snapshot->leave();
             if (ContentSnapshot::is_folder(before)) ContentSnapshot::remove(before);
         }
-        if (seeding.profile.limit_up > 0) daemon_->limit_upload(seeding.profile.limit_up);
+        if (seeding.profile.limit_up > 0) {
+            daemon_->limit_upload(seeding.profile.limit_up);
+            warn_(fmt::format(
+                "the daemon keeps this limit for later releases; 'shoal limit {} --up 0' removes it",
+                channel));
+        }
+        if (seeding.profile.yields)
+            warn_("--yield has no effect, because the daemon serves the release: set it there");
         // The pauses grow with the time that verification has taken, so that they add little to it.
         for (int pause_ms = 2; !daemon_->serves(); pause_ms = std::min(pause_ms + 1 + pause_ms / 5, 200))
             if (stop.wait_for(std::chrono::milliseconds(pause_ms)))

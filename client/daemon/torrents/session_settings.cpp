@@ -65,13 +65,14 @@ void SessionSettings::apply_limits(const Torrent& torrent) {
     if (!torrent.transfer.is_joined()) return;
     client::TorrentSpec limits;
     set_limits(limits, torrent.record.settings);
-    swarm_.limit(torrent.transfer.id(), limits.limit_down, limits.limit_up);
+    swarm_.limit(torrent.transfer.id(), limits.limit_down, limits.limit_up, limits.priority);
     swarm_.limit_peers(torrent.transfer.id(), limits.peer_limit);
 }
 
 void SessionSettings::set_limits(client::TorrentSpec& spec, const TorrentSettings& settings) const {
     spec.limit_down = effective(settings.limited_down, settings.limit_down);
     spec.limit_up = effective(settings.limited_up, settings.limit_up);
+    spec.priority = static_cast<int>(settings.priority);
     spec.peer_limit = settings.peer_limit > 0 ? settings.peer_limit : session_.peer_limit_per_torrent;
 }
 

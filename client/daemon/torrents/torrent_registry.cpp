@@ -124,6 +124,23 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     });
 }
 
+void TorrentRegistry::inherit_limits(TorrentSettings& settings) const {
+    if (settings.labels.empty()) return;
+    const std::string& channel = settings.labels.front();
+    const auto removed = removed_releases_.find(channel);
+    const TorrentSettings* last = removed == removed_releases_.end() ? nullptr : &removed->second;
+    for (const auto& [number, other] : parts_.torrents)
+        if (other->record.role != TorrentRole::kDownload &&
+            std::ranges::count(other->record.settings.labels, channel) > 0)
+            last = &other->record.settings;
+    if (last == nullptr) return;
+    settings.limited_down = last->limited_down;
+    settings.limit_down = last->limit_down;
+    settings.limited_up = last->limited_up;
+    settings.limit_up = last->limit_up;
+    if (settings.priority == TorrentPriority::kNormal) settings.priority = last->priority;
+}
+
 AddResult TorrentRegistry::add(const AddRequest& request) {
     auto torrent = std::make_unique<Torrent>();
     TorrentRecord& record = torrent->record;
@@ -135,6 +152,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     record.settings.labels = request.labels;
     record.settings.peer_limit = request.peer_limit;
     record.settings.priority = request.priority;
+    if (request.role != TorrentRole::kDownload) inherit_limits(record.settings);
     if (source && !request.magnet.empty())
         throw Error(ExitCode::kUsage, "source", "needs a manifest, not a magnet link");
     if (request.magnet.empty()) {
@@ -248,6 +266,9 @@ std::map<TorrentNumber, std::string> TorrentRegistry::add_together(const std::fu
 
 void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     Torrent& torrent = parts_.torrents.at(number);
+    if (const TorrentSettings& settings = torrent.record.settings;
+        torrent.record.role != TorrentRole::kDownload && !settings.labels.empty())
+        removed_releases_[settings.labels.front()] = settings;
     parts_.staging.remove_spares();
     starter_.jobs().cancel(number);
     const char* const kept = delete_content && torrent.has_metadata ? reason_to_keep(torrent) : nullptr;

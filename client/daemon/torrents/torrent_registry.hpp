@@ -22,6 +22,8 @@ class TorrentRegistry {
     void remove(TorrentNumber number, bool delete_content);
 
   private:
+    /// Gives a release the rate limits and the priority of the previous one of its channel.
+    void inherit_limits(TorrentSettings& settings) const;
     void load_one(TorrentNumber number, bool power_failed);
     /// Returns whether a power failure may have lost pieces that the record claims.
     [[nodiscard]] bool may_have_lost(const TorrentRecord& record) const;
@@ -40,6 +42,7 @@ class TorrentRegistry {
 
     EngineParts& parts_;
     TorrentStarter& starter_;
+    std::map<std::string, TorrentSettings> removed_releases_;  ///< the last one of each channel
     TorrentMerger merger_{parts_, starter_};
     std::vector<TorrentNumber>* added_together_ = nullptr;  ///< the torrents that add_together() has to save
 };

@@ -27,6 +27,7 @@ SessionProfile closed_profile(const NetworkSettings& settings, const std::string
     SessionProfile profile;
     profile.network = settings.profile;
     profile.encryption = settings.encryption;
+    profile.yields = settings.yields;
     profile.limit_up = settings.limit_up;
     profile.limit_down = settings.limit_down;
     profile.network_threads = settings.network_threads;

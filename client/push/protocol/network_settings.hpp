@@ -18,6 +18,7 @@ struct NetworkSettings {
     bool tls = false;            ///< in the options: every host must use it; in a Setup: this host uses it
     bool automatic_tls = false;  ///< for TlsChoice, and not sent
     std::string zone{};  ///< in the options: the origin's; in a Setup: this host's; empty: see find_zone()
+    bool yields = false;
 };
 
 /// 32 random bytes. Throws Error.
@@ -40,6 +41,7 @@ void for_each_field(NetworkSettings& m, const Field& field) {
     field("first_extra_port", m.first_extra_port);
     field("peers_from", m.peers_from);
     field("tls", m.tls, Presence::kAdded);
+    field("yields", m.yields, Presence::kAdded);
     field("zone", Binary{m.zone}, Presence::kAdded);
 }
 

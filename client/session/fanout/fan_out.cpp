@@ -173,6 +173,10 @@ int FanOut::rationing_origins(const lt::info_hash_t& torrent) const {
     return view->rationing_origins;
 }
 
+void FanOut::set_priority(const lt::info_hash_t& torrent, int priority) const {
+    if (const auto view = session_->view(torrent)) view->priority = priority;
+}
+
 void FanOut::add_to(TorrentStatus& status, const lt::info_hash_t& torrent) const {
     const auto view = session_->view(torrent);
     if (view == nullptr) return;

@@ -58,6 +58,9 @@ class FanOut {
     /// Connected origins that decide what this torrent gets next. To libtorrent they seem to lack what they
     /// hide. From any thread.
     [[nodiscard]] int rationing_origins(const libtorrent::info_hash_t& torrent) const;
+    /// See RationOptions::priority. It lasts while libtorrent has the torrent. From any thread.
+    void set_priority(const libtorrent::info_hash_t& torrent, int priority) const;
+
     /// Adds what libtorrent does not know: rationing origins, seeds of other zones, and slow suppliers. Up to
     /// a second
     /// behind; from any thread.

@@ -106,6 +106,7 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::role_for(const Connection& conne
             rationing.reads_for = [this](policy::PeerId peer) {
                 return peers_.contains(peer) && waits_for_reads(peers_.at(peer).connection);
             };
+            rationing.priority = [this] { return view_->priority.load(); };
             ration_ = std::make_unique<policy::Ration>(
                 layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_, std::move(rationing),
                 uplink_->window, [this] { send_decisions(); });

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <libtorrent/extensions.hpp>
@@ -28,6 +29,7 @@ namespace shoal::client {
 
 /// What other threads may see of a torrent.
 struct FanOutView {
+    std::atomic<int> priority = 0;
     Mutex mutex;
     std::optional<policy::Ration::Status> ration SHOAL_GUARDED_BY(mutex);
     int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;  ///< connected; they hide what they have

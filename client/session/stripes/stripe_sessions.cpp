@@ -195,6 +195,8 @@ void StripeSessions::step(RateLimits of_all,
         limit_torrent(view.whole, limits, view.has_peers ? part(count) : Fractions());
         for (std::size_t index = 0; index < view.stripes.size(); ++index)
             limit_torrent(view.stripes[index].torrent, limits, part(index % count));
+        for (const StripeView::Stripe& stripe : view.stripes)
+            stripe.fan_out->set_priority(stripe.torrent.info_hashes(), limits.priority);
     }
     if (!std::exchange(was_limited_, of_all.any()) && !of_all.any()) return;
     limit_session(main_, of_all, striping ? share(count) : Fractions());

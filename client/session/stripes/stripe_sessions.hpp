@@ -18,6 +18,7 @@ namespace shoal::client {
 struct RateLimits {
     std::uint64_t down = 0;
     std::uint64_t up = 0;
+    int priority = 0;  ///< only of a torrent
     [[nodiscard]] bool any() const { return down != 0 || up != 0; }
 };
 

@@ -17,8 +17,8 @@ using namespace std::chrono_literals;
 /// Torrents of one origin with a window of four, and one clock.
 class SharedLink : public testing::Test {
   protected:
-    Origin& add(std::uint32_t pieces, const std::vector<PeerId>& hosts = {1, 2, 3, 4}) {
-        Origin& torrent = *torrents_.emplace_back(std::make_unique<Origin>(pieces, link_));
+    Origin& add(std::uint32_t pieces, const std::vector<PeerId>& hosts = {1, 2, 3, 4}, int priority = 0) {
+        Origin& torrent = *torrents_.emplace_back(std::make_unique<Origin>(pieces, link_, priority));
         torrent.now = now_;
         for (const PeerId host : hosts) torrent.join(host);
         link_->tell();
@@ -80,6 +80,25 @@ TEST_F(SharedLink, TheOldestTorrentIsSentWholeBeforeTheNextBegins) {
     finish_round(first);
     EXPECT_EQ(second.shown_in_all(), 4U) << "told although nothing happened in its own swarm";
     EXPECT_TRUE(third.offers.empty());
+}
+
+TEST_F(SharedLink, TheTorrentWithLeastLeftGetsTheNextPlaces) {
+    Origin& bulk = add(100);
+    const Origin& urgent = add(8);
+    finish_round(bulk);
+    EXPECT_EQ(urgent.shown_in_all(), 4U);
+    EXPECT_EQ(bulk.shown_in_all(), 0U);
+}
+
+TEST_F(SharedLink, PriorityComesBeforeSizeButStarvesNothing) {
+    Origin& small = add(8);
+    Origin& important = add(100, {1, 2, 3, 4}, 1);
+    finish_round(small);
+    EXPECT_EQ(important.shown_in_all(), 4U);
+    EXPECT_EQ(small.shown_in_all(), 0U);
+    trickle(important);
+    tick();
+    EXPECT_GT(small.shown_in_all(), 0U);
 }
 
 TEST_F(SharedLink, ATorrentThatTheSwarmHasStaysHiddenWhileOthersWait) {

@@ -21,12 +21,14 @@ class Origin {
     Origin(std::uint32_t pieces, const RationOptions& chosen)
         : layout{pieces, kPieceSize, 0}, ration(layout, 1, 1, chosen) {}
     /// One of several torrents on a link. A peer's number is that of its host too.
-    Origin(std::uint32_t pieces, const std::shared_ptr<LinkWindow>& link)
-        : layout{pieces, kPieceSize, 0}, ration(layout, 1, 1, options(4), link, [this] { settle(); }) {}
+    Origin(std::uint32_t pieces, const std::shared_ptr<LinkWindow>& link, int priority = 0)
+        : layout{pieces, kPieceSize, 0},
+          ration(layout, 1, 1, options(4, priority), link, [this] { settle(); }) {}
 
-    static RationOptions options(std::uint32_t window) {
+    static RationOptions options(std::uint32_t window, int priority = 0) {
         RationOptions result;
         result.window = window;
+        result.priority = [priority] { return priority; };
         return result;
     }
 

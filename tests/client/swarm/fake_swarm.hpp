@@ -87,7 +87,7 @@ class FakeSwarm : public Swarm {
     void get_item(const std::string&, const std::string&) override {}
     void tell_peers(const std::map<std::string, std::vector<std::string>>&) override {}
     void request_activity() override { ++activity_requests; }
-    void limit(TorrentId, std::uint64_t, std::uint64_t) override {}
+    void limit(TorrentId, std::uint64_t, std::uint64_t, int) override {}
     void limit_peers(TorrentId, int) override {}
     void limit_session(std::uint64_t, std::uint64_t, int) override {}
     void recheck(TorrentId id) override { called("recheck", id); }

@@ -100,7 +100,7 @@ const std::vector<std::string> kFleetSettings{
     "send_not_sent_low_watermark=131072",
     "dht_max_peers_reply=20",
     "metadata_token_limit=30000000",
-    "allow_multiple_connections_per_ip=1",
+    "allow_multiple_connections_per_ip=1", "use_parole_mode=0",
     "rate_limit_ip_overhead=0",
     "announce_to_all_trackers=1",
     "announce_to_all_tiers=1",

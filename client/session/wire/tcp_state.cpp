@@ -1,0 +1,20 @@
+#include "client/session/wire/tcp_state.hpp"
+
+// This header and the C library's, which Asio includes, cannot be in one unit.
+#include <linux/tcp.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+namespace shoal::client {
+
+std::optional<TcpState> tcp_state(int socket) {
+    tcp_info info{};
+    socklen_t size = sizeof info;
+    if (getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || info.tcpi_rtt == 0)
+        return std::nullopt;
+    return TcpState{std::chrono::microseconds(info.tcpi_rtt), std::chrono::microseconds(info.tcpi_min_rtt),
+                    std::uint64_t{info.tcpi_snd_cwnd} * info.tcpi_snd_mss, info.tcpi_bytes_acked,
+                    info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0};
+}
+
+}  // namespace shoal::client
