@@ -78,6 +78,13 @@ std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, boo
     return groups;
 }
 
+GroupRun missing_groups(std::vector<FileGroup>& groups) {
+    GroupRun run;
+    for (FileGroup& group : groups)
+        if (group.is_missing) run.push_back(&group);
+    return run;
+}
+
 hashing::Content content_of_run(const GroupRun& run, const Walk& walk) {
     std::vector<hashing::ContentFile> files;
     for (const FileGroup* group : run) {
@@ -124,9 +131,7 @@ class GroupHasher {
 
     /// Reads all groups together, so that small ones keep every thread busy too.
     void hash(std::vector<FileGroup>& groups) {
-        GroupRun run;
-        for (FileGroup& group : groups)
-            if (group.is_missing) run.push_back(&group);
+        const GroupRun run = missing_groups(groups);
         if (run.empty()) return;
         const hashing::Content content = content_of_run(run, walk_);
         total_ = content.size();
@@ -344,10 +349,12 @@ ContentHashes hash_plan(const CreateOptions& options, const CreatePlan& plan, co
     // A cached index is kept complete, so that asking for it later needs no second pass.
     const bool has_index =
         std::ranges::any_of(cache->groups, [](const auto& known) { return !known.second.chunks.empty(); });
+    const bool is_all_new =
+        cache->is_all_new && cache->is_all_new(content_of_run(missing_groups(groups), walk));
     GroupHasher hasher(options, walk, cache->unfinished, progress);
     if (drafted)
         hasher.hash_draft(groups, plan, on_miss);
-    else if (options.chunk_index || has_index)
+    else if ((options.chunk_index || has_index) && !is_all_new)
         hasher.hash_and_cut(groups, sizes);
     else
         hasher.hash(groups);

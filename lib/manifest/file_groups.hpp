@@ -44,6 +44,8 @@ struct HashCache {
     /// Is used once, unless an index is wanted: if the cache lacks all groups or kMinDraftBytes, or if an
     /// interrupted run is continued.
     DraftHasher on_miss{};
+    /// Is asked about the content that has to be read. If it returns true, that content gets no chunk ids.
+    std::function<bool(const hashing::Content&)> is_all_new{};
     bool padded = true;  ///< false: all files are one group, and the manifest is the same as without a cache
     bool resumed = false;  ///< the last manifest has hashes from an interrupted run
 

@@ -12,6 +12,7 @@
 #include "channel/release_manifest.hpp"
 #include "client/channels/publish/channel_state.hpp"
 #include "client/channels/publish/release_layout.hpp"
+#include "client/channels/publish/release_sample.hpp"
 #include "client/receive/reuse/chunk_reuse.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "client/send/source_mounts.hpp"
@@ -300,9 +301,16 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                                      clone_file,
                                      [&](const auto& file) { return record.unchanged_copy(file); });
     };
+    prepare.create.partial_index = true;
+    if (!current || current->said.release)
+        record.hashes().is_all_new = [&](const hashing::Content& changed) {
+            return is_all_new(changed, current ? &current->said.release->release : nullptr,
+                              publisher.files().sample());
+        };
     Prepared prepared = prepare_release(std::move(listed), prepare, record, take_snapshot);
     try {
         record.save(options.create.content);
+        save_release_sample(publisher.files().sample(), prepared.manifest, prepared.seed.content);
     } catch (const Error& failure) {
         job.report.warning(job.facts,
                            fmt::format("{}: the next release will hash all files again", failure.what()));

@@ -16,8 +16,10 @@ struct PublisherFiles {
     [[nodiscard]] std::filesystem::path rollback() const { return channel.string() + ".back"; }
     [[nodiscard]] std::filesystem::path hashes() const { return channel.string() + ".hashes"; }
     [[nodiscard]] std::filesystem::path mounts() const { return channel.string() + ".mounts"; }
+    [[nodiscard]] std::filesystem::path sample() const { return channel.string() + ".sample"; }
     [[nodiscard]] std::vector<std::filesystem::path> all() const {
-        return {said(), seen(), rollback(), hashes(), SourceRecord::checkpoint_of(hashes()), mounts()};
+        return {said(),   seen(),  rollback(), hashes(), SourceRecord::checkpoint_of(hashes()),
+                mounts(), sample()};
     }
 };
 

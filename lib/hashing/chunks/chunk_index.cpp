@@ -97,9 +97,10 @@ std::optional<std::uint64_t> new_bytes(const ChunkIndex& newer, const ChunkIndex
     if (newer.sizes != older.sizes) return std::nullopt;
     std::set<ChunkId> known;
     for (const Chunk& chunk : older.chunks) known.insert(chunk.id);
+    if (known.contains({})) return std::nullopt;
     std::uint64_t bytes = 0;
     for (const Chunk& chunk : newer.chunks)
-        if (known.insert(chunk.id).second) bytes += chunk.size;
+        if (chunk.id == ChunkId{} || known.insert(chunk.id).second) bytes += chunk.size;
     return bytes;
 }
 

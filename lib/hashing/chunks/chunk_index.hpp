@@ -41,8 +41,8 @@ std::string write_chunk_index(const ChunkIndex& index);
 /// Nothing for what is no such file, or has chunks of a size that nobody should take into memory.
 std::optional<ChunkIndex> read_chunk_index(std::string_view bytes);
 
-/// Bytes of the chunks of `newer` that `older` lacks. Nothing where the two were cut by different sizes, and
-/// so cannot be compared.
+/// Bytes of the chunks of `newer` that `older` lacks. Nothing where the two were cut by different sizes, or
+/// `older` has chunks without an id.
 std::optional<std::uint64_t> new_bytes(const ChunkIndex& newer, const ChunkIndex& older);
 
 /// For content of so many bytes: small chunks, but no more of them than fit into an index of half a MiB.

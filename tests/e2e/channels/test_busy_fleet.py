@@ -1,0 +1,76 @@
+"""Channels beside other work: what publish skips, what a limit covers, and what does not wait."""
+
+import json
+import os
+import pathlib
+import random
+
+from shoal_testing.processes import run, wait_until
+from shoal_testing.tools import tool
+from tree_support import TreeCase
+
+MIB = 1 << 20
+CHANNEL = "camera/latest"
+
+
+class BusyFleet(TreeCase):
+    def start(self, *options):
+        self.start_publisher()
+        self.host = self.follower("one", *options)
+        self.number = 0
+
+    def publish_files(self, **files):
+        self.number += 1
+        source = self.folder / f"v{self.number}" / "model"
+        source.mkdir(parents=True)
+        for name, data in files.items():
+            (source / name).write_bytes(data)
+        self.publish_tree(source)
+
+    def newest(self, *fields):
+        torrents = self.host.daemon.rpc("torrent-get", {"fields": ["id", *fields]})["torrents"]
+        return max(torrents, key=lambda torrent: torrent["id"])
+
+    def deliver(self, **files):
+        """Returns how many bytes the host has downloaded, and whether the release has chunk ids."""
+        self.publish_files(**files)
+        self.host.wait("healthy", self.number)
+        self.assertTrue(all((self.host.to / "current" / name).read_bytes() == data for name, data in files.items()))
+        release = max(json.loads(self.call("GET", "?status")[1])["releases"], key=lambda one: one["release"])
+        status, package = self.call("GET", f"?release={release['digest']}")
+        self.assertEqual(status, 200)
+        return self.newest("downloadedEver")["downloadedEver"], package.count(bytes(32)) < 100
+
+    def test_new_weights_get_no_chunk_ids_and_moved_data_is_still_reused(self):
+        self.start()
+        first, second = (random.Random(seed).randbytes(33 * MIB) for seed in (1, 2))
+        self.assertFalse(self.deliver(weights=first)[1])
+        self.assertFalse(self.deliver(weights=second)[1])
+        downloaded, has_ids = self.deliver(renamed=b"shifted" + second + b"appended")
+        self.assertTrue(has_ids)
+        self.assertLess(downloaded, 4 * MIB)
+
+    def test_a_limit_covers_later_releases_and_a_correction_does_not_wait(self):
+        self.start()
+        self.deliver(weights=b"first")
+        self.shoal("limit", CHANNEL, "--down", "20kB/s", "--priority", "high", "--rpc", self.host.daemon.rpc_address)
+        for size in (8 * MIB, 9 * MIB):
+            self.publish_files(weights=os.urandom(size))
+            wait_until(lambda size=size: (one := self.newest("totalSize", "rateDownload"))["totalSize"] == size and one["rateDownload"], "data")
+            settings = self.newest("downloadLimited", "downloadLimit", "bandwidthPriority")
+            self.assertEqual((settings["downloadLimited"], settings["downloadLimit"], settings["bandwidthPriority"]), (True, 20, 1))
+        self.deliver(weights=b"correction")
+        self.assertEqual(json.loads(self.shoal("channel", "hosts", CHANNEL, "--json"))[0]["why"], "")
+
+    def test_yielding_lowers_the_priority_of_transfers_but_not_of_hooks(self):
+        self.start()
+        self.host.daemon.stop()
+        self.host.options += ("--yield", "--limit-down", "20kB/s")
+        self.host.start()
+        self.publish_files(weights=os.urandom(8 * MIB))
+        pid = self.host.daemon.process.pid
+        wait_until(lambda: any(f"pid={pid}," in line and "tos:0x4" in line for line in run([tool("ss"), "-tnp", "--tos"]).stdout.splitlines()),
+                   "a connection of the class Lower Effort")
+        threads = [int(name.parent.name) for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm") if "network" in name.read_text()]
+        self.assertEqual({os.getpriority(os.PRIO_PROCESS, thread) for thread in threads}, {19})
+        self.assertEqual(os.getpriority(os.PRIO_PROCESS, pid), os.getpriority(os.PRIO_PROCESS, 0))
