@@ -39,6 +39,22 @@ class ChannelFleet:
                 "newest": newest, "sequence": sequence, "interval": 300, **figures}
         assert self.tracker.request("/api/v1/channels/camera/latest?host", "PUT", json.dumps(body), {"Content-Type": "application/json"}).status == 200
 
+    def download(self, hosts=1000, with_faults=False):
+        """A release is on its way to four zones. The faults are a host that has failed and one that is slow."""
+        self.publish(500 << 20, "--note", "new lens")
+        for number in range(hosts):
+            zone = 4 * number // hosts
+            machine = {"host": f"{number:016x}", "name": f"node{number:03}", "zone": f"hall-{zone + 1}"}
+            assert self.tracker.request("/api/v1/hosts", "POST", json.dumps(machine)).status == 200
+            percent = 88 - 12 * zone + number * number % 23
+            if percent >= 100:
+                self.report(number, "healthy", 1, 1, 1)
+            else:
+                self.report(number, "fetching", 1, 1, 0, percent=percent, bytes_per_second=112_000_000)
+        if with_faults:
+            self.report(317, "failed", 1, 1, 0, "/srv/shoal: Read-only file system")
+            self.report(642, "fetching", 1, 1, 0, percent=7, bytes_per_second=11_000_000)
+
     def roll_out(self, hosts=300):
         """Release 2 has reached its first wave, where two hosts could not use it. Every fifth of the others is
         downloading, and one is about to fall silent."""

@@ -250,8 +250,10 @@ class Page(unittest.TestCase):
         self.assertIn("no release yet", self.text("#channels article"))
         fleet.roll_out(1000)
         self.browser.wait_for("[...document.querySelectorAll('#channels .trouble.bad')].map(one => one.innerText).join() === '2 failed,1 silent'")
+        # After some seconds, the 98 downloads that have less than half count too.
+        self.browser.wait_for("/101.hosts need attention/.test(document.querySelector('#channels article').innerText)")
         shown = self.text("#channels article").replace("\u00a0", " ")
-        for words in ("release 2", "new lens", "canary", "18 of 1,000", "199 hosts need attention", "too dark", "stopped reporting", "1.5 %", "112.0 MB/s"):
+        for words in ("release 2", "new lens", "canary", "18 of 1,000", "too dark", "stopped reporting", "1.5 %", "112.0 MB/s"):
             self.assertIn(words, shown)
         self.assertEqual(self.host_names("#channels")[:4], ["node018", "node019", "node021", "node995"], "failed, silent, then the slowest")
         for folded in ("the morning", "camera/latest 1"):
@@ -272,6 +274,22 @@ class Page(unittest.TestCase):
                     self.assertEqual(self.browser.evaluate(ORPHANS), [])
                     self.assertGreaterEqual(self.browser.evaluate(CONTRAST)["ratio"], 4.5)
         self.assertEqual(self.browser.named("Runtime.exceptionThrown"), [])
+
+    def test_a_normal_download_shows_progress_and_needs_no_attention(self):
+        ChannelFleet(self.tracker, self.enterContext(tempfile.TemporaryDirectory()), TOKEN).download(hosts=4)
+        self.open()
+        self.browser.wait_for("/% downloaded, .* left/.test(document.body.innerText)")
+        self.assertNotIn("attention", self.text("body"))
+
+    def test_the_grid_has_a_cell_for_each_of_a_thousand_hosts(self):
+        ChannelFleet(self.tracker, self.enterContext(tempfile.TemporaryDirectory()), TOKEN).download(with_faults=True)
+        for name, size, scheme in (("fleet", DESKTOP, "light"), ("fleet-phone", PHONE, "dark")):
+            self.open(size, scheme)
+            self.browser.wait_for("document.querySelectorAll('.cells .cell').length === 1000")
+            self.assertEqual(self.browser.evaluate("[...document.querySelectorAll('.cells')].map(zone => zone.children.length)"), [250] * 4)
+            self.assertRegex(self.browser.evaluate("document.querySelector('.cells .failed').title"), "node317.*Read-only")
+            self.assertTrue(self.browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+            self.picture(name)
 
     def host_names(self, within):
         return self.browser.evaluate(f"[...document.querySelectorAll('{within} td.name')].map(one => one.innerText.split(' ')[0])")

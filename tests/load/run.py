@@ -2,6 +2,7 @@
 """A program under load for minutes: what does it hold at first and at last, and how soon does it answer?
 
 tracker    shoal-tracker with 100,000 peers that come and go, and 500 slow or silent connections
+channels   shoal-tracker with 1,000 hosts that follow 50 channels each
 torrents   a daemon with 2,000 torrents, of which 200 are downloaded from it at any time
 clients    one origin, and 200 `shoal get` side by side that come and go
 turnover   a daemon to which torrents come and go without a pause. A day's worth is 17,280 adds and as many removes: one of each

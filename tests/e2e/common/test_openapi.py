@@ -104,6 +104,7 @@ class Answers(DaemonTest):
         self.channels()
         self.recovery()
         self.manifest_from_peers()
+        self.hosts()
         self.leases()
         self.answers()
         self.unwritable_database()
@@ -119,6 +120,18 @@ class Answers(DaemonTest):
     @staticmethod
     def announce_query(number, **more):
         return urllib.parse.urlencode({"info_hash": bytes.fromhex(HASH), "peer_id": peer_id(number), "port": 6000 + number, "left": 0, **more})
+
+    def hosts(self):
+        port, path = self.tracker_of().port, "/api/v1/hosts"
+        report = {"host": "a1", "name": "gpu1", "zone": "hall", "free_bytes": 7, "reports": [{"channel": "unknown", "body": "{}"}]}
+        self.assertEqual(self.check(port, "POST", path, 200, json.dumps(report))[1]["answers"][0]["status"], 404)
+        host, = self.check(port, "GET", path, 200)[1]["hosts"]
+        self.assertEqual((host["name"], host["zone"], host["free_bytes"]), ("gpu1", "hall", 7))
+        self.assertEqual(self.check(port, "POST", path + "?events", 200, '["unknown"]')[1], {"unknown": None})
+        for body in ("", "[]", '{"host": 1}', '{"host": "a1", "reports": [1]}'):
+            self.check(port, "POST", path, 400, body)
+        self.check(port, "POST", path, 200, '{"host": "a1", "left": true}')
+        self.assertEqual(self.check(port, "GET", path + "?brief", 200)[1]["hosts"], [])
 
     def leases(self):
         port = self.tracker_of().port

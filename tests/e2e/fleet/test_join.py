@@ -102,7 +102,7 @@ class Join(unittest.TestCase):
             self.assertIn("belongs to another fleet", refused.stderr)
         self.assertEqual((host.home / FLEET_FILE).read_text(), before)
 
-        self.shoal("init", "--rotate")
+        self.shoal("init", "--add-secret")
         self.join("node1")
         self.assertNotEqual((host.home / FLEET_FILE).read_text(), before)
         self.assertEqual((host.home / FLEET_FILE).read_text(), (self.origin.home / FLEET_FILE).read_text())

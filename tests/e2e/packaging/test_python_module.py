@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 
@@ -38,6 +39,8 @@ class PublishWithoutADaemon(TreeCase):
         self.assertEqual((machine.to / "1" / "today").read_bytes(), self.content.read_bytes())
         with self.publish() as release:
             self.assertEqual((release.number, machine.current()), (1, {"today": self.content.read_bytes()}))
+        status = shoal.channel_status(self.folder / "camera-latest.channel", program=program("shoal"))
+        self.assertEqual(status["name"], "camera/latest")
 
     def test_it_raises_if_a_host_rejects_the_release(self):
         self.host("--check", "/bin/false")
@@ -46,6 +49,36 @@ class PublishWithoutADaemon(TreeCase):
     def test_it_raises_at_the_deadline(self):
         self.channel()
         self.assertRaisesRegex(shoal.TimedOut, "before the deadline", self.publish, "--deadline", "1s")
+
+
+class Package(TreeCase):
+    def pip(self, *words):
+        done = run([sys.executable, "-m", "pip", *words, "--no-index", "--no-build-isolation", "--no-cache-dir"], cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_pip_installs_a_typed_package_from_a_wheel_and_from_git(self):
+        clone = self.folder / "clone"
+        shutil.copytree(FOLDER, clone / "packaging/python", symlinks=True)
+        for words in (["init"], ["add", "."], ["-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-m", "test"]):
+            run([tool("git"), *words], cwd=clone).check_returncode()
+        self.pip("wheel", clone / "packaging/python")
+        wheel = f"shoal-{self.shoal('--version').split()[1]}-py3-none-any.whl"
+        for target, source in (("from-wheel", wheel), ("from-git", f"git+file://{clone}#subdirectory=packaging/python")):
+            self.pip("install", "--target", target, source)
+            self.assertTrue((self.folder / target / "shoal/py.typed").exists())
+            used = run([sys.executable, "-c", "import shoal; print(shoal.Daemon.__module__)"], cwd=self.folder / target)
+            self.assertEqual(used.stdout, "shoal\n", used.stderr)
+
+    def test_push_returns_its_hosts_or_names_those_that_failed(self):
+        launcher = self.folder / "launcher"
+        launcher.write_text('#!/bin/sh\n[ "$1" = good ] && shift && exec sh -c "$*"\n')
+        launcher.chmod(0o755)
+        options = {"program": program("shoal"), "options": ["--launcher", str(launcher), "--remote-program", str(program("shoal"))]}
+        self.assertEqual(list(shoal.push(self.content, self.folder / "pushed", "good", **options)), ["good"])
+        self.assertEqual(digest(self.folder / "pushed/today"), digest(self.content))
+        with self.assertRaises(shoal.PushFailed) as raised:
+            shoal.push(self.content, self.folder / "pushed", ["good", "bad"], **options)
+        self.assertEqual(list(raised.exception.failed), ["bad"])
 
 
 class Module(DaemonTest):
