@@ -307,6 +307,43 @@ paths:
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/hosts:
+    get:
+      tags: [tracker]
+      operationId: listHosts
+      summary: All daemons that report to this tracker
+      security: [{}, {bearer: []}, {basic: []}]
+      description: It needs the same role as the list of channels. `?brief` leaves out `channels`.
+      responses:
+        "200":
+          description: The hosts, by name
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [now, hosts]
+                properties: {now: {type: integer}, hosts: {type: array, items: {$ref: "#/components/schemas/Machine"}}}
+    post:
+      tags: [tracker]
+      operationId: reportHost
+      summary: A daemon's report on itself and all its channels, or its stream of their heads
+      security: [{}, {bearer: []}]
+      description: >-
+        The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem` and `reports`.
+        Each report has `channel`, and a HostReport as the string `body`. `"left": true` removes the host. A tracker that knows 100,000 hosts
+        answers 503 to a new one. With `?events`, the body is a list of up to 1,000 names of channels.
+      requestBody: {required: true, content: {application/json: {schema: {type: [object, array]}}}}
+      responses:
+        "200":
+          description: The answer to each report, or events `heads` that map each name to the data of its event `head` (null if it is unknown)
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [answers]
+                properties: {answers: {type: array, items: {type: object, properties: {status: {type: integer}, body: {type: string}}}}}
+            text/event-stream: {schema: {type: object, additionalProperties: {type: [object, "null"]}}}
+        "400": {$ref: "#/components/responses/Error"}
   /api/v1/leases/{lease}:
     description: Mirrors use a lease to choose the host that fetches a blob. A closed fleet requires a member's token.
     parameters:
@@ -490,6 +527,10 @@ components:
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
               watcher: {$ref: "#/components/schemas/Watcher"}
               failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/Host"}}
+              download:
+                type: [object, "null"]
+                description: The mean progress of the hosts, and the time that the slowest one needs; null if none is downloading
+                properties: {percent: {type: number}, seconds_left: {type: [number, "null"]}}
               attention:
                 type: object
                 description: The number of hosts that need attention, and the ten most urgent
@@ -556,7 +597,7 @@ components:
           description: >-
             `silent`: no report for three of its intervals. `behind`: it has not reported on the current release, or reports another digest
             for its number. Otherwise the reported state.
-        attention: {type: boolean, description: "false if it has no problem, and is healthy or waits for its wave or for a first release"}
+        attention: {type: boolean, description: "true if it has a problem, has failed, is silent, or is far behind the others"}
         percent: {type: [number, "null"]}
         bytes_per_second: {type: [integer, "null"]}
         interval: {type: integer, description: absent if the host does not report it}
@@ -564,6 +605,20 @@ components:
         checked_at: {type: integer, description: "when the last `--health` run that passed began, in Unix seconds; absent if there was none"}
         since: {type: integer, description: "when it entered this state, in Unix seconds"}
         seen_at: {type: integer, description: "when it was last heard, in Unix seconds"}
+    Machine:
+      type: object
+      required: [host, name, zone, version, free_bytes, state, percent, problem, seen_at]
+      properties:
+        host: {type: string}
+        name: {type: string}
+        zone: {type: string}
+        version: {type: string, description: empty for a daemon of 0.5.0 or older}
+        free_bytes: {type: [integer, "null"]}
+        state: {type: string, description: the worst state of its channels}
+        percent: {type: [number, "null"]}
+        problem: {type: string}
+        seen_at: {type: integer}
+        channels: {type: array, items: {type: object, properties: {name: {type: string}, current: {type: integer}, state: {type: string}}}}
     ChannelFacts:
       type: object
       anyOf:
