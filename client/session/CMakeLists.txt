@@ -5,6 +5,7 @@ add_library(shoal_session_private STATIC
   internals/announced_id.cpp
   internals/dial_now.cpp
   internals/last_announces.cpp
+  internals/library_version.cpp
   internals/payload_totals.cpp
   internals/pending_handshakes.cpp
   internals/peer_list.cpp
@@ -15,6 +16,15 @@ target_link_libraries(shoal_session_private
   PUBLIC shoal_common LibtorrentRasterbar::torrent-rasterbar OpenSSL::SSL
   PRIVATE shoal_warnings)
 target_compile_options(shoal_session_private PRIVATE -fno-access-control)
+
+get_target_property(libtorrent_file LibtorrentRasterbar::torrent-rasterbar LOCATION)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${libtorrent_file}")
+execute_process(COMMAND ${CMAKE_COMMAND} -E env LC_ALL=C "${CMAKE_READELF}" --notes "${libtorrent_file}" OUTPUT_VARIABLE notes ERROR_QUIET)
+set(build_id unknown)
+if(notes MATCHES "Build ID: ([0-9a-f]+)")
+  set(build_id ${CMAKE_MATCH_1})
+endif()
+target_compile_definitions(shoal_session_private PRIVATE "SHOAL_LIBTORRENT_BUILD_ID=\"${build_id}\"")
 
 add_library(shoal_session_plugins STATIC
   abuse/damage_log.cpp

@@ -19,6 +19,7 @@
 #include <string>
 
 #include "client/session/abuse/metadata_limit.hpp"
+#include "client/session/internals/library_version.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
@@ -212,6 +213,7 @@ void set_alerts(pack& s) {
 pack make_settings(const SessionProfile& profile, const NetworkProfile& network) {
     pack s;
     set_identity(s);
+    internals::disable_webtorrent(s);
     set_listening(s, profile, interface_addresses());
     set_transport(s, network);
     if (profile.yields) s.set_int(pack::peer_dscp, kLowerEffort);

@@ -19,6 +19,7 @@
 #include "client/session/disk/block_writer.hpp"
 #include "client/session/disk/check_line.hpp"
 #include "client/session/disk/hash_queue.hpp"
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "client/session/disk/piece_check.hpp"
 #include "client/session/disk/slot.hpp"
 #include "client/session/disk/storage_jobs.hpp"
@@ -191,7 +192,7 @@ class DiskIo final : public Disk {
             },
             [this, torrent = at(index).get(), handler = std::move(handler)](const Result& result) {
                 if (!torrent->is_stripe()) torrent->shared = nullptr;
-                if ((result.status & ~lt::status_t::oversized_file) != lt::status_t::need_full_check)
+                if ((result.status & ~disk_status::oversized_file) != disk_status::need_full_check)
                     return handler(result.status, result.error);
                 checks_.wait(torrent, [handler, result, guard = boost::asio::make_work_guard(network_)] {
                     handler(result.status, result.error);

@@ -86,7 +86,7 @@ void Segment::receive(std::int64_t offset, std::span<const char> block) {
 
 lt::disk_buffer_holder Segment::lend(std::int64_t offset, int bytes) {
     if (loans_++ == 0) while_lent_ = shared_from_this();
-    return {*this, data(offset), bytes};
+    return holder_of(data(offset), bytes);
 }
 
 void Segment::free_disk_buffer(char*) {

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "common/base/mutex.hpp"
 
 namespace shoal::client::disk {
@@ -41,7 +42,7 @@ class SegmentMemory {
 /// A block never changes once it is present, so the writer, the hashing threads and the sockets all use it
 /// without a copy or a lock. Only the network thread may call the other functions than data(). Offsets count
 /// from the start of the torrent.
-class Segment final : public lt::buffer_allocator_interface, public std::enable_shared_from_this<Segment> {
+class Segment final : public BufferLender, public std::enable_shared_from_this<Segment> {
   public:
     using Pointer = std::shared_ptr<Segment>;
 

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "client/session/disk/disk_io.hpp"
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
@@ -42,7 +43,7 @@ void fail(lt::storage_error& error, int reason, lt::file_index_t file, lt::opera
 
 Storage::Storage(const lt::storage_params& params, OpenFiles& open_files, OnLoss on_loss, DraftHooks draft)
     : files_(params.files),
-      renamed_(params.mapped_files ? std::make_unique<lt::file_storage>(*params.mapped_files) : nullptr),
+      renamed_(renamed_files_of(params)),
       open_files_(open_files),
       piece_length_(params.files.piece_length()),
       total_size_(params.files.total_size()),

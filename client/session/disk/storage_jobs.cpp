@@ -11,6 +11,7 @@
 #include <libtorrent/torrent_status.hpp>
 #include <system_error>
 
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "client/session/disk/parts_file.hpp"
 #include "common/posix/empty_folders.hpp"
 #include "common/posix/file_io.hpp"
@@ -74,13 +75,13 @@ lt::status_t prepare(Storage& storage, FileSet& full, lt::storage_error& error) 
             fail(error, errno, file, lt::operation_t::file_stat);
             return result;
         }
-        if (size > storage.files().file_size(file)) result = result | lt::status_t::oversized_file;
+        if (size > storage.files().file_size(file)) result = result | disk_status::oversized_file;
         if (storage.wanted(file)) {
             if (size >= storage.files().file_size(file)) full.set_bit(file);
             if (size >= 0 || storage.read_only() || !has_parts || !left_in_parts(storage, file)) continue;
             // Killed when it was chosen. Which of its pieces were there, its owner may not know.
             if (!take_out_of_parts(storage, file, error)) return result;
-            result = result | lt::status_t::need_full_check;
+            result = result | disk_status::need_full_check;
         } else if (size < 0) {
             storage.mark_in_parts(file);
         } else if (hidden(storage, file) && !put_into_parts(storage, file, error)) {
@@ -153,21 +154,21 @@ lt::status_t check_files(Storage& storage, const lt::add_torrent_params* resume,
                          const std::vector<std::string>& links, lt::storage_error& error) {
     FileSet full(storage.files().num_files(), false);
     const lt::status_t oversized = prepare(storage, full, error);
-    if (error) return lt::status_t::fatal_disk_error | oversized;
+    if (error) return disk_status::fatal_disk_error | oversized;
     bool linked = false;
-    if (!link_files(storage, links, linked, error)) return lt::status_t::fatal_disk_error | oversized;
+    if (!link_files(storage, links, linked, error)) return disk_status::fatal_disk_error | oversized;
     const bool recorded =
         resume != nullptr && (!resume->have_pieces.empty() || (resume->flags & lt::torrent_flags::seed_mode));
     const bool trusted =
         recorded ? !linked && as_recorded(storage, full, *resume, error) : !has_any_file(storage);
-    return (trusted ? lt::status_t::no_error : lt::status_t::need_full_check) | oversized;
+    return (trusted ? lt::status_t{} : disk_status::need_full_check) | oversized;
 }
 
 lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_flags_t flags,
                         lt::storage_error& error) {
     const fs::path target = fs::absolute(folder);
     std::vector<std::pair<std::string, std::string>> moves;
-    lt::status_t result = lt::status_t::no_error;
+    lt::status_t result = lt::status_t{};
     std::vector<lt::file_index_t> which;
     std::string same_directory;
     for (const lt::file_index_t file : storage.files().file_range()) {
@@ -183,9 +184,9 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         if (flags != lt::move_flags_t::always_replace_files && exists(to)) {
             if (flags == lt::move_flags_t::fail_if_exist) {
                 fail(error, EEXIST, file, lt::operation_t::file_stat);
-                return lt::status_t::file_exist;
+                return disk_status::file_exist;
             }
-            result = lt::status_t::need_full_check;
+            result = disk_status::need_full_check;
             continue;
         }
         moves.emplace_back(storage.path_of(file), to);
@@ -197,12 +198,12 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         which.push_back(lt::torrent_status::error_file_partfile);
     }
     storage.close_files();
-    if (!storage.intact(error)) return lt::status_t::fatal_disk_error;
+    if (!storage.intact(error)) return disk_status::fatal_disk_error;
     std::error_code made;
     fs::create_directories(target, made);
     if (made) {
         fail(error, made.value(), lt::torrent_status::error_file_none, lt::operation_t::mkdir);
-        return lt::status_t::fatal_disk_error;
+        return disk_status::fatal_disk_error;
     }
     for (std::size_t i = 0; i < moves.size(); ++i) {
         const int reason = move_file(moves[i].first, moves[i].second);
@@ -210,7 +211,7 @@ lt::status_t move_files(Storage& storage, const std::string& folder, lt::move_fl
         fail(error, reason, which[i], lt::operation_t::file_rename);
         for (std::size_t back = i; back-- > 0;) move_file(moves[back].second, moves[back].first);
         remove_empty_folders(storage.files(), target.string());
-        return lt::status_t::fatal_disk_error;
+        return disk_status::fatal_disk_error;
     }
     remove_empty_folders(storage.files(), storage.folder());
     storage.set_folder(target.string());

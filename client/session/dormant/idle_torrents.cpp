@@ -8,6 +8,7 @@
 #include <libtorrent/torrent_info.hpp>
 #include <libtorrent/torrent_status.hpp>
 
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "client/session/dormant/tracker_exchange.hpp"
 #include "client/session/torrent/piece_layers.hpp"
 #include "common/fetch/http_request.hpp"
@@ -33,7 +34,7 @@ bool is_announced(const std::vector<lt::announce_entry>& trackers) {
 
 /// It comes back with all of its files, under the names of its manifest.
 bool has_usual_files(const lt::torrent_handle& torrent, const lt::torrent_info& info) {
-    if (&info.files() != &info.orig_files() || !info.ssl_cert().empty()) return false;
+    if (disk::has_renamed_files(torrent, info) || !info.ssl_cert().empty()) return false;
     if (info.v2() && lacks_piece_layers(*torrent.torrent_file_with_hashes())) return false;
     return are_usual(torrent.get_file_priorities());
 }

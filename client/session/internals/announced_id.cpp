@@ -1,7 +1,8 @@
 #include "client/session/internals/announced_id.hpp"
 
 #include <algorithm>
-#include <libtorrent/torrent.hpp>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 

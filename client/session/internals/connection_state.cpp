@@ -1,10 +1,9 @@
 #include "client/session/internals/connection_state.hpp"
 
 #include <algorithm>
-#include <boost/variant/get.hpp>
 #include <cstdint>
-#include <libtorrent/aux_/socket_type.hpp>
-#include <libtorrent/peer_connection.hpp>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 namespace lt = libtorrent;
@@ -12,12 +11,12 @@ namespace lt = libtorrent;
 namespace {
 
 /// Names two protected members. The library does not export the functions that set them.
-struct RequestQueue : lt::peer_connection {
+struct RequestQueue : lt_private::peer_connection {
     static constexpr auto kDesired = &RequestQueue::m_desired_queue_size;
     static constexpr auto kMax = &RequestQueue::m_max_out_request_queue;
 };
 
-struct PeerPieces : lt::peer_connection {
+struct PeerPieces : lt_private::peer_connection {
     static constexpr auto kPieces = &PeerPieces::m_have_piece;
 };
 
@@ -27,8 +26,9 @@ lt::tcp::socket* tcp_socket(const lt::peer_connection_handle& connection) {
     const auto native = connection.native_handle();
     if (native == nullptr) return nullptr;
     lt::aux::socket_type& socket = native->get_socket();
-    if (auto* const plain = boost::get<lt::tcp::socket>(&socket)) return plain;
-    if (auto* const tls = boost::get<lt::ssl_stream<lt::tcp::socket>>(&socket)) return &tls->next_layer();
+    if (auto* const plain = stream_of<lt::tcp::socket>(&socket)) return plain;
+    if (auto* const tls = stream_of<lt_private::ssl_stream<lt::tcp::socket>>(&socket))
+        return &tls->next_layer();
     return nullptr;
 }
 

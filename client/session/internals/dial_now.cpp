@@ -1,11 +1,11 @@
 #include "client/session/internals/dial_now.hpp"
 
 #include <cstdint>
-#include <libtorrent/aux_/session_settings.hpp>
 #include <libtorrent/peer_info.hpp>
-#include <libtorrent/torrent.hpp>
 #include <libtorrent/torrent_status.hpp>
 #include <tuple>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client {
 namespace {

@@ -1,7 +1,8 @@
 #include "client/session/internals/handshake.hpp"
 
-#include <libtorrent/peer_connection.hpp>
 #include <string_view>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 

@@ -4,13 +4,11 @@
 #include <boost/asio/post.hpp>
 #include <chrono>
 #include <libtorrent/aux_/session_impl.hpp>
-#include <libtorrent/http_tracker_connection.hpp>
-#include <libtorrent/torrent.hpp>
-#include <libtorrent/udp_tracker_connection.hpp>
 #include <memory>
 #include <thread>
 #include <vector>
 
+#include "client/session/internals/native_types.hpp"
 #include "client/session/wire/network_thread.hpp"
 
 namespace shoal::client::internals {
@@ -19,7 +17,7 @@ namespace lt = libtorrent;
 namespace {
 
 /// Returns whether any tracker will get a `stopped` announce.
-bool prepare_trackers(lt::torrent& torrent) {
+bool prepare_trackers(lt_private::torrent& torrent) {
     bool any = false;
     for (lt::aux::announce_entry& tracker : torrent.m_trackers) {
         for (lt::aux::announce_endpoint& endpoint : tracker.endpoints) {
@@ -35,15 +33,16 @@ bool prepare_trackers(lt::torrent& torrent) {
 }
 
 /// The queued requests come first, because closing any other starts one of them.
-std::vector<std::shared_ptr<lt::tracker_connection>> requests_of(const lt::tracker_manager& trackers) {
-    std::vector<std::shared_ptr<lt::tracker_connection>> requests(trackers.m_queued.begin(),
-                                                                  trackers.m_queued.end());
+std::vector<std::shared_ptr<lt_private::tracker_connection>> requests_of(
+    const lt_private::tracker_manager& trackers) {
+    std::vector<std::shared_ptr<lt_private::tracker_connection>> requests(trackers.m_queued.begin(),
+                                                                          trackers.m_queued.end());
     requests.insert(requests.end(), trackers.m_http_conns.begin(), trackers.m_http_conns.end());
     for (const auto& [transaction, request] : trackers.m_udp_conns) requests.push_back(request);
     return requests;
 }
 
-std::ptrdiff_t count_last_announces(const lt::tracker_manager& trackers) {
+std::ptrdiff_t count_last_announces(const lt_private::tracker_manager& trackers) {
     return std::ranges::count_if(requests_of(trackers), [](const auto& request) {
         const lt::event_t event = request->tracker_req().event;
         return event == lt::event_t::completed || event == lt::event_t::stopped;
@@ -63,7 +62,7 @@ void finish_announces(const lt::session_handle& session) {
     const auto timeout = std::chrono::milliseconds(250) *
                          session.get_settings().get_int(lt::settings_pack::stop_tracker_timeout);
     const auto native = session.native_handle();
-    const lt::tracker_manager& trackers = native->m_tracker_manager;
+    const lt_private::tracker_manager& trackers = native->m_tracker_manager;
     std::ptrdiff_t fewest = on_network_thread(session, [&] {
         for (const auto& torrent : native->m_torrents)
             if (prepare_trackers(*torrent)) lt::torrent_handle(torrent).pause();

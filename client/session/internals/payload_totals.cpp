@@ -1,6 +1,6 @@
 #include "client/session/internals/payload_totals.hpp"
 
-#include <libtorrent/torrent.hpp>
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 

@@ -1,10 +1,8 @@
 #include "client/session/internals/peer_list.hpp"
 
-#include <libtorrent/peer_connection.hpp>
-#include <libtorrent/peer_list.hpp>
-#include <libtorrent/torrent.hpp>
 #include <libtorrent/torrent_handle.hpp>
-#include <libtorrent/torrent_peer.hpp>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 namespace lt = libtorrent;
@@ -16,7 +14,7 @@ namespace {
 constexpr std::uint32_t kPlainWasTried = 1;
 constexpr std::uint32_t kBothWereTried = 2;
 
-lt::torrent_peer* entry_of(const lt::peer_connection_handle& connection) {
+lt_private::torrent_peer* entry_of(const lt::peer_connection_handle& connection) {
     const auto native = connection.native_handle();
     return native == nullptr ? nullptr : native->peer_info_struct();
 }
@@ -24,7 +22,7 @@ lt::torrent_peer* entry_of(const lt::peer_connection_handle& connection) {
 }  // namespace
 
 bool forget_attempt(const lt::peer_connection_handle& ended) {
-    lt::torrent_peer* const peer = entry_of(ended);
+    lt_private::torrent_peer* const peer = entry_of(ended);
     if (peer == nullptr || peer->connection == nullptr) return false;
     // libtorrent is about to record the failure, which it does only for an entry that has a connection.
     peer->connection = nullptr;
@@ -35,7 +33,7 @@ bool forget_attempt(const lt::peer_connection_handle& ended) {
 }
 
 bool begin_with_plain_handshake(const lt::peer_connection_handle& connection, bool always) {
-    lt::torrent_peer* const peer = entry_of(connection);
+    lt_private::torrent_peer* const peer = entry_of(connection);
     if (peer == nullptr || peer->fast_reconnects != 0 || (peer->pe_support && !always)) return false;
     peer->pe_support = false;  // libtorrent inverts this whenever a handshake fails
     peer->fast_reconnects = kPlainWasTried;
@@ -45,7 +43,7 @@ bool begin_with_plain_handshake(const lt::peer_connection_handle& connection, bo
 void reconnect_encrypted(const lt::peer_connection_handle& ended) {
     const lt::torrent_handle torrent = ended.associated_torrent();
     if (!torrent.is_valid() || !forget_attempt(ended)) return;
-    lt::torrent_peer& peer = *entry_of(ended);
+    lt_private::torrent_peer& peer = *entry_of(ended);
     peer.fast_reconnects = kBothWereTried;
     torrent.connect_peer(ended.remote(), peer.peer_source(), {});
 }
@@ -55,7 +53,7 @@ std::vector<lt::tcp::endpoint> lift_bans(const lt::torrent_handle& torrent,
     const auto native = torrent.native_handle();
     std::vector<lt::tcp::endpoint> lifted;
     if (native == nullptr || native->m_peer_list == nullptr) return lifted;
-    for (lt::torrent_peer* const peer : *native->m_peer_list) {
+    for (lt_private::torrent_peer* const peer : *native->m_peer_list) {
         if (peer->hashfails == 0 || peer->is_i2p_addr) continue;  // it also bans this host's own address
         peer->trust_points = 0;
         const lt::tcp::endpoint endpoint(

@@ -4,6 +4,8 @@
 #include <libtorrent/aux_/session_impl.hpp>
 #include <libtorrent/session_handle.hpp>
 
+#include "client/session/internals/native_types.hpp"
+
 namespace shoal::client::internals {
 namespace {
 
@@ -18,7 +20,7 @@ class PendingHandshakes : public lt::plugin {
                           [this] { hidden_.sockets.swap(session_->m_incoming_sockets); });
         lt::error_code ignored;
         for (const auto& socket : hidden_.sockets)
-            if (auto* const stream = boost::get<lt::ssl_stream<lt::tcp::socket>>(socket.get()))
+            if (auto* const stream = stream_of<lt_private::ssl_stream<lt::tcp::socket>>(socket.get()))
                 stream->next_layer().shutdown(lt::tcp::socket::shutdown_both, ignored);
     }
 

@@ -1,16 +1,17 @@
 #include "client/session/internals/send_hold.hpp"
 
-#include <libtorrent/peer_connection.hpp>
 #include <libtorrent/peer_info.hpp>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
 
 namespace {
 
-constexpr int kUpload = lt::peer_connection::upload_channel;
+constexpr int kUpload = internals::lt_private::peer_connection::upload_channel;
 
-struct SendQuota : lt::peer_connection {
+struct SendQuota : internals::lt_private::peer_connection {
     static constexpr auto kBytes = &SendQuota::m_quota;
 };
 

@@ -3,10 +3,10 @@
 #include <exception>
 #include <libtorrent/aux_/session_impl.hpp>
 #include <libtorrent/extensions.hpp>
-#include <libtorrent/torrent.hpp>
 #include <utility>
 #include <vector>
 
+#include "client/session/internals/native_types.hpp"
 #include "common/base/mutex.hpp"
 
 namespace shoal::client::internals {
@@ -14,19 +14,19 @@ namespace shoal::client::internals {
 /// A torrent ends on the thread that holds its last reference.
 struct SslTorrents::SpareContexts {
     Mutex mutex;
-    std::vector<std::unique_ptr<lt::ssl::context>> contexts SHOAL_GUARDED_BY(mutex);
+    std::vector<std::unique_ptr<lt_private::ssl::context>> contexts SHOAL_GUARDED_BY(mutex);
 };
 
 /// Takes the context back when the torrent ends, because its last announce may still be queued with a pointer
 /// to it. A torrent destroys its plugins before its context.
 class SslTorrents::ContextLoan : public lt::torrent_plugin {
   public:
-    ContextLoan(std::unique_ptr<lt::ssl::context>& slot, SSL_CTX* shared,
+    ContextLoan(std::unique_ptr<lt_private::ssl::context>& slot, SSL_CTX* shared,
                 std::shared_ptr<SpareContexts> spare)
         : slot_(slot), spare_(std::move(spare)) {
         const Lock lock(spare_->mutex);
         if (spare_->contexts.empty()) {
-            slot_ = std::make_unique<lt::ssl::context>(shared);
+            slot_ = std::make_unique<lt_private::ssl::context>(shared);
             SSL_CTX_up_ref(shared);
         } else {
             slot_ = std::move(spare_->contexts.back());
@@ -42,9 +42,9 @@ class SslTorrents::ContextLoan : public lt::torrent_plugin {
     }
 
   private:
-    std::unique_ptr<lt::ssl::context>& slot_;
+    std::unique_ptr<lt_private::ssl::context>& slot_;
     std::shared_ptr<SpareContexts> spare_;
-    const lt::ssl::context* lent_ = nullptr;
+    const lt_private::ssl::context* lent_ = nullptr;
 };
 
 SslTorrents::SslTorrents(lt::session_handle session, std::function<void(SSL*)> prepare)
@@ -84,7 +84,7 @@ void SslTorrents::expire_handshakes(Clock::time_point now, Clock::duration limit
     auto before = std::exchange(handshakes_, {});
     for (const auto& socket : session_.native_handle()->m_incoming_sockets) {
         // uTP has a timeout of its own, and holds no descriptor.
-        auto* const stream = boost::get<lt::ssl_stream<lt::tcp::socket>>(socket.get());
+        auto* const stream = stream_of<lt_private::ssl_stream<lt::tcp::socket>>(socket.get());
         if (stream == nullptr) continue;
         lt::error_code gone;
         const lt::tcp::endpoint peer = stream->remote_endpoint(gone);

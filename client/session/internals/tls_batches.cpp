@@ -5,14 +5,14 @@
 
 #include <algorithm>
 #include <boost/asio/buffers_iterator.hpp>
-#include <boost/variant/get.hpp>
 #include <boost/version.hpp>
-#include <libtorrent/aux_/socket_type.hpp>
-#include <libtorrent/peer_connection.hpp>
 #include <libtorrent/peer_connection_handle.hpp>
 #include <memory>
 #include <string>
 #include <utility>
+
+#include "client/session/internals/library_version.hpp"
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 namespace {
@@ -89,7 +89,7 @@ void join_front(lt::aux::chained_buffer& queue) {
 template <typename Stream>
 class BatchedPeer : public lt::peer_plugin {
   public:
-    BatchedPeer(lt::peer_connection& peer, Stream& stream) : peer_(peer), stream_(stream) {}
+    BatchedPeer(lt_private::peer_connection& peer, Stream& stream) : peer_(peer), stream_(stream) {}
 
     bool on_piece(const lt::peer_request&, lt::span<const char>) override {
         if constexpr (HasKnownBuffers<Stream>) {
@@ -151,7 +151,7 @@ class BatchedPeer : public lt::peer_plugin {
         SSL_clear_mode(ssl, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE);
     }
 
-    lt::peer_connection& peer_;
+    lt_private::peer_connection& peer_;
     Stream& stream_;
     bool has_large_input_ = false;
     bool has_large_output_ = false;
@@ -161,8 +161,9 @@ class BatchedPeer : public lt::peer_plugin {
 
 std::shared_ptr<lt::peer_plugin> TlsBatches::new_connection(const lt::peer_connection_handle& connection) {
     const auto native = connection.native_handle();
-    auto* const stream = boost::get<lt::ssl_stream<lt::tcp::socket>>(&native->get_socket());
-    if (stream == nullptr || connection.type() != lt::connection_type::bittorrent) return nullptr;
+    auto* const stream = stream_of<lt_private::ssl_stream<lt::tcp::socket>>(&native->get_socket());
+    if (stream == nullptr || connection.type() != lt::connection_type::bittorrent || !is_known_build())
+        return nullptr;
     return std::make_shared<BatchedPeer<TlsStream>>(*native, *stream->m_sock);
 }
 

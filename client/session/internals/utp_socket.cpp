@@ -1,11 +1,10 @@
 #include "client/session/internals/utp_socket.hpp"
 
 #include <algorithm>
-#include <boost/variant/get.hpp>
 #include <cstdint>
-#include <libtorrent/aux_/socket_type.hpp>
 #include <libtorrent/aux_/utp_stream.hpp>
-#include <libtorrent/peer_connection.hpp>
+
+#include "client/session/internals/native_types.hpp"
 
 namespace shoal::client::internals {
 namespace lt = libtorrent;
@@ -36,8 +35,8 @@ UtpSocket* utp_socket(const lt::peer_connection_handle& connection) {
     const auto native = connection.native_handle();
     if (native == nullptr) return nullptr;
     lt::aux::socket_type& socket = native->get_socket();
-    if (auto* const plain = boost::get<Stream>(&socket)) return plain->*member(SocketOfStream{});
-    if (auto* const tls = boost::get<lt::ssl_stream<Stream>>(&socket))
+    if (auto* const plain = stream_of<Stream>(&socket)) return plain->*member(SocketOfStream{});
+    if (auto* const tls = stream_of<lt_private::ssl_stream<Stream>>(&socket))
         return tls->next_layer().*member(SocketOfStream{});
     return nullptr;
 }

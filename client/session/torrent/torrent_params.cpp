@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <libtorrent/read_resume_data.hpp>
 #include <libtorrent/torrent_info.hpp>
 #include <limits>
 #include <map>
@@ -12,6 +11,7 @@
 
 #include "client/metainfo/magnet.hpp"
 #include "client/session/disk/disk_io.hpp"
+#include "client/session/internals/library_version.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 #include "common/text/hex.hpp"
 
@@ -24,6 +24,7 @@ lt::load_torrent_limits no_tighter_limits() {
     limits.max_buffer_size = 256 << 20;
     limits.max_pieces = 1 << 24;
     limits.max_decode_tokens = 1 << 26;
+    internals::allow_all_paths(limits);
     return limits;
 }
 
@@ -74,13 +75,7 @@ lt::add_torrent_params from_manifest(const TorrentSpec& spec) {
     };
     params.active_time = seconds(spec.seconds_active);
     params.finished_time = params.seeding_time = seconds(spec.seconds_seeding);
-    if (!spec.swarm_state.empty()) {
-        lt::error_code error;
-        const lt::span<const char> state(spec.swarm_state.data(),
-                                         static_cast<std::ptrdiff_t>(spec.swarm_state.size()));
-        params = lt::read_resume_data(state, error);
-        if (error) params = {};  // worth nothing then, and only saves time
-    }
+    if (!spec.swarm_state.empty()) params = internals::read_swarm_state(spec.swarm_state);
     params.storage_mode = spec.read_only ? disk::kReadOnly : lt::storage_mode_sparse;
     params.ti = parse(spec);
     params.info_hashes = params.ti->info_hashes();

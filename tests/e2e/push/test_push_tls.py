@@ -1,5 +1,6 @@
 """When `shoal push` uses TLS, and what someone on the network path then sees."""
 
+import pathlib
 import re
 import signal
 import subprocess
@@ -9,7 +10,7 @@ from extra_ports import ExtraPorts
 from push_support import LauncherCase, by_host
 from shoal_testing.capture import Capture
 from shoal_testing.processes import run
-from shoal_testing.tools import tool
+from shoal_testing.tools import program, tool
 
 TLS_RECORD = b"\x17\x03\x03"
 WITHOUT_TLS = """sh -c "$2" | sed -u 's/"supports_tls":true,//'; exit"""
@@ -56,6 +57,16 @@ class Tls(LauncherCase):
         ports = ExtraPorts(self, 2, self.origin)
         self.captured_push("far", "--encryption", "required", "--limit-up", "5MB/s", *ports.options)
         self.assertGreater(min(ports.sent()), MIB)
+
+    def test_a_rebuilt_libtorrent_works_without_the_tuning(self) -> None:
+        library = pathlib.Path(re.findall(r"=> (\S*libtorrent\S*)", run([tool("ldd"), program("shoal")]).stdout)[0])
+        build_id = bytes.fromhex(re.findall(r"Build ID: (\w+)", run([tool("readelf"), "--notes", library]).stdout)[0])
+        (self.folder / library.name).write_bytes(library.read_bytes().replace(build_id, bytes(len(build_id))))
+        log = self.folder / "far.log"
+        for host, directory in (("far", self.folder), ("near", library.parent)):
+            self.launcher(**{host: f"export LD_LIBRARY_PATH={directory}; {self.far} 2>{log}"})
+            self.captured_push(host, "--tls")
+            self.assertEqual("another build of libtorrent" in log.read_text(), directory == self.folder)
 
     def test_a_public_origin_turns_it_on(self) -> None:
         self.make_public(self.origin.namespace)

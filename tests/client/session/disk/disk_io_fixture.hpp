@@ -18,6 +18,7 @@
 
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/storage.hpp"
+#include "tests/client/session/disk/storage_params.hpp"
 #include "tests/hashing/reference_hash.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -66,8 +67,7 @@ class DiskIoTest : public ::testing::Test {
     void open(FileChoices choices = {}) {
         disk_ = make_disk_io(network_, settings_, counters_, times_);
         const std::string folder = folder_.path().string();
-        const lt::storage_params params(files_, nullptr, folder, lt::storage_mode_sparse, choices,
-                                        lt::sha1_hash());
+        const lt::storage_params params = storage_params_of(files_, folder, choices);
         torrent_ = disk_->new_torrent(params, owner_);
         disk_->async_check_files(torrent_, nullptr, {},
                                  [this](lt::status_t status, const lt::storage_error& error) {
@@ -119,9 +119,9 @@ class DiskIoTest : public ::testing::Test {
 
     void read(int piece, int start, int bytes) {
         disk_->async_read(torrent_, {lt::piece_index_t(piece), start, bytes},
-                          [this](const lt::disk_buffer_holder& block, const lt::storage_error& error) {
+                          [this, bytes](const lt::disk_buffer_holder& block, const lt::storage_error& error) {
                               read_error_ = error;
-                              read_.assign(block.data(), static_cast<std::size_t>(block.size()));
+                              read_.assign(block.data(), block ? static_cast<std::size_t>(bytes) : 0);
                           });
     }
     void expect_read(int piece, int start, int bytes) {

@@ -3,6 +3,7 @@
 #include <boost/asio/error.hpp>
 #include <libtorrent/session_handle.hpp>
 
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "tests/client/session/disk/disk_io_fixture.hpp"
 
 // Jobs that wait, and what becomes of them when their torrent or the session ends.
@@ -97,7 +98,7 @@ TEST_F(DiskIoTest, ACheckOfEverythingWaitsWhileAnotherKeepsTheThreadsBusy) {
     }
     int hashed_before = 0;
     disk_->async_check_files(other, nullptr, {}, [&](lt::status_t status, const lt::storage_error&) {
-        EXPECT_EQ(status, lt::status_t::need_full_check);
+        EXPECT_EQ(status, disk_status::need_full_check);
         hashed_before = hashed;
     });
     run();

@@ -4,6 +4,7 @@
 
 #include <libtorrent/session_handle.hpp>
 
+#include "client/session/disk/libtorrent_versions.hpp"
 #include "tests/client/session/disk/disk_io_fixture.hpp"
 
 namespace shoal::client::disk {
@@ -202,7 +203,7 @@ TEST_F(DiskIoTest, ContentMovesWithWhatWasWrittenJustBefore) {
     disk_->async_move_storage(
         torrent_, target, lt::move_flags_t::fail_if_exist,
         [&](lt::status_t status, const std::string& folder, const lt::storage_error& error) {
-            EXPECT_EQ(status, lt::status_t::no_error) << error.ec.message();
+            EXPECT_EQ(status, lt::status_t{}) << error.ec.message();
             EXPECT_EQ(folder, target);
         });
     read(0, 0, kBlockBytes);
@@ -223,7 +224,7 @@ TEST_F(DiskIoTest, AMoveOntoOtherContentIsRefused) {
         torrent_, (folder_ / "elsewhere").string(), lt::move_flags_t::fail_if_exist,
         [&](lt::status_t s, const std::string&, const lt::storage_error&) { status = s; });
     run();
-    EXPECT_EQ(status, lt::status_t::file_exist);
+    EXPECT_EQ(status, disk_status::file_exist);
     EXPECT_EQ(file("elsewhere/t/d"), "mine");
     EXPECT_TRUE(file("t/a") == content(0));
 }
@@ -324,7 +325,7 @@ TEST_F(DiskIoTest, AFileThatWasChosenWhenTheProcessWasKilledKeepsItsBytes) {
     run();
     torrent_.reset();
     open();  // which knows of the choice; nothing has acted on it
-    EXPECT_EQ(checked_, lt::status_t::need_full_check);
+    EXPECT_EQ(checked_, disk_status::need_full_check);
     EXPECT_TRUE(file("t/b/c") == content(1));
     torrent_.reset();
     open();
@@ -363,7 +364,7 @@ TEST_F(DiskIoTest, AFileThatCannotTakeItsBytesOverKeepsThemWhereTheyWere) {
 
 TEST_F(DiskIoTest, ResumeDataIsBelievedOnlyWhereTheFilesAreThere) {
     open();
-    EXPECT_EQ(checked_, lt::status_t::no_error);  // nothing is there, and nobody says so
+    EXPECT_EQ(checked_, lt::status_t{});  // nothing is there, and nobody says so
     lt::add_torrent_params resume;
     resume.have_pieces.resize(files_.num_pieces(), true);
     const auto check = [&](const lt::add_torrent_params* data) {
@@ -373,13 +374,13 @@ TEST_F(DiskIoTest, ResumeDataIsBelievedOnlyWhereTheFilesAreThere) {
         run();
         return status;
     };
-    EXPECT_EQ(check(&resume), lt::status_t::need_full_check);
+    EXPECT_EQ(check(&resume), disk_status::need_full_check);
     write_all();
     run();
-    EXPECT_EQ(check(&resume), lt::status_t::no_error);
-    EXPECT_EQ(check(nullptr), lt::status_t::need_full_check);
+    EXPECT_EQ(check(&resume), lt::status_t{});
+    EXPECT_EQ(check(nullptr), disk_status::need_full_check);
     fs::resize_file(folder_ / "t/d", 10);
-    EXPECT_EQ(check(&resume), lt::status_t::need_full_check);
+    EXPECT_EQ(check(&resume), disk_status::need_full_check);
 }
 
 }  // namespace

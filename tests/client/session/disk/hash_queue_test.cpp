@@ -17,6 +17,7 @@
 
 #include "client/session/disk/open_files.hpp"
 #include "client/session/disk/storage.hpp"
+#include "tests/client/session/disk/storage_params.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client::disk {
@@ -33,8 +34,7 @@ class HashQueueTest : public ::testing::Test {
         files_.add_file("content", kPieces * kPieceSize);
         files_.set_num_pieces(kPieces);
         const std::string folder = folder_.path().string();
-        const lt::storage_params params(files_, nullptr, folder, lt::storage_mode_sparse, choices_,
-                                        lt::sha1_hash());
+        const lt::storage_params params = storage_params_of(files_, folder, choices_);
         storage_ = std::make_shared<Storage>(params, open_files_);
     }
 

@@ -9,6 +9,7 @@
 
 #include "client/session/disk/writable_mapping.hpp"
 #include "common/posix/file_descriptor.hpp"
+#include "tests/client/session/disk/storage_params.hpp"
 #include "tests/client/session/loopback_swarm.hpp"
 
 namespace shoal::client::disk {
@@ -54,9 +55,8 @@ class SharedContentTest : public testing::Test {
     const std::string folder_ = content_.folder_for(1, false).string();
     const FileChoices all_{};
     OpenFiles open_files_;
-    std::shared_ptr<Storage> storage_ = std::make_shared<Storage>(
-        lt::storage_params(info_->files(), nullptr, folder_, lt::storage_mode_sparse, all_, lt::sha1_hash()),
-        open_files_);
+    std::shared_ptr<Storage> storage_ =
+        std::make_shared<Storage>(storage_params_of(info_->files(), folder_, all_), open_files_);
     SharedContent shared_{storage_, info_, {}};
 };
 

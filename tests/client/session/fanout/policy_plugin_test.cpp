@@ -419,7 +419,8 @@ class AskingAfterAChoke : public FanOutSwarm {
         EXPECT_TRUE(ours.can_disconnect(lt::error_code(lt::errors::invalid_have)));
         EXPECT_TRUE(strange.can_disconnect(asked));
     }
-    lt::peer_connection_handle nobody_{std::weak_ptr<lt::peer_connection>{}};
+    lt::peer_connection_handle nobody_{
+        decltype(std::declval<lt::peer_connection_handle>().native_handle())::weak_type{}};
 };
 
 TEST_F(AskingAfterAChoke, EndsNoConnectionOfALeecher) {

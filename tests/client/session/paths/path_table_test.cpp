@@ -37,8 +37,11 @@ TEST_F(PathTableTest, WaitsTwiceAsLongAfterEachFailureUntilThePathWorks) {
         now += pause;
         EXPECT_TRUE(table.may_try(fast, now));
     }
-    table.confirm(fast); table.fail(fast, now); EXPECT_FALSE(table.may_try(fast, now + 2s)) << "a lossy path completes a handshake too";
-now += 1024s + 5min; table.confirm(fast);
+    table.confirm(fast);
+    table.fail(fast, now);
+    EXPECT_FALSE(table.may_try(fast, now + 2s)) << "a lossy path completes a handshake too";
+    now += 1024s + 5min;
+    table.confirm(fast);
     table.fail(fast, now);
     EXPECT_TRUE(table.may_try(fast, now + 2s));
 }

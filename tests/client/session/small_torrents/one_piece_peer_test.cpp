@@ -50,7 +50,8 @@ TEST(OnePiecePeer, IsNoCopyWhereItsSlotEndsBeforeItTookAnything) {
             return std::make_shared<OnePiecePeer>(peer, swarm);
         }
         std::shared_ptr<OnePieceSwarm> swarm = std::make_shared<OnePieceSwarm>();
-        lt::peer_connection_handle last{std::weak_ptr<lt::peer_connection>()};
+        lt::peer_connection_handle last{
+            decltype(std::declval<lt::peer_connection_handle>().native_handle())::weak_type()};
     };
     const auto plugin = std::make_shared<Plugin>();
     plugin->swarm->queue = std::make_shared<UploadQueue>();
