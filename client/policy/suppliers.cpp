@@ -9,7 +9,6 @@ namespace {
 constexpr std::uint32_t kComparedBlocks = 32;
 constexpr std::uint32_t kMuchSlower = 4;
 constexpr std::uint32_t kSlowInARow = 2;
-constexpr int kSlowRest = 10;
 /// libtorrent sends its requests only after it has read from all connections. A supplier that has none for
 /// less than this many pieces may therefore be about to get more.
 constexpr std::uint32_t kIdlePieces = 3;
@@ -138,6 +137,10 @@ void Suppliers::forget_useful() {
 }
 
 void Suppliers::compare_with(std::uint32_t median) {
+    if (falling_behind_.update(wanted_.here(), median) && !room() && can_spare_one()) {
+        decline(serving_.front(), peers_.at(serving_.front()), kSlowRest);
+        look_for_more();
+    }
     const bool behind = is_behind(wanted_.here(), median, behind_);
     if (std::exchange(behind_, behind) == behind) return;
     if (behind) return look_for_more();
@@ -188,12 +191,10 @@ void Suppliers::verified(PieceIndex piece) {
     wanted_.verified(piece);
     patience_.got_piece();
     part_from_silent();
-    // On a fast link, two ticks are most of a transfer. A host with few neighbours cannot spare one.
-    if (++pieces_since_comparison_ < kSilentPieces / kSlowInARow ||
-        peers_.size() < std::size_t{3} * kEqualSlots)
-        return;
+    // On a fast link, two ticks are most of a transfer.
+    if (++pieces_since_comparison_ < kSilentPieces / kSlowInARow || !can_spare_one()) return;
     const std::size_t before = serving_.size();
-    part_from_slow(1);
+    part_from_slow();
     if (serving_.size() < before) look_for_more();
 }
 
@@ -230,11 +231,21 @@ void Suppliers::part() {
 
 void Suppliers::look_for_more() {
     if (!room()) return;
+    if (serving_.empty()) recall_slow();
     for (auto& [id, peer] : peers_) {
         if (peer.equal && !peer.may_offer && !peer.serves && peer.rests == 0 && wants(id, peer))
             answer(id, peer, Need::kOne);
     }
     if (serving_.size() <= kEqualSlots / 2) beg();
+}
+
+void Suppliers::recall_slow() {
+    const auto is_slow = [](const auto& one) { return one.second.rests > 1 && !one.second.missed; };
+    if (std::ranges::none_of(peers_, is_slow)) return;
+    for (auto& [id, peer] : peers_)
+        if (peer.rests == 0 && wants(id, peer)) return;
+    for (auto& one : peers_)
+        if (is_slow(one)) one.second.rests = 0;
 }
 
 void Suppliers::beg() {
@@ -261,7 +272,12 @@ void Suppliers::forget_asked(Peer& peer) {
     peer.asked.clear();
 }
 
-void Suppliers::part_from_slow(int rests) {
+bool Suppliers::can_spare_one() const {
+    return std::ranges::count_if(peers_, [](const auto& one) { return one.second.rests == 0; }) >=
+           std::ptrdiff_t{3} * kEqualSlots;
+}
+
+void Suppliers::part_from_slow() {
     std::uint32_t best = 0;
     for (const PeerId supplier : serving_) best = std::max(best, peers_.at(supplier).blocks);
     if (best < kComparedBlocks) return;
@@ -269,7 +285,7 @@ void Suppliers::part_from_slow(int rests) {
     for (std::size_t n = serving_.size(); n-- > 0;) {
         Peer& peer = peers_.at(serving_[n]);
         peer.slow = kMuchSlower * std::exchange(peer.blocks, 0) < best ? peer.slow + 1 : 0;
-        if (peer.slow >= kSlowInARow) decline(serving_[n], peer, rests);
+        if (peer.slow >= kSlowInARow) decline(serving_[n], peer, kSlowRest);
     }
 }
 
@@ -277,7 +293,7 @@ void Suppliers::tick() {
     patience_.tick();
     // Searching all pieces of all neighbours takes long. A host that nobody serves has time to make sure.
     if (wanted_.tick() || serving_.empty()) forget_useful();
-    part_from_slow(kSlowRest);
+    part_from_slow();
     for (auto& [id, peer] : peers_) {
         peer.rests = std::max(peer.rests - 1, 0);
         if (peer.asked.empty() || !patience_.out_of_time(peer.heard)) continue;

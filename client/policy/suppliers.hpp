@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/policy/falling_behind.hpp"
 #include "client/policy/patience.hpp"
 #include "client/policy/served_peers.hpp"
 #include "client/policy/types.hpp"
@@ -21,6 +22,7 @@ class Suppliers {
   public:
     static constexpr std::uint32_t kBehind = 5;  ///< pieces, see compare_with()
     static constexpr std::uint32_t kFarBehind = 20;
+    static constexpr int kSlowRest = 10;  ///< ticks for which a slow supplier is not asked again
 
     enum class Need {
         kNone,  ///< of a slot, now
@@ -112,9 +114,12 @@ class Suppliers {
     void forget_asked(Peer& peer);
     void forget_useful();
     void look_for_more();
+    /// Ends the rest of slow suppliers if nobody else has a missing piece.
+    void recall_slow();
     void beg();
-    /// @param rests  ticks for which a slow one is not asked again
-    void part_from_slow(int rests);
+    /// Whether enough neighbours are left to do without a supplier.
+    [[nodiscard]] bool can_spare_one() const;
+    void part_from_slow();
     void part_from_silent();
 
     std::function<bool(PeerId, PieceIndex)> has_;
@@ -122,6 +127,7 @@ class Suppliers {
     std::unordered_map<PeerId, Peer> peers_;
     std::vector<PeerId> serving_;
     bool behind_ = false;
+    FallingBehind falling_behind_;
     std::uint32_t pieces_since_comparison_ = 0;
     std::uint32_t heard_ = 0;  ///< HAVEs since it begged
     Patience patience_;

@@ -12,6 +12,7 @@
 #include "bench/fanout/simulate/random.hpp"
 #include "bench/fanout/simulate/scenario.hpp"
 #include "bench/fanout/simulate/uplink.hpp"
+#include "client/policy/falling_behind.hpp"
 #include "client/policy/leecher.hpp"
 #include "client/policy/ration.hpp"
 
@@ -29,7 +30,8 @@ struct Host {
     std::uint32_t slots = 0;
     bool alive = false;
     bool late = false;
-    bool slow = false;                              ///< its own time does not count
+    bool slow = false;  ///< its own time does not count
+    policy::FallingBehind falling_behind;
     bool behind = false;                            ///< its neighbours, so that it takes one more supplier
     bool freezes = false;                           ///< instead of dying
     std::vector<std::pair<HostId, Time>> declined;  ///< slow suppliers, and until when

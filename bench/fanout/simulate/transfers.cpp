@@ -169,7 +169,8 @@ void Transfers::sent(HostId from, const Transfer& transfer) {
         if (seen_count_ < swarm_.pieces) swarm_.result.copies_until_one += copy;
         origin_sent_(from, transfer);
     }
-    if (receiver.refused && !full(receiver)) pull(transfer.to);
+    if ((receiver.refused && !full(receiver)) || (receiver.incoming == 0 && !receiver.declined.empty()))
+        pull(transfer.to);
 }
 
 void Transfers::usable(HostId id, std::uint32_t piece) {
@@ -206,8 +207,16 @@ void Transfers::usable(HostId id, std::uint32_t piece) {
 }
 
 bool Transfers::is_declined(HostId from, HostId by) const {
-    return std::ranges::any_of(swarm_.hosts[by].declined,
-                               [&](const auto& one) { return one.first == from && swarm_.now < one.second; });
+    const Host& host = swarm_.hosts[by];
+    const auto rests = [&](HostId other) {
+        return std::ranges::any_of(
+            host.declined, [&](const auto& one) { return one.first == other && swarm_.now < one.second; });
+    };
+    const auto is_alternative = [&](HostId other) {
+        return !rests(other) && serves(other) && zones_.is_open(other, by) &&
+               swarm_.map.rarest(other, by, swarm_.random);
+    };
+    return rests(from) && (host.incoming > 0 || std::ranges::any_of(host.neighbours, is_alternative));
 }
 
 void Transfers::replace_suppliers(HostId id) {
@@ -218,6 +227,7 @@ void Transfers::replace_suppliers(HostId id) {
     const auto median = counts.begin() + std::ssize(counts) / 2;
     std::ranges::nth_element(counts, median);
     host.behind = policy::Suppliers::is_behind(host.has, *median, host.behind);
+    bool replaces_one = host.falling_behind.update(host.has, *median);
     for (const HostId from : host.neighbours) {
         Host& supplier = swarm_.hosts[from];
         if (supplier.alive && !supplier.slow) continue;
@@ -233,14 +243,23 @@ void Transfers::replace_suppliers(HostId id) {
         const bool is_silent =
             !supplier.alive && swarm_.now - transfer.began >= to_time(policy::Patience::kLeastSeconds);
         const bool ends_game = swarm_.wants[id] == swarm_.pieces && has_other_source;
-        if (!timed_out && !is_silent && !ends_game) continue;
+        if (!timed_out && !is_silent && !ends_game &&
+            (transfer.is_import || !std::exchange(replaces_one, false)))
+            continue;
         supplier.up.advance(swarm_.now);
         supplier.up.drop([&](const Transfer& one) { return one.to == id && one.piece == transfer.piece; });
-        host.declined.emplace_back(from, swarm_.now + to_time(1));
+        host.declined.emplace_back(from,
+                                   swarm_.now + to_time(supplier.alive ? policy::Suppliers::kSlowRest : 1));
         lost(id, transfer.piece, transfer.is_import);
         schedule(from);
         fill_slots(from);
     }
+    // As with ServedPeers::starves(), it gets the slot of a peer that is well ahead.
+    if (full(host) || host.has + policy::ServedPeers::kLead > *median) return;
+    const HostId asked =
+        host.neighbours[swarm_.random.below(static_cast<std::uint32_t>(host.neighbours.size()))];
+    const Host& supplier = swarm_.hosts[asked];
+    if (serves(asked) && supplier.up.used_slots() <= supplier.slots) serve(asked, id, swarm_.now);
 }
 
 void Transfers::sample_slots() {

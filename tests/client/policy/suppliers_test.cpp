@@ -115,6 +115,18 @@ TEST_F(SuppliersTest, AreAsManyAsAHostServes) {
     EXPECT_FALSE(suppliers_.serves(5));
 }
 
+TEST_F(SuppliersTest, AreReplacedIfAllAreSlowAndOthersAreLeft) {
+    fill();
+    suppliers_.compare_with(30);
+    EXPECT_TRUE(suppliers_.serves(1)) << "it has few neighbours";
+    for (PeerId peer = 7; peer <= 12; ++peer) suppliers_.joined(peer, true);
+    suppliers_.compare_with(30);
+    EXPECT_TRUE(suppliers_.serves(1)) << "it is behind, but the others are no faster";
+    suppliers_.compare_with(60);
+    EXPECT_FALSE(suppliers_.serves(1));
+    EXPECT_TRUE(suppliers_.offered(7));
+}
+
 TEST_F(SuppliersTest, AreAskedAgainWhenThereIsRoom) {
     fill();
     suppliers_.offered(5);
