@@ -195,6 +195,7 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
                                  [&] { return other_owner(torrent) != nullptr; })) {
         const std::uint64_t mark = record.content_mark;
         start_watch(torrent, facts);
+        torrent.trusted_by_mark = true;
         // The mark shows writes while the daemon was not running, but not modes, links and extra files.
         if ((mark != 0 && mark != record.content_mark) ||
             (record.role == TorrentRole::kRelease &&
@@ -222,6 +223,7 @@ void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& fact
                                                torrent.record.role == TorrentRole::kRelease);
     torrent.last_watch.reset();
     torrent.damage.clear();
+    torrent.trusted_by_mark = false;
     const std::uint64_t now = torrent.watch->mark();
     if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
 }

@@ -82,7 +82,9 @@ void ContentVerifier::damage_found(Torrent& torrent, const std::string& seen) {
 
 void ContentVerifier::record_damage(Torrent& torrent, const std::string& seen) {
     if (!torrent.watch || !torrent.watch->changed(torrent.watch->files()).empty()) return;
+    if (parts_.places.find_link(torrent)) return;  // the stamps say nothing about its target
     ++damaged_pieces_;
+    if (torrent.trusted_by_mark && torrent.record.role == TorrentRole::kDownload) return;
     torrent.damage = seen;
     torrent.watch.reset();  // the next release must not trust these stamps
     if (torrent.record.role != TorrentRole::kRelease) return;

@@ -99,7 +99,9 @@ class Torrent {
     std::string trouble_text;
     std::uint64_t missing_space = 0;  ///< see TorrentView
     std::string damage;               ///< see TorrentView
-    std::string last_ban;             ///< describes the last peer that was banned for damaged pieces
+    /// Its files were not read since the start, so an edit that restored their times would look like damage.
+    bool trusted_by_mark = false;
+    std::string last_ban;  ///< describes the last peer that was banned for damaged pieces
     std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
